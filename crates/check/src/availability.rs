@@ -23,7 +23,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::runs::{Told, told};
+use crate::runs::{RunHistory, history_of};
 use address::Addresses;
 use conditions::Conditions;
 use service::{Answer, calls};
@@ -103,7 +103,7 @@ impl fmt::Display for Level {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Availability {
     /// The run's history.
-    pub told: Told,
+    pub told: RunHistory,
     /// Operations that a server was asked for which ran until it had answered, or until the patience was over. Those whose
     /// patience outlasts the run are left out, and so is what never came to a server.
     pub asked: Vec<Request>,
@@ -112,7 +112,7 @@ pub struct Availability {
 impl Availability {
     /// Looks at the operations that were begun in a window of true time.
     pub fn new(session: &dyn Session, window: Range<Ns>, patience: Ns) -> Availability {
-        let told = told(session, Key::end_of(session.trace().reached()));
+        let told = history_of(session, Key::end_of(session.trace().reached()));
         let mut conditions = Conditions::new(session.trace());
         let mut addresses = Addresses::default();
         let mut asked = Vec::new();

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use lightcone_check::availability::service::{answered, apdex, calls, harvest, uptime};
 use lightcone_check::availability::{Availability, Level, Tally};
-use lightcone_check::runs::told;
+use lightcone_check::runs::history_of;
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
@@ -95,7 +95,7 @@ fn one_run_has_many_figures() {
         groups[1].extend([2, 3, 4, 5].map(NodeId::client));
     }
     let run = run(scenario);
-    let told = told(&*run, Key::end_of(Ns::s(9)));
+    let told = history_of(&*run, Key::end_of(Ns::s(9)));
     let figures = |window| {
         let calls = calls(&*run, &told, window);
         (apdex(&calls, Ns::ms(200)), uptime(&calls, Ns::s(1), PATIENCE, 0.9), answered(&calls, PATIENCE))
@@ -117,7 +117,7 @@ fn a_search_gives_up_harvest_or_yield() {
         run(scenario)
     };
     let figures = |run: &dyn Session| {
-        let told = told(run, Key::end_of(run.trace().reached()));
+        let told = history_of(run, Key::end_of(run.trace().reached()));
         let calls = calls(run, &told, Ns::ZERO..Ns::NEVER);
         (answered(&calls, Ns::s(1)).unwrap(), harvest(&calls, Ns::s(1)).unwrap())
     };

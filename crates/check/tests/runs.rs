@@ -40,7 +40,7 @@ fn every_protocol_leaves_a_history_that_can_be_read_back() {
         let mut operations = 0;
         for session in scenarios(entry).into_iter().filter_map(|scenario| ran(entry, scenario)) {
             let now = session.trace().reached();
-            let history = runs::told(session.as_ref(), Key::end_of(now)).history;
+            let history = runs::history_of(session.as_ref(), Key::end_of(now)).history;
             let mut lines = Vec::new();
             write::json_lines(&history, &mut lines).unwrap();
             let again = read::history(&lines, None).unwrap_or_else(|error| panic!("{}: {error}", entry.name));

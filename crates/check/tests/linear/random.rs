@@ -23,7 +23,7 @@ pub const TYPES: [Data; 11] = [
 ];
 
 /// What can be done, and with which argument.
-fn asked(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
+fn call(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
     let mut value = || Value::from(draw.random_range(1..=2));
     let (one, two) = (value(), value());
     let of = |words: &[&'static str], draw: &mut SplitMix64| words[draw.random_range(0..words.len())];
@@ -55,7 +55,7 @@ fn asked(data: Data, draw: &mut SplitMix64) -> (&'static str, Value) {
 }
 
 /// What an operation returns, by trying what it can return.
-fn told(data: Data, contents: &mut Contents, one: &mut Operation) -> bool {
+fn answer(data: Data, contents: &mut Contents, one: &mut Operation) -> bool {
     let lists = [json!([]), json!([1]), json!([2]), json!([1, 2])];
     let texts = ["", "1", "2"].map(Value::from).into_iter();
     let candidates: Vec<Value> = match (data, &*one.f) {
@@ -108,7 +108,7 @@ pub fn history(data: Data, seed: u64) -> History {
             let operation = &mut history.operations[place];
             operation.ended = Some(at).filter(|_| operation.outcome != Outcome::Unknown);
         } else if history.operations.len() < count {
-            let (f, asked) = asked(data, &mut draw);
+            let (f, asked) = call(data, &mut draw);
             let key = (!keys.is_empty()).then(|| keys[draw.random_range(0..keys.len())].into());
             let mut operation = Operation {
                 index: at.into(),
@@ -121,7 +121,7 @@ pub fn history(data: Data, seed: u64) -> History {
                 began: at,
                 ended: None,
             };
-            if !told(data, &mut contents, &mut operation) {
+            if !answer(data, &mut contents, &mut operation) {
                 operation.outcome = Outcome::Fail;
             }
             operation = spoiled(data, operation, &mut draw);

@@ -4,7 +4,7 @@ use lightcone_check::{Data, Evidence, History, Model, Operation, Outcome, Questi
 use serde_json::Value;
 
 /// A history from lines such as `c1 writes x 1` and `c2 reads x nothing`, one after another.
-fn told<'a>(lines: impl IntoIterator<Item = &'a str>) -> History {
+fn history_of<'a>(lines: impl IntoIterator<Item = &'a str>) -> History {
     let mut history = History::default();
     for (at, line) in (0..).zip(lines) {
         let [client, verb, key, value] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
@@ -37,7 +37,7 @@ fn verdict(history: &History, model: Model) -> Verdict {
 
 #[track_caller]
 fn violated(lines: &[&str], model: Model) -> Evidence {
-    match verdict(&told(lines.iter().copied()), model) {
+    match verdict(&history_of(lines.iter().copied()), model) {
         Verdict::Violated(evidence) => evidence,
         verdict => panic!("{model}: {verdict:?}"),
     }
@@ -71,7 +71,7 @@ fn the_answer_is_seen_before_the_question() {
             "c3 read nothing from question, so c1 had not written 1 to it yet",
         ]
     );
-    assert_eq!(verdict(&told(lines), Model::Pram), Verdict::Holds(Vec::new()));
+    assert_eq!(verdict(&history_of(lines), Model::Pram), Verdict::Holds(Vec::new()));
 }
 
 #[test]
@@ -102,12 +102,12 @@ fn clients_never_agree_on_what_was_written_last() {
     let lines = ["c1 writes x 1", "c2 writes x 2", "c1 reads x 2", "c2 reads x 1"];
     let evidence = violated(&lines, Model::CausalConvergence);
     assert_eq!((evidence.anomaly, evidence.cycle.len()), (Some("CyclicCF"), 2));
-    assert_eq!(verdict(&told(lines), Model::CausalMemory), Verdict::Holds(Vec::new()));
+    assert_eq!(verdict(&history_of(lines), Model::CausalMemory), Verdict::Holds(Vec::new()));
 }
 
 #[test]
 fn a_value_that_nobody_wrote_is_never_right() {
-    let mut history = told(["c1 writes x 1", "c2 reads x 1"]);
+    let mut history = history_of(["c1 writes x 1", "c2 reads x 1"]);
     history.operations[0].outcome = Outcome::Unknown;
     history.operations[0].ended = None;
     assert_eq!(verdict(&history, Model::Pram), Verdict::Holds(Vec::new()));
@@ -141,7 +141,7 @@ fn five_thousand_operations_are_judged_by_every_model() {
                 lines.push(format!("c{client} reads k{key} {value}"));
             }
         }
-        let history = told(lines.iter().map(String::as_str));
+        let history = history_of(lines.iter().map(String::as_str));
         for &model in &Data::RegisterMap.models()[2..] {
             assert_eq!(verdict(&history, model), Verdict::Holds(Vec::new()), "{model}");
         }
@@ -150,7 +150,7 @@ fn five_thousand_operations_are_judged_by_every_model() {
 
 #[test]
 fn what_is_no_history_of_registers_is_refused_in_a_sentence() {
-    let good = told(["c1 writes x 1", "c2 reads x 1"]);
+    let good = history_of(["c1 writes x 1", "c2 reads x 1"]);
     let refused = |change: &dyn Fn(&mut Operation)| {
         let mut history = good.clone();
         change(&mut history.operations[1]);
@@ -173,8 +173,8 @@ fn what_was_read_may_be_explained_anew_when_more_is_known() {
     let lines = "a writes x 1, a writes x 3, a writes y 1, a writes z 1, b writes k 1, b writes k 3, b writes v 1, b writes w 1, \
         c1 writes y 2, c2 writes v 2, c1 reads x 1, c2 reads k 1, c1 writes k 1, c2 writes x 1, c1 writes m 1, c2 writes n 1, \
         c1 reads n 1, c2 reads m 1, c1 reads z 1, c2 reads w 1, c1 reads y 2, c2 reads v 2";
-    assert_eq!(verdict(&told(lines.split(", ")), Model::CausalMemory), Verdict::Holds(Vec::new()));
+    assert_eq!(verdict(&history_of(lines.split(", ")), Model::CausalMemory), Verdict::Holds(Vec::new()));
     // Without the other 1 there is nothing to explain it anew.
     let lines = lines.replace("c2 writes x 1, ", "");
-    assert_eq!(verdict(&told(lines.split(", ")), Model::CausalMemory).holds(), Some(false));
+    assert_eq!(verdict(&history_of(lines.split(", ")), Model::CausalMemory).holds(), Some(false));
 }

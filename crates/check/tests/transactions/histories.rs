@@ -124,7 +124,7 @@ impl Source {
                 1 => Outcome::Unknown,
                 _ => Outcome::Ok,
             };
-            let (asked, told) = self.told(transaction, did, &writes, fault);
+            let (asked, told) = self.operation(transaction, did, &writes, fault);
             history.operations.push(Operation {
                 index: 0,
                 process: self.below(3) as u32,
@@ -160,7 +160,7 @@ impl Source {
     }
 
     /// What a transaction asks and is told.
-    fn told(
+    fn operation(
         &mut self,
         transaction: usize,
         did: &[(usize, Option<i64>)],

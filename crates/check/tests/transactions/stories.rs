@@ -21,7 +21,7 @@ fn holds(data: Data, history: &History, model: Model) {
     assert_eq!(verdict.holds(), Some(true), "{model}: {verdict:?}");
 }
 
-fn told(evidence: &Evidence) -> Vec<&str> {
+fn sentences(evidence: &Evidence) -> Vec<&str> {
     evidence.cycle.iter().map(|edge| edge.text.as_str()).collect()
 }
 
@@ -32,7 +32,7 @@ fn two_doctors_both_go_home() {
     let evidence = violated(Data::RwRegister, &history, Model::Serializable);
     assert_eq!(evidence.anomaly, Some("G2-item"));
     assert_eq!(
-        told(&evidence),
+        sentences(&evidence),
         [
             "T0 read y as it was at the beginning before T1 overwrote it with 1",
             "T1 read x as it was at the beginning before T0 overwrote it with 1"
@@ -52,7 +52,7 @@ fn money_on_its_way_is_counted_nowhere() {
         let evidence = violated(Data::RwRegister, &history, model);
         assert_eq!((evidence.anomaly, &evidence.operations[..]), (Some("G-single"), &[1, 2][..]), "{model}");
         assert_eq!(
-            told(&evidence),
+            sentences(&evidence),
             ["T2 read x = 10, which T1 had written", "T2 read y = 50 before T1 overwrote it with 90"]
         );
         assert!(evidence.text.starts_with("T2 missed what T1 wrote, although it came after it."), "{model}");
@@ -66,7 +66,7 @@ fn two_readers_see_two_writes_in_different_orders() {
     let evidence = violated(Data::ListAppend, &history, Model::SnapshotIsolation);
     assert_eq!(evidence.anomaly, Some("G-nonadjacent"));
     assert_eq!(
-        told(&evidence),
+        sentences(&evidence),
         [
             "T2 read x = [1], with the 1 that T0 had appended",
             "T2 read y = [], without the 1 that T1 appended",
@@ -149,7 +149,7 @@ fn what_was_there_before_is_read_too_late() {
     let evidence = violated(Data::RwRegister, &history, Model::StrictSerializable);
     assert_eq!(evidence.anomaly, Some("G-single-realtime"));
     assert_eq!(
-        told(&evidence),
+        sentences(&evidence),
         ["T2 had ended before T4 began", "T4 read x = 1 before T2 overwrote it with 2"]
     );
 }
@@ -161,7 +161,7 @@ fn a_client_does_not_see_what_it_did_before() {
     let evidence = violated(Data::ListAppend, &history, Model::SessionReadAtomic);
     assert_eq!(evidence.anomaly, Some("G-single-process"));
     assert_eq!(
-        told(&evidence),
+        sentences(&evidence),
         [
             "client A had heard the end of T0 before it began T2",
             "T2 read x = [], without the 1 that T0 appended"

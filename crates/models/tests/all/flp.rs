@@ -21,7 +21,7 @@ fn against(inputs: &str, limit: usize) -> Adversary<BenOr> {
     Adversary::new(Space::new(BenOr::new(params, nodes).unwrap(), assumptions).unwrap(), "agreement", limit)
 }
 
-fn told(adversary: &Adversary<BenOr>, schedule: &Schedule, inputs: &str) -> Scenario {
+fn scenario(adversary: &Adversary<BenOr>, schedule: &Schedule, inputs: &str) -> Scenario {
     let mut base = Scenario::new(BenOr::NAME, 3);
     base.params.insert("inputs".to_owned(), inputs.into());
     base.params.insert("coin".to_owned(), "other".into());
@@ -88,7 +88,7 @@ fn the_lab_shows(adversary: &Adversary<BenOr>, schedule: &Schedule) {
     let lab = lightcone_labs::find("agree/flp").unwrap();
     let lab = lightcone_labs::read("agree/flp", lab, lightcone_protocols::all()).unwrap();
     let place = lab.steps.iter().position(|step| step.title == "The adversary").unwrap();
-    let told = told(adversary, schedule, "001");
+    let told = scenario(adversary, schedule, "001");
     let script = |scenario: &Scenario| -> Vec<_> {
         scenario.script.iter().map(|entry| (entry.at, entry.action.clone())).collect()
     };

@@ -24,7 +24,7 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) 
 }
 
 /// Plays what was found, and tells what clients saw in that run up to what cannot be explained.
-fn told<P: Explored>(asked: &Asked) -> Vec<String> {
+fn story<P: Explored>(asked: &Asked) -> Vec<String> {
     let found = asked.search.report().found.unwrap();
     let scenario = asked.search.scenario(&found).unwrap();
     let mut run = Run::<P>::start(scenario.clone()).unwrap();
@@ -44,7 +44,7 @@ fn clients_of_a_quorum_too_small_are_told_two_values() {
     let found = asked.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("linearizable", 6));
     assert_eq!(found.text, "c2 was told “chosen v2”, and no order of the calls explains that.");
-    let told = told::<Paxos>(&asked);
+    let told = story::<Paxos>(&asked);
     assert_eq!(told, ["c1 propose v1", "c1 = chosen v1", "c2 propose v2", "c2 = chosen v2"]);
 }
 
@@ -53,7 +53,7 @@ fn a_raft_that_executes_what_is_not_committed_answers_a_read_with_less_than_was_
     let set = [("clients", 1), ("reads", 1), ("variant", 6), ("narrow", 1), ("idle", 0)];
     let asked = ask("raft", &set, Some("linearizable"), u32::MAX).unwrap();
     assert_eq!(asked.search.report().found.unwrap().property, "linearizable");
-    assert_eq!(told::<Raft>(&asked), ["c1 put x 1.1", "c1 = ok", "c1 get x", "c1 = nil"]);
+    assert_eq!(story::<Raft>(&asked), ["c1 put x 1.1", "c1 = ok", "c1 get x", "c1 = nil"]);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use lightcone_sim::run::Run;
 /// A system: its model, what is set, and its network if not the model's own.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);
 
-fn asked(&(model, set, network): &System, strategy: Strategy, depth: u32) -> Result<Asked, String> {
+fn explored(&(model, set, network): &System, strategy: Strategy, depth: u32) -> Result<Asked, String> {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let limits = Limits { depth, ..Limits::default() };
     let question = Question { set, network, limits, strategy, ..Question::default() };
@@ -83,11 +83,11 @@ const BROKEN: &[System] = &[
 fn verdicts_are_the_same_with_every_reduction() {
     println!("| model | states | `--symmetry` | `--por` | both |\n|---|---|---|---|---|");
     for system in RIGHT.iter().chain(BROKEN) {
-        let plain = asked(system, reduced(false, false), u32::MAX).unwrap().search.report();
+        let plain = explored(system, reduced(false, false), u32::MAX).unwrap().search.report();
         assert_eq!(verdict(&plain).is_ok(), RIGHT.contains(system), "{system:?}: {plain:?}");
         let mut row = format!("| {system:?} | {}", plain.distinct);
         for (symmetry, por) in [(true, false), (false, true), (true, true)] {
-            match asked(system, reduced(symmetry, por), u32::MAX) {
+            match explored(system, reduced(symmetry, por), u32::MAX) {
                 Ok(asked) => {
                     let report = asked.search.report();
                     row += &format!(" | {}", report.distinct);
@@ -141,7 +141,7 @@ fn what_a_reduced_search_finds_is_a_run_that_breaks() {
     ];
     for (system, play) in systems {
         for (symmetry, por) in [(true, false), (false, true), (true, true)] {
-            let Ok(asked) = asked(&BROKEN[system], reduced(symmetry, por), u32::MAX) else { continue };
+            let Ok(asked) = explored(&BROKEN[system], reduced(symmetry, por), u32::MAX) else { continue };
             let property = asked.search.report().found.unwrap().property;
             assert!(play(&asked).contains(&property), "{:?}, {symmetry}, {por}", BROKEN[system]);
         }
@@ -151,10 +151,10 @@ fn what_a_reduced_search_finds_is_a_run_that_breaks() {
 #[test]
 fn depth_first_meets_the_same_states() {
     for system in RIGHT {
-        let plain = asked(system, Strategy::default(), u32::MAX).unwrap().search.report();
+        let plain = explored(system, Strategy::default(), u32::MAX).unwrap().search.report();
         for (symmetry, por) in [(false, false), (true, false), (false, true), (true, true)] {
             let strategy = Strategy { order: Order::Depth, symmetry, por, threads: 1 };
-            let Ok(asked) = asked(system, strategy, u32::MAX) else { continue };
+            let Ok(asked) = explored(system, strategy, u32::MAX) else { continue };
             let report = asked.search.report();
             assert_eq!(verdict(&report), verdict(&plain), "{system:?}, {symmetry}, {por}");
             if !por {
@@ -170,11 +170,11 @@ fn depth_first_ends_at_its_depth() {
     // Timers fire again and again: there is no end to it.
     let strategy = Strategy { order: Order::Depth, ..Strategy::default() };
     let raft: System = ("raft", &[], None);
-    let report = asked(&raft, strategy, 6).unwrap().search.report();
+    let report = explored(&raft, strategy, 6).unwrap().search.report();
     assert!(!report.finished && report.found.is_none() && report.depth == 6, "{report:?}");
     // What can break in four steps is found in ten.
     let paxos: System = ("paxos", &[("variant", 3), ("timeouts", 1)], None);
-    let found = asked(&paxos, strategy, 10).unwrap();
+    let found = explored(&paxos, strategy, 10).unwrap();
     assert!(played::<Paxos>(&found).contains(&"agreement"));
 }
 
@@ -182,21 +182,21 @@ fn depth_first_ends_at_its_depth() {
 fn random_walks_find_what_is_broken_and_prove_nothing() {
     let walks = |walks, seed| Strategy { order: Order::Random { walks, seed }, ..Strategy::default() };
     for system in [&BROKEN[0], &BROKEN[2], &BROKEN[10]] {
-        let asked_so = |seed| asked(system, walks(2_000, seed), 60).unwrap().search.report();
+        let asked_so = |seed| explored(system, walks(2_000, seed), 60).unwrap().search.report();
         let report = asked_so(7);
         assert!(report.found.is_some(), "{system:?}: {report:?}");
         assert_eq!(report, asked_so(7), "the same seed, the same walks");
     }
-    let found = asked(&BROKEN[0], walks(2_000, 1), 60).unwrap();
+    let found = explored(&BROKEN[0], walks(2_000, 1), 60).unwrap();
     assert!(played::<TCommit>(&found).contains(&"consistency"));
-    let right = asked(&RIGHT[2], walks(200, 1), u32::MAX).unwrap().search.report();
+    let right = explored(&RIGHT[2], walks(200, 1), u32::MAX).unwrap().search.report();
     assert!(!right.finished && right.found.is_none() && right.distinct <= 288, "{right:?}");
 }
 
 #[test]
 fn where_no_nodes_are_interchangeable_symmetry_is_refused() {
     let refused = |system: System, says: &str| {
-        let error = asked(&system, reduced(true, false), u32::MAX).err().unwrap();
+        let error = explored(&system, reduced(true, false), u32::MAX).err().unwrap();
         assert!(error.contains(says), "{error}");
     };
     refused(("chang-roberts", &[], None), "it does not say which of its nodes are interchangeable");

@@ -6,7 +6,7 @@ use lightcone_models::{Asked, Question, find};
 /// A system: its model, what is set, what is watched alone, and when it is given up.
 type System = (&'static str, &'static [(&'static str, u64)], Option<&'static str>, Limits);
 
-fn asked(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limits, threads: u16) -> Asked {
+fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limits, threads: u16) -> Asked {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let strategy = Strategy { threads, ..Strategy::default() };
     let property = property.map(str::to_owned);
@@ -44,9 +44,9 @@ fn however_many_threads_there_are_the_report_is_the_same() {
         ("2pc", &[("variant", 1)], None, all),
     ];
     for &(model, set, property, limits) in systems {
-        let alone = report(asked(model, set, property, limits, 1), u64::MAX);
+        let alone = report(search(model, set, property, limits, 1), u64::MAX);
         for (threads, slice) in [(2, u64::MAX), (5, 3_000)] {
-            let together = report(asked(model, set, property, limits, threads), slice);
+            let together = report(search(model, set, property, limits, threads), slice);
             assert_eq!(together, alone, "{model} {set:?} on {threads} threads");
         }
     }

@@ -357,7 +357,7 @@ impl Monitor<LastWriteWins> for LaterWriteKept {
         }
         for (key, (count, stamp, value)) in &client.written {
             let times = self.0.or_default(key.clone());
-            let before = times.told(seen.event, *count, &(*stamp, value.clone()));
+            let before = times.acknowledged(seen.event, *count, &(*stamp, value.clone()));
             if let Some(((earlier, first), event)) = before.filter(|((earlier, _), _)| earlier > stamp) {
                 let text = format!(
                     "{key}={first} was acknowledged before {key}={value} was asked for, and is stamped {}, later than {}: \

@@ -151,10 +151,10 @@ impl Protocol for Stopwatch {
             }
             Event::Message { from, msg: &Msg::Query(op) } => ctx.send(from, Msg::Answer(op)),
             Event::Message { from, msg: &Msg::Answer(op) } => self.measure(state, from, op, ctx),
-            Event::Message { msg: &Msg::Resolved(op, ret), .. } => self.told(state, op, ret, ctx),
+            Event::Message { msg: &Msg::Resolved(op, ret), .. } => self.on_answer(state, op, ret, ctx),
             Event::Timer(()) => {
                 let id = state.calls.current().map(|call| call.id);
-                id.into_iter().for_each(|id| self.told(state, id, Ret::Silence, ctx));
+                id.into_iter().for_each(|id| self.on_answer(state, id, Ret::Silence, ctx));
             }
         }
     }
@@ -207,7 +207,7 @@ impl Stopwatch {
         }
     }
 
-    fn told(&self, state: &mut State, op: OpId, ret: Ret, ctx: &mut Ctx<'_, Stopwatch>) {
+    fn on_answer(&self, state: &mut State, op: OpId, ret: Ret, ctx: &mut Ctx<'_, Stopwatch>) {
         if state.calls.current().is_some_and(|call| call.id == op) {
             state.calls.finish();
             ctx.cancel(());

@@ -349,7 +349,7 @@ impl Monitor<TrueTime> for ExternalConsistency {
             self.0.begins(node);
         }
         let Some((s, Commit(name))) = &client.last else { return };
-        let before = self.0.told(seen.event, client.acknowledged, &(s.0, name.clone()));
+        let before = self.0.acknowledged(seen.event, client.acknowledged, &(s.0, name.clone()));
         if let Some(((earlier, first), event)) = before.filter(|((earlier, _), _)| *earlier >= s.0) {
             let text = format!(
                 "{first} was acknowledged before {name} began, and has the timestamp {}, not less than {}.",

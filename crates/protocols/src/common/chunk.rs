@@ -221,8 +221,10 @@ macro_rules! protocols {
                     ))))
                 }
 
-                pub(super) const ENTRY: ProtocolEntry =
-                    ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::CHAPTER);
+                pub(super) const ENTRY: ProtocolEntry = ProtocolEntry {
+                    summary: <$protocol>::SUMMARY,
+                    ..ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::CHAPTER)
+                };
 
                 pub(super) static CHUNK: Chunk = Chunk::new(ENTRY.name, false, || Box::pin($chunk()));
             }

@@ -58,7 +58,7 @@ impl<T: Clone + PartialOrd> RealTime<T> {
 
     /// A client has been told of so many operations, and of the last one this. The greatest of what had been acknowledged
     /// when that one began, if it has only now been told of it.
-    pub fn told(&mut self, event: EventId, told: u32, last: &T) -> Option<(T, EventId)> {
+    pub fn acknowledged(&mut self, event: EventId, told: u32, last: &T) -> Option<(T, EventId)> {
         let client = self.of(event.node);
         if told <= client.told {
             return None;
@@ -94,10 +94,10 @@ mod tests {
         let mut times = RealTime::default();
         times.begins(one);
         times.begins(two);
-        assert_eq!(times.told(at(one, 2), 1, &7), None);
-        assert_eq!(times.told(at(two, 2), 1, &3), None, "it had begun before");
+        assert_eq!(times.acknowledged(at(one, 2), 1, &7), None);
+        assert_eq!(times.acknowledged(at(two, 2), 1, &3), None, "it had begun before");
         times.begins(two);
-        assert_eq!(times.told(at(two, 4), 2, &5), Some((7, at(one, 2))));
-        assert_eq!(times.told(at(two, 5), 2, &5), None, "it was told of that before");
+        assert_eq!(times.acknowledged(at(two, 4), 2, &5), Some((7, at(one, 2))));
+        assert_eq!(times.acknowledged(at(two, 5), 2, &5), None, "it was told of that before");
     }
 }

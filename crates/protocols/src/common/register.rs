@@ -281,7 +281,9 @@ where
         }
         for (key, told) in &client.told {
             let times = self.0.or_default(key.clone());
-            let Some((Some((latest, value)), event)) = times.told(seen.event, told.count, &told.value) else {
+            let Some((Some((latest, value)), event)) =
+                times.acknowledged(seen.event, told.count, &told.value)
+            else {
                 continue;
             };
             if told.is_read && told.value.as_ref().is_none_or(|(version, _)| *version < latest) {

@@ -22,7 +22,6 @@
 //!
 //! What the chain is for (`chain`, `corfu`) is no part of this protocol. Machi also copies data to servers that join.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use lightcone_sim::alone::Local;
@@ -31,7 +30,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -105,7 +104,7 @@ pub enum State {
     /// A server: who has answered since it last looked, and what each keeps.
     Server(Map<NodeId, Projection>),
     /// A client: its calls without an answer.
-    Client(BTreeSet<OpId>),
+    Client(Set<OpId>),
 }
 
 /// What nodes send one another.
@@ -244,7 +243,7 @@ impl Protocol for Humming {
 
     fn boot(&self, ctx: &mut Ctx<'_, Humming>) -> State {
         if ctx.me().is_client() {
-            return State::Client(BTreeSet::new());
+            return State::Client(Set::new());
         }
         self.ask(ctx);
         State::Server(Map::new())
@@ -363,9 +362,9 @@ impl Explored for Humming {
         };
         let works =
             |kept: &&Projection| !kept.chain.is_empty() && kept.chain.iter().all(|node| serves(node, kept));
-        let mut working: BTreeSet<&Projection> =
-            disks.iter().map(|(_, disk)| &disk.kept).filter(works).collect();
-        match (working.pop_first(), working.pop_first()) {
+        let working: Set<&Projection> = disks.iter().map(|(_, disk)| &disk.kept).filter(works).collect();
+        let mut working = working.iter();
+        match (working.next(), working.next()) {
             (Some(one), Some(other)) => Err(Broken {
                 property: ONE_CHAIN,
                 text: format!("There are two chains: {one}, and {other}."),

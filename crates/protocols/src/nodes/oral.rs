@@ -141,7 +141,7 @@ impl Oral {
         let decision =
             if ctx.me() == COMMANDER { self.params.order } else { self.taken(general, &[COMMANDER], ctx) };
         general.decision = Some(decision);
-        ctx.note(|| match told(general) {
+        ctx.note(|| match orders(general) {
             _ if general.has_ordered => format!("I {decision}, as I ordered."),
             (0, 0) => format!("Nobody told me anything: I {decision}."),
             (attack, retreat) => {
@@ -152,7 +152,7 @@ impl Oral {
 }
 
 /// How often a general was told to attack, and to retreat.
-fn told(general: &General) -> (usize, usize) {
+fn orders(general: &General) -> (usize, usize) {
     let attack = general.heard.values().filter(|&&value| value == Order::Attack).count();
     (attack, general.heard.len() - attack)
 }

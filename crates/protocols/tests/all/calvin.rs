@@ -1,6 +1,6 @@
 //! Calvin in stories: first the order, then the work.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -38,10 +38,10 @@ fn took(story: &Story) -> Ns {
 #[test]
 fn the_order_is_agreed_on_first_and_one_slow_sequencer_delays_all() {
     let story = play::<Calvin>(example::<Calvin>("A transfer between two groups"));
-    assert_eq!(told(&story), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
+    assert_eq!(answers(&story), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
     assert!(took(&story) < Ns::ms(100), "{}", took(&story));
     let both = play::<Calvin>(example::<Calvin>("Two transfers at once"));
-    assert_eq!(told(&both)[1..], ["r x 10, r y 2, w x 3, w y 9", "r x 3, r y 9, w x 2, w y 10"]);
+    assert_eq!(answers(&both)[1..], ["r x 10, r y 2, w x 3, w y 9", "r x 3, r y 9, w x 2, w y 10"]);
     let slow = play::<Calvin>(example::<Calvin>("One slow sequencer delays all"));
     assert!(took(&slow) > Ns::ms(150), "{}", took(&slow));
     for story in [story, both, slow] {
@@ -55,7 +55,7 @@ fn a_transaction_that_is_not_known_as_a_whole_is_refused() {
     for op in ["txn r x, wait 10ms, w x +1", "txn r t*"] {
         scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None });
     }
-    let answers = told(&play::<Calvin>(scenario));
+    let answers = answers(&play::<Calvin>(scenario));
     assert!(answers[0].contains("known as a whole") && answers[1].contains("name its items"), "{answers:?}");
 }
 
@@ -67,7 +67,7 @@ fn whatever_happens_it_is_strictly_serializable() {
         if seed % 4 == 0 {
             assert_eq!(holds(&story, Data::ListAppend, Model::StrictSerializable), Some(true), "{seed}");
         }
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
         assert!(last > 0, "{seed}: nobody reads any more");
     }
 }
@@ -84,5 +84,5 @@ fn servers_that_run_batches_as_they_come_disagree() {
 fn a_transaction_that_only_gives_up_has_given_up() {
     let op = Action::Op { client: NodeId::client(0), op: "txn abort".to_owned(), node: None };
     let story = play::<Calvin>(with_script(quiet::<Calvin>(), [(Ns::ms(100), op)]));
-    assert_eq!(told(&story), ["aborted: it gave up"]);
+    assert_eq!(answers(&story), ["aborted: it gave up"]);
 }

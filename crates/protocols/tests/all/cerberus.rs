@@ -1,6 +1,6 @@
 //! Cerberus in stories: what somebody did in one store and then in another is seen in this order.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -14,7 +14,7 @@ const POSTS: &str = "Ann blocks somebody who is just looking, and then posts";
 const LOOKS: &str = "Ann looks, and whoever she has blocked wants to write";
 
 fn last(story: &Story) -> String {
-    told(story).pop().unwrap()
+    answers(story).pop().unwrap()
 }
 
 /// Transactions about one entity, in trouble of all kinds. Every element is appended once.
@@ -37,7 +37,7 @@ fn troubled(seed: u64, variant: &str) -> Scenario {
 #[test]
 fn who_is_blocked_sees_the_post_only_with_the_block() {
     let story = play::<Cerberus>(example::<Cerberus>(POSTS));
-    assert_eq!(last(&story), "r ann1 1, r ann2 7", "{:?}", told(&story));
+    assert_eq!(last(&story), "r ann1 1, r ann2 7", "{:?}", answers(&story));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
     assert_eq!(story.said("newer").len(), 1);
     let unchecked = play::<Cerberus>(with(example::<Cerberus>(POSTS), "variant", "unchecked"));
@@ -48,7 +48,7 @@ fn who_is_blocked_sees_the_post_only_with_the_block() {
 #[test]
 fn nobody_writes_behind_a_readers_back() {
     let story = play::<Cerberus>(example::<Cerberus>(LOOKS));
-    assert_eq!(last(&story), "aborted: not ann1 <= 0", "{:?}", told(&story));
+    assert_eq!(last(&story), "aborted: not ann1 <= 0", "{:?}", answers(&story));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
     let forgetful = play::<Cerberus>(with(example::<Cerberus>(LOOKS), "variant", "forget-readers"));
     assert_eq!(last(&forgetful), "r ann1 nil, w ann2 7");
@@ -58,7 +58,7 @@ fn nobody_writes_behind_a_readers_back() {
 #[test]
 fn a_client_that_crashes_after_its_write_is_in_nobodys_way() {
     let story = play::<Cerberus>(example::<Cerberus>("The client crashes before the keeper has heard"));
-    assert_eq!(last(&story), "r ann1 1, r ann2 nil", "{:?}", told(&story));
+    assert_eq!(last(&story), "r ann1 1, r ann2 nil", "{:?}", answers(&story));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
 }
 
@@ -70,7 +70,7 @@ fn a_transaction_is_about_one_entity_and_writes_one_item() {
     ] {
         let op = Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
         let story = play::<Cerberus>(with_script(quiet::<Cerberus>(), [(Ns::ms(200), op)]));
-        assert_eq!(told(&story), [why]);
+        assert_eq!(answers(&story), [why]);
     }
 }
 
@@ -84,7 +84,7 @@ fn whatever_happens_causes_come_first_and_that_is_not_serializable() {
             assert_eq!(holds(&story, Data::ListAppend, Model::TransactionalCausal), Some(true), "{seed}");
             skewed += u32::from(holds(&story, Data::ListAppend, Model::Serializable) == Some(false));
         }
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
         assert!(last > 0, "{seed}: nobody reads any more");
     }
     println!("{skewed} runs are not serializable");

@@ -7,7 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-use crate::registers::{cut, is, op, told};
+use crate::registers::{answers, cut, is, op};
 use crate::story::*;
 
 const D: NodeId = NodeId::server(3);
@@ -34,7 +34,7 @@ fn answered(story: &Story, call: usize) -> Option<Ns> {
 fn a_write_visits_each_server_once_and_the_tail_answers() {
     let script = [op(500, C1, "put x 1", A), op(600, C2, "get x", C)];
     let story = play::<Chain>(with_script(quiet::<Chain>(), script));
-    assert_eq!(told(&story), ["ok", "1"]);
+    assert_eq!(answers(&story), ["ok", "1"]);
     // Every message takes 10 ms: to the head, through three servers, and to the client.
     assert_eq!((answered(&story, 0), answered(&story, 1)), (Some(Ns::ms(540)), Some(Ns::ms(620))));
     assert_eq!(story.said("Forward"), [(A, "x=1".to_owned()), (B, "x=1".to_owned())]);
@@ -57,7 +57,7 @@ fn whoever_crashes_the_chain_is_mended_and_the_write_under_way_is_done() {
         let story = play::<Chain>(with_script(quiet::<Chain>(), script));
         assert_eq!(story.findings(), [""; 0]);
         assert_eq!(roles(&story, Ns::ms(2_400)), after, "{node} crashes");
-        assert_eq!(told(&story)[1], "1", "{node} crashes");
+        assert_eq!(answers(&story)[1], "1", "{node} crashes");
     }
 }
 
@@ -73,7 +73,7 @@ fn who_comes_back_is_the_new_tail_and_answers_when_it_has_everything() {
     let story = play::<Chain>(with_script(quiet::<Chain>(), script));
     assert_eq!(story.findings(), [""; 0]);
     assert_eq!(roles(&story, Ns::s(3)), [Some("tail"), Some("head"), Some("middle")]);
-    assert_eq!(told(&story), ["ok", "ok", "2"]);
+    assert_eq!(answers(&story), ["ok", "ok", "2"]);
 }
 
 #[test]
@@ -86,9 +86,9 @@ fn a_tail_that_is_only_cut_off_stops_answering_before_it_is_replaced() {
     ];
     let scenario = with_script(quiet::<Chain>(), script);
     let story = play::<Chain>(scenario.clone());
-    assert_eq!(told(&story), ["ok", "ok", "refused: I may have been replaced"]);
+    assert_eq!(answers(&story), ["ok", "ok", "refused: I may have been replaced"]);
     let story = play::<Chain>(with(scenario, "lease", 0));
-    assert_eq!((told(&story)[2].as_str(), story.broken()), ("1", vec!["no stale read"]));
+    assert_eq!((answers(&story)[2].as_str(), story.broken()), ("1", vec!["no stale read"]));
 }
 
 #[test]
@@ -102,11 +102,11 @@ fn with_craq_a_server_asks_the_tail_about_a_dirty_version() {
     let scenario = with(with_script(quiet::<Chain>(), script), "reads", "any");
     let story = play::<Chain>(scenario.clone());
     // The head has x=2, and the tail does not.
-    assert_eq!(told(&story), ["ok", "ok", "1", "2"]);
+    assert_eq!(answers(&story), ["ok", "ok", "1", "2"]);
     assert_eq!(story.said("Which"), [(A, "x?".to_owned())]);
     assert_eq!(answered(&story, 3), Some(Ns::ms(920)), "a clean version costs no question");
     let story = play::<Chain>(with(scenario, "variant", "dirty-reads"));
-    assert_eq!(told(&story), ["ok", "ok", "2", "2"]);
+    assert_eq!(answers(&story), ["ok", "ok", "2", "2"]);
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn the_last_server_with_all_data_stays_in_the_chain() {
     let mut scenario = with_script(quiet::<Chain>(), script);
     scenario.until = Ns::s(6);
     let story = play::<Chain>(scenario);
-    assert_eq!((told(&story), story.findings()), (vec!["ok".to_owned(), "1".to_owned()], vec![]));
+    assert_eq!((answers(&story), story.findings()), (vec!["ok".to_owned(), "1".to_owned()], vec![]));
 }
 
 /// Three clients without a pause, in all trouble.
@@ -147,7 +147,8 @@ fn in_all_trouble_clients_see_one_copy() {
         assert_ne!(linearizable, Some(false), "seed {seed}");
         judged += u64::from(linearizable.is_some());
         let late = (0..story.answers().len()).filter(|&call| {
-            answered(&story, call).is_some_and(|at| at > CALM + Ns::s(4)) && told(&story)[call] != "no answer"
+            answered(&story, call).is_some_and(|at| at > CALM + Ns::s(4))
+                && answers(&story)[call] != "no answer"
         });
         assert!(late.count() >= 3, "seed {seed}: {:?}", roles(&story, Ns::s(9)));
     }

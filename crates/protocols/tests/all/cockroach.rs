@@ -1,6 +1,6 @@
 //! CockroachDB's transactions in stories: serializable, with clocks that differ.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::shared_log::longer;
 use crate::story::*;
 use crate::transactions::holds;
@@ -42,7 +42,7 @@ fn the_examples_show_what_their_titles_say() {
     let story = |title: &str| {
         let story = play::<Cockroach>(example::<Cockroach>(title));
         assert!(story.broken().is_empty(), "{title}: {:?}", story.findings());
-        told(&story)
+        answers(&story)
     };
     assert_eq!(story("Money moves between two ranges"), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
     assert_eq!(story("Uncertain: the reader's clock is behind"), ["w x 1", "r x 1"]);
@@ -61,7 +61,7 @@ fn whatever_happens_it_is_serializable_and_it_need_not_be_strictly_so() {
             assert_eq!(holds(&story, Data::ListAppend, Model::Serializable), Some(true), "{seed}");
         }
         // They are often in each other's way, and then it takes a while.
-        let reads = |story: &Story| told(story).iter().rev().take(12).any(|answer| answer.contains("r "));
+        let reads = |story: &Story| answers(story).iter().rev().take(12).any(|answer| answer.contains("r "));
         let goes_on = reads(&story) || reads(&play::<Cockroach>(longer(story.session().scenario())));
         assert!(goes_on, "{seed}: nobody reads any more");
     }
@@ -84,7 +84,7 @@ fn each_item_alone_is_linearizable_while_clocks_keep_to_their_bound() {
     println!("clocks beyond the bound: {beyond:?}");
     assert!(beyond.is_some());
     let late = example::<Cockroach>("Uncertain: the reader's clock is behind");
-    assert_eq!(told(&play::<Cockroach>(with(late, "variant", "no-uncertainty"))), ["w x 1", "r x nil"]);
+    assert_eq!(answers(&play::<Cockroach>(with(late, "variant", "no-uncertainty"))), ["w x 1", "r x nil"]);
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn an_answer_to_what_was_asked_before_it_began_again_commits_nothing() {
     ];
     let story = play::<Cockroach>(with_script(scenario, script));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
-    assert_eq!(told(&story).last().map(String::as_str), Some("r x 51, r y 11"), "{:?}", told(&story));
+    assert_eq!(answers(&story).last().map(String::as_str), Some("r x 51, r y 11"), "{:?}", answers(&story));
 }
 
 #[test]
@@ -145,7 +145,12 @@ fn what_the_next_leader_writes_is_seen_at_once_by_whoever_has_a_slow_clock() {
         op(110, 0, "txn w x 2"),
     ];
     let story = play::<Cockroach>(with_script(scenario, script.into_iter().chain(reads)));
-    assert_eq!(holds(&story, Data::RwRegister, Model::StrictSerializable), Some(true), "{:?}", told(&story));
+    assert_eq!(
+        holds(&story, Data::RwRegister, Model::StrictSerializable),
+        Some(true),
+        "{:?}",
+        answers(&story)
+    );
 }
 
 #[test]
@@ -167,7 +172,7 @@ fn a_second_leader_knows_that_somebody_may_have_read() {
             holds(&story, Data::RwRegister, Model::Serializable),
             Some(true),
             "{seed}: {:?}",
-            told(&story)
+            answers(&story)
         );
     }
 }

@@ -9,7 +9,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-use crate::registers::{cut, told};
+use crate::registers::{answers, cut};
 use crate::shared_log::served_at_last;
 use crate::story::*;
 
@@ -39,7 +39,7 @@ fn entries(story: &Story, node: NodeId) -> Vec<String> {
 #[test]
 fn a_client_gets_a_position_and_writes_there_itself() {
     let story = play::<Corfu>(with_script(quiet::<Corfu>(), [op(500, C1, "put x 1"), op(700, C2, "get x")]));
-    assert_eq!(told(&story), ["ok", "1"]);
+    assert_eq!(answers(&story), ["ok", "1"]);
     // Round trips of 20 ms: one for the position, one for each of three copies, and one to play the log.
     assert_eq!(answered(&story, 0), Some(Ns::ms(600)));
     for node in [B, C, D] {
@@ -55,14 +55,14 @@ fn a_hole_is_filled_and_who_comes_late_needs_another_position() {
     let crash = (Ns::ms(515), Action::Crash { node: C1 });
     let story = play::<Corfu>(with_script(quiet::<Corfu>(), script.clone().into_iter().chain([crash])));
     assert_eq!(
-        (told(&story)[1].as_str(), entries(&story, D)),
+        (answers(&story)[1].as_str(), entries(&story, D)),
         ("ok", vec!["1: junk".into(), "2: x=2".into()])
     );
     let pause =
         [(Ns::ms(515), Action::Pause { node: C1, vm: false }), (Ns::s(1), Action::Resume { node: C1 })];
     let scenario = with_script(quiet::<Corfu>(), script.into_iter().chain(pause));
     let story = play::<Corfu>(scenario.clone());
-    assert_eq!((told(&story), story.findings()), (vec!["ok".to_owned(); 2], vec![]));
+    assert_eq!((answers(&story), story.findings()), (vec!["ok".to_owned(); 2], vec![]));
     assert_eq!(entries(&story, D), ["1: junk", "2: x=2", "3: x=1"]);
     let story = play::<Corfu>(with(scenario, "variant", "overwrite"));
     assert_eq!(story.broken(), ["one command a slot"]);
@@ -81,7 +81,7 @@ fn whoever_crashes_a_client_seals_the_rest_and_makes_a_new_projection() {
         scenario.until = Ns::s(6);
         let story = play::<Corfu>(scenario);
         assert_eq!(
-            (told(&story), story.findings()),
+            (answers(&story), story.findings()),
             (vec!["ok".into(), "12".into(), "ok".into()], vec![]),
             "{node}"
         );
@@ -100,8 +100,8 @@ fn a_sequencer_that_was_replaced_misleads_who_only_asks_it() {
     ];
     let mut scenario = with_script(quiet::<Corfu>(), script);
     scenario.until = Ns::s(5);
-    assert_eq!(told(&play::<Corfu>(scenario.clone())), ["ok", "nothing yet", "ok"]);
-    assert_eq!(told(&play::<Corfu>(with(scenario, "reads", "sequencer"))), ["ok", "1", "ok"]);
+    assert_eq!(answers(&play::<Corfu>(scenario.clone())), ["ok", "nothing yet", "ok"]);
+    assert_eq!(answers(&play::<Corfu>(with(scenario, "reads", "sequencer"))), ["ok", "1", "ok"]);
 }
 
 /// Who asks which server for its chain, and what it hears.
@@ -113,7 +113,7 @@ fn chains(mode: &str, until: u64) -> (Vec<String>, Vec<&'static str>) {
     let mut scenario = with(with_script(quiet::<Humming>(), script), "mode", mode);
     scenario.until = Ns::s(5);
     let story = play::<Humming>(scenario);
-    (told(&story), story.broken())
+    (answers(&story), story.broken())
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn troubled(seed: u64) -> Scenario {
 }
 
 fn is_linearizable(story: &Story) -> Option<bool> {
-    let told = runs::told(story.session(), Key::end_of(story.session().scenario().until));
+    let told = runs::history_of(story.session(), Key::end_of(story.session().scenario().until));
     let budget = Budget { steps: 200_000, ..Budget::default() };
     let question = Question { models: vec![Model::Linearizable], budget, ..Question::all(Data::Kv) };
     judge(&told.history, &question).expect("its words are those of histories").verdicts[0].1.holds()

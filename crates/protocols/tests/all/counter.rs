@@ -20,7 +20,7 @@ fn two_at_once() -> Scenario {
     scenario
 }
 
-fn told(scenario: Scenario) -> Vec<Option<String>> {
+fn answers(scenario: Scenario) -> Vec<Option<String>> {
     play::<Counter>(scenario).answers()
 }
 
@@ -43,7 +43,7 @@ fn what_arrives_at_once_is_handled_one_after_the_other() {
 fn the_order_of_arrival_decides_what_is_told() {
     let mut scenario = two_at_once();
     scenario.push(Ns::ms(119), Action::Deliver { message: MsgId::new(NodeId::client(1), 1) });
-    assert_eq!(told(scenario), some(["5", "2"]));
+    assert_eq!(answers(scenario), some(["5", "2"]));
 }
 
 #[test]

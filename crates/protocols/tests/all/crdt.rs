@@ -1,7 +1,5 @@
 //! Replicated data types in stories: what the three forms and the laws of merging promise, and what happens without them.
 
-use std::collections::BTreeSet;
-
 use crate::story::*;
 use lightcone_protocols::avoiding_consensus::crdt::data::Type;
 use lightcone_protocols::avoiding_consensus::crdt::replica::Replica;
@@ -9,6 +7,7 @@ use lightcone_protocols::avoiding_consensus::crdt::{Crdt, Op, Params};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 
 const CONVERGENCE: &str = "strong convergence";
@@ -126,7 +125,7 @@ fn replicas(kind: Type, ops: &[&str], seed: u64) -> [Replica; 3] {
 
 fn merged(kind: Type, one: &Replica, other: &Replica) -> Replica {
     let mut merged = one.clone();
-    assert!(merged.merge(kind, &other.news(BTreeSet::new())));
+    assert!(merged.merge(kind, &other.news(Set::new())));
     merged
 }
 

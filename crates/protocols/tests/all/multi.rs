@@ -155,7 +155,7 @@ fn troubled(seed: u64) -> Scenario {
 }
 
 fn is_linearizable(story: &Story) -> Option<bool> {
-    let told = runs::told(story.session(), Key::end_of(Ns::s(7)));
+    let told = runs::history_of(story.session(), Key::end_of(Ns::s(7)));
     let budget = Budget { steps: 200_000, ..Budget::default() };
     let question = Question { models: vec![Model::Linearizable], budget, ..Question::all(Data::Kv) };
     judge(&told.history, &question).expect("its words are those of histories").verdicts[0].1.holds()

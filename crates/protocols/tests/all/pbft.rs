@@ -7,7 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Entry, How, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-use crate::registers::{is, op, told};
+use crate::registers::{answers, is, op};
 use crate::shared_log::served_at_last;
 use crate::story::*;
 
@@ -40,7 +40,7 @@ fn executed(story: &Story, node: NodeId) -> Vec<String> {
 #[test]
 fn a_request_takes_three_phases_and_five_delays() {
     let story = play::<Pbft>(with_script(calm(4), [op(500, C1, "put x 1", A)]));
-    assert_eq!((told(&story), answered(&story, 0)), (vec!["ok".to_owned()], Some(Ns::ms(550))));
+    assert_eq!((answers(&story), answered(&story, 0)), (vec!["ok".to_owned()], Some(Ns::ms(550))));
     let count = |kind| story.said(kind).len();
     // With n replicas: n - 1, (n - 1)², n (n - 1) and n messages.
     let counts = ["PrePrepare", "Prepare", "Commit", "Reply", "Status"].map(count);
@@ -55,7 +55,7 @@ fn a_primary_that_lies_or_is_silent_is_replaced_and_the_request_is_executed_once
     for script in [lying, vec![(Ns::ms(400), silent)], vec![(Ns::ms(400), Action::Crash { node: A })]] {
         let script = script.into_iter().chain([op(500, C1, "append x 1", A), op(2_000, C1, "get x", B)]);
         let story = play::<Pbft>(with_script(calm(4), script));
-        assert_eq!((told(&story), story.findings()), (vec!["ok".to_owned(), "1".to_owned()], vec![]));
+        assert_eq!((answers(&story), story.findings()), (vec!["ok".to_owned(), "1".to_owned()], vec![]));
         assert_eq!(story.role(B, Ns::s(2)), Some("primary"));
         assert_eq!(executed(&story, C), executed(&story, D));
     }
@@ -97,8 +97,8 @@ fn a_client_believes_what_two_replicas_say_and_not_what_one_says() {
         latency: Some(lightcone_sim::scenario::Latency::Constant(Ns::ms(1))),
         ..lightcone_sim::scenario::LinkSpec::usual(D, C1)
     }];
-    assert_eq!(told(&play::<Pbft>(scenario.clone())), ["ok", "1"]);
-    assert_eq!(told(&play::<Pbft>(with(scenario, "variant", "first-reply"))), ["ok", "7"]);
+    assert_eq!(answers(&play::<Pbft>(scenario.clone())), ["ok", "1"]);
+    assert_eq!(answers(&play::<Pbft>(with(scenario, "variant", "first-reply"))), ["ok", "7"]);
 }
 
 /// Three clients without a pause, in all trouble; and one replica that lies at random, to the end.

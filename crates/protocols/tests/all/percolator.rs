@@ -1,6 +1,6 @@
 //! Percolator in stories: a client commits by itself, and others finish what it has left when it crashes.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -35,11 +35,11 @@ fn troubled(seed: u64, variant: &str) -> Scenario {
 fn a_forgotten_transaction_is_rolled_back_before_its_commit_point_and_forward_after_it() {
     let back =
         play::<Percolator>(example::<Percolator>("The client crashes before the commit point: rolled back"));
-    assert_eq!(told(&back).last().map(String::as_str), Some("r x 10, r y 2"));
+    assert_eq!(answers(&back).last().map(String::as_str), Some("r x 10, r y 2"));
     let forward = play::<Percolator>(example::<Percolator>(
         "The client crashes after the commit point: rolled forward",
     ));
-    assert_eq!(told(&forward).last().map(String::as_str), Some("r x 3, r y 9"));
+    assert_eq!(answers(&forward).last().map(String::as_str), Some("r x 3, r y 9"));
     assert!(back.broken().is_empty() && forward.broken().is_empty());
 }
 
@@ -68,7 +68,7 @@ fn whatever_happens_it_is_snapshot_isolation_and_sometimes_no_more() {
             judged += 1;
             skewed += u32::from(holds(&story, Data::ListAppend, Model::Serializable) == Some(false));
         }
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
         assert!(last > 0, "{seed}: nobody reads any more");
     }
     println!("{skewed} of {judged} are not serializable");

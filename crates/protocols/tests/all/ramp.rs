@@ -1,6 +1,6 @@
 //! RAMP in stories: readers see all of a transaction or nothing, and wait for nobody.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use lightcone_protocols::avoiding_consensus::ramp::Ramp;
 use lightcone_sim::ids::NodeId;
@@ -24,11 +24,11 @@ fn troubled(seed: u64, algorithm: &str, variant: &str) -> Scenario {
 fn who_sees_half_of_a_transaction_fetches_the_rest() {
     for algorithm in ["fast", "small"] {
         let story = play::<Ramp>(with(example::<Ramp>(BETWEEN), "algorithm", algorithm));
-        assert_eq!(told(&story), ["w x 1, w y 1", "r x 1, r y 1"], "{algorithm}");
+        assert_eq!(answers(&story), ["w x 1, w y 1", "r x 1, r y 1"], "{algorithm}");
         assert!(story.broken().is_empty(), "{:?}", story.findings());
     }
     let story = play::<Ramp>(with(example::<Ramp>(BETWEEN), "variant", "one-round"));
-    assert_eq!(told(&story), ["w x 1, w y 1", "r x 1, r y nil"]);
+    assert_eq!(answers(&story), ["w x 1, w y 1", "r x 1, r y nil"]);
     assert_eq!(story.broken(), [ATOMIC_READS]);
 }
 
@@ -51,7 +51,7 @@ fn whatever_happens_nobody_reads_half_of_a_transaction() {
         let algorithm = ["fast", "small"][seed as usize % 2];
         let story = play::<Ramp>(troubled(seed, algorithm, "correct"));
         assert!(story.broken().is_empty(), "{seed} {algorithm}: {:?}", story.findings());
-        let late = told(&story).into_iter().rev().take(12);
+        let late = answers(&story).into_iter().rev().take(12);
         assert!(
             late.into_iter().any(|answer| answer.contains(" x ") || answer.contains(" y ")),
             "{seed}: nobody is answered any more"
@@ -81,5 +81,5 @@ fn a_reader_waits_for_no_writer() {
     let groups = vec![vec![A, B, NodeId::client(1)], vec![NodeId::client(0)]];
     let cut = (Ns::ms(131), Action::Partition { groups, until: None, one_way: false });
     let story = play::<Ramp>(with_script(scenario, [cut, op(200, 1, "txn r x, r y")]));
-    assert_eq!(told(&story), ["nothing yet", "r x 1, r y 1"]);
+    assert_eq!(answers(&story), ["nothing yet", "r x 1, r y 1"]);
 }

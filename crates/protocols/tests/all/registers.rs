@@ -21,7 +21,7 @@ const NONE: [u64; 0] = [];
 /// Whether what clients were told is as a model allows; `None`: it takes too long to find out.
 pub(crate) fn is(story: &Story, model: Model) -> Option<bool> {
     let session = story.session();
-    let told = runs::told(session, Key::end_of(session.scenario().until));
+    let told = runs::history_of(session, Key::end_of(session.scenario().until));
     let budget = Budget { steps: 200_000, ..Budget::default() };
     let question = Question { models: vec![model], budget, ..Question::all(Data::RegisterMap) };
     let report = judge(&told.history, &question).expect("its words are those of histories");
@@ -56,7 +56,7 @@ pub(crate) fn cut(from: u64, groups: [&[NodeId]; 2], until: u64) -> (Ns, Action)
 }
 
 /// What clients were told, in the order of their calls.
-pub(crate) fn told(story: &Story) -> Vec<String> {
+pub(crate) fn answers(story: &Story) -> Vec<String> {
     story.answers().into_iter().map(|answer| answer.unwrap_or_else(|| "nothing yet".to_owned())).collect()
 }
 
@@ -81,9 +81,9 @@ fn who_cannot_reach_the_only_copy_can_do_nothing() {
         op(2_100, C2, "get x", B),
     ];
     let story = play::<Single>(with_script(quiet::<Single>(), script.clone()));
-    assert_eq!(told(&story), ["ok", "no answer", "1"]);
+    assert_eq!(answers(&story), ["ok", "no answer", "1"]);
     let story = play::<Single>(with(with_script(quiet::<Single>(), script), "forward", false));
-    assert_eq!(told(&story), ["ok", "refused: ask A", "refused: ask A"]);
+    assert_eq!(answers(&story), ["ok", "refused: ask A", "refused: ask A"]);
 }
 
 // Primary and backups.
@@ -91,7 +91,7 @@ fn who_cannot_reach_the_only_copy_can_do_nothing() {
 #[test]
 fn asynchronous_backups_lose_what_was_acknowledged() {
     let story = play::<Backup>(example::<Backup>("A failover loses an acknowledged write"));
-    assert_eq!(told(&story), ["ok", "ok", "1", "1"]);
+    assert_eq!(answers(&story), ["ok", "ok", "1", "1"]);
     assert_eq!(story.broken(), ["no acknowledged write is lost", "no stale read"]);
     assert_eq!(is(&story, Model::Linearizable), Some(false));
     assert!(story.noted(A, "B has taken over: I throw away what only I have."));
@@ -118,7 +118,7 @@ fn while_one_backup_is_away_nobody_writes_synchronously_and_all_read() {
     ];
     let scenario = with(with_script(quiet::<Backup>(), script), "replication", "sync");
     let story = play::<Backup>(with(scenario, "failover", 0));
-    assert_eq!(told(&story), ["ok", "refused: C does not answer, and all must have it", "ok", "1"]);
+    assert_eq!(answers(&story), ["ok", "refused: C does not answer, and all must have it", "ok", "1"]);
 }
 
 #[test]
@@ -131,13 +131,13 @@ fn a_person_can_have_a_backup_take_over() {
     ];
     let scenario = with(with_script(quiet::<Backup>(), script), "failover", 0);
     let waiting = play::<Backup>(scenario.clone());
-    assert_eq!(told(&waiting), ["ok", "no answer", "no answer"]);
+    assert_eq!(answers(&waiting), ["ok", "no answer", "no answer"]);
     let trace = waiting.session().trace();
     let timers = (1..).map(|seq| TimerId { node: B, seq }).take_while(|id| trace.timer(*id).is_some());
     let timer = timers.last().expect("B waits for a sign of life");
     let story = play::<Backup>(with_script(scenario, [(Ns::s(2), Action::Fire { timer })]));
     assert_eq!((story.role(B, Ns::s(3)), story.role(C, Ns::s(3))), (Some("primary"), Some("backup")));
-    assert_eq!(told(&story), ["ok", "no answer", "1"]);
+    assert_eq!(answers(&story), ["ok", "no answer", "1"]);
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn reads_at_backups_that_lag_are_stale() {
     let mut scenario = with(with_script(quiet::<Backup>(), script), "reads", "any");
     scenario.network.links = example::<Backup>("Backups that lag behind answer reads").network.links;
     let story = play::<Backup>(scenario);
-    assert_eq!(told(&story), ["ok", "nil", "1"]);
+    assert_eq!(answers(&story), ["ok", "nil", "1"]);
     assert_eq!((is(&story, Model::Linearizable), is(&story, Model::Sequential)), (Some(false), Some(true)));
 }
 
@@ -169,10 +169,10 @@ fn quorum_registers_are_linearizable_whatever_happens() {
 #[test]
 fn without_write_back_a_read_tells_the_new_value_and_the_next_the_old_one() {
     let story = play::<Abd>(example::<Abd>("Without write-back: new, then old"));
-    assert_eq!(told(&story), ["ok", "ok", "2", "1"]);
+    assert_eq!(answers(&story), ["ok", "ok", "2", "1"]);
     assert_eq!((is(&story, Model::Linearizable), is(&story, Model::Sequential)), (Some(false), Some(true)));
     let story = play::<Abd>(example::<Abd>("The same with write-back"));
-    assert_eq!(told(&story), ["ok", "ok", "2", "2"]);
+    assert_eq!(answers(&story), ["ok", "ok", "2", "2"]);
     assert_eq!(is(&story, Model::Linearizable), Some(true));
 }
 
@@ -196,7 +196,7 @@ fn a_majority_goes_on_and_a_minority_cannot() {
         op(2_500, C1, "get x", A),
     ];
     let story = play::<Abd>(with_script(quiet::<Abd>(), script));
-    assert_eq!(told(&story), ["no answer", "2", "ok", "2"]);
+    assert_eq!(answers(&story), ["no answer", "2", "ok", "2"]);
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn an_old_question_that_comes_once_more_disturbs_nothing() {
     ];
     let mut scenario = with_script(quiet::<Abd>(), script);
     scenario.network.latency = Latency::Constant(Ns::ms(10));
-    assert_eq!(told(&play::<Abd>(scenario)), ["nil", "ok"]);
+    assert_eq!(answers(&play::<Abd>(scenario)), ["nil", "ok"]);
 }
 
 // Session guarantees.
@@ -240,7 +240,7 @@ fn with_all_four_guarantees_a_session_sees_what_fits_together() {
         story
     };
     assert_eq!(violated(500, Model::MrMwRywWfr, run), NONE);
-    for answer in told(&without(None, 1)) {
+    for answer in answers(&without(None, 1)) {
         answered += usize::from(answer != "no answer" && !answer.starts_with("refused"));
     }
     assert!(answered > 30);

@@ -1,6 +1,6 @@
 //! Sagas in stories: all steps are done in the end, or none is, and meanwhile others see a part of them.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::shared_log::longer;
 use crate::story::*;
 use lightcone_protocols::transactions::saga::Saga;
@@ -27,7 +27,7 @@ fn troubled(seed: u64, variant: &str) -> Scenario {
 #[test]
 fn a_step_that_fails_undoes_those_before_it() {
     let story = play::<Saga>(Saga::scenario(None));
-    assert_eq!(told(&story), ["booked", "undone"]);
+    assert_eq!(answers(&story), ["booked", "undone"]);
     let told = story.session().trace().messages();
     let undone = told.filter(|(id, _)| story.session().message(*id).is_some_and(|msg| msg.kind == "undone"));
     let mut undone: Vec<_> = undone.map(|(id, msg)| (msg.sent.0, id.node)).collect();
@@ -39,7 +39,7 @@ fn a_step_that_fails_undoes_those_before_it() {
 fn others_see_what_is_half_done() {
     let script = [ask(100, 0, "book no=D", None), ask(150, 1, "look", Some(B)), ask(400, 1, "look", Some(B))];
     let story = play::<Saga>(with_script(quiet::<Saga>(), script));
-    assert_eq!(told(&story), ["undone", "1 booking", "0 bookings"]);
+    assert_eq!(answers(&story), ["undone", "1 booking", "0 bookings"]);
 }
 
 #[test]
@@ -56,10 +56,10 @@ fn whatever_happens_each_saga_ends_and_is_done_or_undone() {
         assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
         // The last call of each client may still be under way, and a server that crashes late keeps them waiting.
         let is_settled = |story: &Story| {
-            let told = told(story);
+            let told = answers(story);
             told.len() > 6 && told.iter().filter(|answer| *answer == "nothing yet").count() <= 2
         };
         let settled = is_settled(&story) || is_settled(&play::<Saga>(longer(story.session().scenario())));
-        assert!(settled, "{seed}: {:?}", told(&story));
+        assert!(settled, "{seed}: {:?}", answers(&story));
     }
 }

@@ -1,6 +1,6 @@
 //! Independent shards in stories: each is a log of its own, and nobody holds a transaction on two of them together.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -25,9 +25,9 @@ const ACROSS: &[&str] = &["txn append x {c}{n}, append y {c}{n}", "txn r x, r y"
 #[test]
 fn a_transfer_between_two_shards_is_torn() {
     let seen = play::<Shards>(example::<Shards>("Somebody sees half of a transfer"));
-    assert_eq!(told(&seen).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", told(&seen));
+    assert_eq!(answers(&seen).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", answers(&seen));
     let crash = play::<Shards>(example::<Shards>("The client crashes between two shards"));
-    assert_eq!(told(&crash).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", told(&crash));
+    assert_eq!(answers(&crash).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", answers(&crash));
     assert!(seen.broken().is_empty() && crash.broken().is_empty());
 }
 
@@ -44,7 +44,7 @@ fn a_shard_goes_on_when_its_leader_crashes_and_the_other_shard_does_not_notice()
         (Ns::ms(310), op(1, "txn w y 5")),
     ];
     let story = play::<Shards>(with_script(scenario, script));
-    assert_eq!(told(&story), ["w x 1", "r x 1, w x 2", "w y 5"]);
+    assert_eq!(answers(&story), ["w x 1", "r x 1, w x 2", "w y 5"]);
     let trace = story.session().trace();
     let took: Vec<Ns> = trace
         .ops()
@@ -72,7 +72,7 @@ fn what_stays_on_one_shard_is_strictly_serializable_whatever_happens_and_the_res
             let across = play::<Shards>(troubled(seed, "correct", ACROSS));
             torn += u32::from(holds(&across, Data::ListAppend, Model::Serializable) == Some(false));
         }
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
         assert!(last > 0, "{seed}: nobody reads any more");
     }
     println!("{torn} are torn");
@@ -94,7 +94,7 @@ fn read_from_the_old_leader(variant: &str) -> Vec<String> {
     script.extend([(Ns::ms(900), op(1, "txn w x 2")), (Ns::ms(2_500), op(0, "txn r x"))]);
     let story = play::<Shards>(with_script(scenario, script));
     assert!(story.broken().is_empty());
-    told(&story)
+    answers(&story)
 }
 
 #[test]

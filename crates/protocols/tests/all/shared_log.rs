@@ -63,7 +63,7 @@ pub fn is_linearizable(story: &Story) -> Option<bool> {
 
 /// Whether what clients were told fits a model; `None`: it takes too long to find out.
 pub fn fits(story: &Story, model: Model) -> Option<bool> {
-    let told = runs::told(story.session(), Key::end_of(END));
+    let told = runs::history_of(story.session(), Key::end_of(END));
     let budget = Budget { steps: 200_000, ..Budget::default() };
     let question = Question { models: vec![model], budget, ..Question::all(Data::Kv) };
     judge(&told.history, &question).expect("its words are those of histories").verdicts[0].1.holds()

@@ -1,6 +1,6 @@
 //! A single writer in stories: its transactions are strictly serializable, and readers never wait.
 
-use crate::registers::{cut, told};
+use crate::registers::{answers, cut};
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -45,7 +45,7 @@ fn troubled(seed: u64, sync: bool) -> Scenario {
 fn a_reader_answers_from_its_memory_and_a_writer_needs_three_steps() {
     let script = [op(500, C1, "txn r x, w x +1"), op(700, C2, "txn r x"), op(800, C2, "txn r x, w x +1")];
     let story = play::<SingleWriter>(with_script(quiet::<SingleWriter>(), script));
-    assert_eq!(told(&story), ["r x nil, w x 1", "r x 1", "r x 1, w x 2"]);
+    assert_eq!(answers(&story), ["r x nil, w x 1", "r x 1", "r x 1, w x 2"]);
     // To the writer, to the storage and back, to the client: 10 ms each.
     assert_eq!(delays(&story), [Ns::ms(40), Ns::ZERO, Ns::ms(40)]);
 }
@@ -56,9 +56,9 @@ fn whoever_is_cut_off_reads_what_it_has_unless_it_must_be_new() {
         [cut(500, [&[A, B, C, C1], &[C2]], 2_000), op(600, C1, "txn w x 1"), op(1_000, C2, "txn r x")];
     let scenario = with_script(quiet::<SingleWriter>(), script);
     let story = play::<SingleWriter>(scenario.clone());
-    assert_eq!((told(&story), delays(&story)[1]), (vec!["w x 1".into(), "r x nil".into()], Ns::ZERO));
+    assert_eq!((answers(&story), delays(&story)[1]), (vec!["w x 1".into(), "r x nil".into()], Ns::ZERO));
     let story = play::<SingleWriter>(with(scenario, "sync", true));
-    assert_eq!(told(&story), ["w x 1", "r x 1"]);
+    assert_eq!(answers(&story), ["w x 1", "r x 1"]);
     assert!(delays(&story)[1] > Ns::s(1));
 }
 
@@ -101,7 +101,8 @@ fn with_sync_it_is_strictly_serializable_and_works_again_after_all_trouble() {
         let story = play::<SingleWriter>(troubled(seed, true));
         assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
         assert_eq!(holds(&story, Data::ListAppend, Model::StrictSerializable), Some(true), "{seed}");
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer != "nothing yet").count();
+        let last =
+            answers(&story).into_iter().rev().take(12).filter(|answer| answer != "nothing yet").count();
         assert!(last > 0, "{seed}: nobody is answered any more");
     }
 }
@@ -118,7 +119,7 @@ fn another_server_takes_over_and_nothing_acknowledged_is_lost() {
             op(3_000, C2, "txn r x"),
         ],
     ));
-    assert_eq!(told(&story), ["w x 1", "r x 1, w x 2", "r x 2"]);
+    assert_eq!(answers(&story), ["w x 1", "r x 1, w x 2", "r x 2"]);
     assert_eq!((story.role(C, Ns::s(3)), story.role(B, Ns::s(3))), (Some("writer"), Some("standby")));
 }
 

@@ -1,6 +1,6 @@
 //! Spanner in stories: two-phase commit between groups, and timestamps in the order of real time.
 
-use crate::registers::told;
+use crate::registers::answers;
 use crate::story::*;
 use crate::transactions::holds;
 use lightcone_check::{Data, Model};
@@ -40,12 +40,12 @@ fn troubled(seed: u64, lie: u64) -> Scenario {
 #[test]
 fn a_transfer_is_seen_as_a_whole() {
     let story = play::<Spanner>(example::<Spanner>("A transfer between two groups"));
-    assert_eq!(told(&story), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
+    assert_eq!(answers(&story), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
     let crash = play::<Spanner>(example::<Spanner>("The coordinator's leader crashes"));
-    let seen = told(&crash).pop().unwrap();
-    assert!(["r x 10, r y 2", "r x 3, r y 9"].contains(&seen.as_str()), "{:?}", told(&crash));
+    let seen = answers(&crash).pop().unwrap();
+    assert!(["r x 10, r y 2", "r x 3, r y 9"].contains(&seen.as_str()), "{:?}", answers(&crash));
     let behind = play::<Spanner>(example::<Spanner>("Reads in the past, at the nearest replica"));
-    assert_eq!(told(&behind)[2..], ["r x 10, r y 2", "r x 3, r y 9"]);
+    assert_eq!(answers(&behind)[2..], ["r x 10, r y 2", "r x 3, r y 9"]);
     for story in [story, crash, behind] {
         assert!(story.broken().is_empty(), "{:?}", story.findings());
     }
@@ -119,7 +119,7 @@ fn whatever_happens_it_is_strictly_serializable() {
         if seed % 4 == 0 {
             assert_eq!(holds(&story, Data::ListAppend, Model::StrictSerializable), Some(true), "{seed}");
         }
-        let last = told(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
         assert!(last > 0, "{seed}: nobody reads any more");
     }
 }
@@ -147,7 +147,7 @@ fn one_after_the_other(bound: u64, commit_wait: bool) -> bool {
     let op = |op: &str| Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
     let script = [(Ns::ms(500), op("txn w x 1")), (Ns::ms(600), op("txn w y 1"))];
     let story = play::<Spanner>(with_script(scenario, script));
-    assert_eq!(told(&story), ["w x 1", "w y 1"]);
+    assert_eq!(answers(&story), ["w x 1", "w y 1"]);
     !story.broken().contains(&EXTERNAL)
 }
 
@@ -172,5 +172,5 @@ fn a_transaction_goes_on_after_a_commit_in_its_middle() {
     let op = |op: &str| Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
     let script = [(Ns::ms(100), op("txn r x, r y, commit, wait 500ms, w x 3, w y 4"))];
     let story = play::<Spanner>(with_script(quiet::<Spanner>(), script));
-    assert_eq!(told(&story), ["r x nil, r y nil, w x 3, w y 4"]);
+    assert_eq!(answers(&story), ["r x nil, r y nil, w x 3, w y 4"]);
 }

@@ -231,7 +231,7 @@ fn both_tables_are_those_from_outside() {
 }
 
 /// A store at a level, and what two clients are asked for, in ms.
-fn asked(level: Level, ops: &[(u64, NodeId, &str)]) -> Scenario {
+fn store_at(level: Level, ops: &[(u64, NodeId, &str)]) -> Scenario {
     let mut scenario = at(level, quiet::<TxnStore>());
     scenario = with(scenario, "constraint", "");
     scenario.until = Ns::s(8);
@@ -253,7 +253,7 @@ fn whoever_closes_a_circle_of_waiting_is_aborted_and_the_others_go_on() {
         (10, C2, "txn w y 2, wait 100ms, w z 2"),
         (20, c3, "txn w z 3, wait 100ms, w x 3"),
     ];
-    let story = play::<TxnStore>(asked(Level::Serializable, &ring));
+    let story = play::<TxnStore>(store_at(Level::Serializable, &ring));
     assert_eq!(answers(&story), ["w x 1, w y 1", "w y 2, w z 2", "aborted: deadlock with c1"]);
     assert!(story.noted(A, "would wait for each other for ever"));
     assert_eq!(
@@ -265,11 +265,11 @@ fn whoever_closes_a_circle_of_waiting_is_aborted_and_the_others_go_on() {
 #[test]
 fn of_two_that_write_the_same_from_snapshots_the_first_to_commit_wins() {
     let both = [(0, C1, "txn r x, wait 100ms, w x 1"), (10, C2, "txn r x, w x 2")];
-    let story = play::<TxnStore>(asked(Level::SnapshotIsolation, &both));
+    let story = play::<TxnStore>(store_at(Level::SnapshotIsolation, &both));
     assert_eq!(answers(&story), ["aborted: another wrote x and committed first", "r x nil, w x 2"]);
     // What is read in order to be written counts as written.
     let both = [(0, C1, "txn lock x, wait 100ms, w y 1"), (10, C2, "txn lock y, w x 2")];
-    let story = play::<TxnStore>(asked(Level::SnapshotIsolation, &both));
+    let story = play::<TxnStore>(store_at(Level::SnapshotIsolation, &both));
     assert_eq!(answers(&story), ["aborted: another wrote x and committed first", "r y nil, w x 2"]);
 }
 
@@ -306,7 +306,7 @@ fn the_little_language_says_what_is_wrong_with_a_transaction() {
 /// What a checker says of what clients saw in a run, which is all that it knows; `None`: it does not know.
 pub(crate) fn holds(story: &Story, data: Data, model: Model) -> Option<bool> {
     let session = story.session();
-    let history = runs::told(session, Key::end_of(session.scenario().until)).history;
+    let history = runs::history_of(session, Key::end_of(session.scenario().until)).history;
     let question = Question { models: vec![model], ..Question::all(data) };
     let report = judge(&history, &question).unwrap_or_else(|error| panic!("{error}: {history:?}"));
     report.verdicts[0].1.holds()
@@ -429,7 +429,7 @@ fn money_is_moved_once_whatever_is_lost_doubled_or_down_and_the_store_comes_back
 #[test]
 fn what_was_open_when_the_store_crashed_is_aborted_and_what_was_committed_stays() {
     let ops = [(0, C1, "txn w x 1"), (100, C1, "txn w x 2, wait 200ms, w y 2"), (600, C2, "txn r x, r y")];
-    let mut scenario = asked(Level::Serializable, &ops);
+    let mut scenario = store_at(Level::Serializable, &ops);
     scenario.push(Ns::ms(200), Action::Crash { node: A });
     scenario.push(Ns::ms(250), Action::Recover { node: A });
     let story = play::<TxnStore>(scenario);
@@ -439,7 +439,7 @@ fn what_was_open_when_the_store_crashed_is_aborted_and_what_was_committed_stays(
 #[test]
 fn a_client_that_falls_silent_loses_its_locks_after_a_while() {
     let ops = [(0, C1, "txn w x 1, wait 100ms, w y 1"), (100, C2, "txn r x")];
-    let mut scenario = asked(Level::Serializable, &ops);
+    let mut scenario = store_at(Level::Serializable, &ops);
     scenario.push(Ns::ms(50), Action::Crash { node: C1 });
     let story = play::<TxnStore>(scenario);
     assert!(story.noted(A, "I have heard nothing of c1's transaction for 5 s"));
@@ -449,7 +449,7 @@ fn a_client_that_falls_silent_loses_its_locks_after_a_while() {
 #[test]
 fn who_only_reads_may_look_back_and_the_whole_stays_serializable() {
     let ops = [(0, C1, "txn w x 1"), (100, C1, "txn w x 2"), (300, C2, "txn r x")];
-    let story = play::<TxnStore>(with(asked(Level::Serializable, &ops), "behind", 1));
+    let story = play::<TxnStore>(with(store_at(Level::Serializable, &ops), "behind", 1));
     assert_eq!(answers(&story)[2], "r x 1");
     assert_eq!(holds(&story, Data::RwRegister, Model::Serializable), Some(true));
     assert_eq!(holds(&story, Data::RwRegister, Model::StrictSerializable), Some(false));
@@ -460,13 +460,13 @@ fn who_only_reads_may_look_back_and_the_whole_stays_serializable() {
         (300, C2, "txn r x, r y"),
         (500, C2, "txn r x, r y"),
     ];
-    let story = play::<TxnStore>(with(asked(Level::Serializable, &ops), "behind", 1));
+    let story = play::<TxnStore>(with(store_at(Level::Serializable, &ops), "behind", 1));
     assert_eq!(answers(&story)[2..], ["r x 1, r y 1", "r x 1, r y 1"]);
 }
 
 #[test]
 fn a_client_that_has_lost_its_memory_is_not_told_that_what_never_ran_is_committed() {
-    let mut scenario = asked(Level::Serializable, &[(0, C1, "txn w x 1"), (500, C1, "txn w x 2")]);
+    let mut scenario = store_at(Level::Serializable, &[(0, C1, "txn w x 1"), (500, C1, "txn w x 2")]);
     scenario.push(Ns::ms(200), Action::Amnesia { node: C1 });
     scenario.push(Ns::ms(300), Action::Recover { node: C1 });
     let told = answers(&play::<TxnStore>(scenario))[1].clone();
@@ -481,10 +481,10 @@ fn a_history_tells_what_was_computed_and_what_a_predicate_did_not_find() {
         (300, C2, "txn lock x, w x +5, wait 1s, w t2 1"),
         (400, C1, "txn r x"),
     ];
-    let mut scenario = asked(Level::ReadUncommitted, &ops);
+    let mut scenario = store_at(Level::ReadUncommitted, &ops);
     scenario.until = Ns::ms(600);
     let story = play::<TxnStore>(scenario);
-    let told = runs::told(story.session(), Key::end_of(Ns::ms(600))).history.operations;
+    let told = runs::history_of(story.session(), Key::end_of(Ns::ms(600))).history.operations;
     assert_eq!(
         told[1].asked,
         json!([["r", "x", null], ["w", "x", "70"], ["r", "t1", null], ["r", "t2", null]])

@@ -18,7 +18,7 @@ fn log(story: &Story, node: NodeId, at: Ns) -> Vec<String> {
     view.into_iter().flat_map(|view| view.log).map(|item| item.text).collect()
 }
 
-fn told(answers: &[&str]) -> Vec<Option<String>> {
+fn answers(answers: &[&str]) -> Vec<Option<String>> {
     answers.iter().map(|answer| Some((*answer).to_owned())).collect()
 }
 
@@ -32,7 +32,7 @@ fn with_no_click_transactions_commit_and_abort() {
     }
     let story = play::<TwoPhaseCommit>(TwoPhaseCommit::scenario(None));
     let end = Ns::s(3);
-    assert_eq!(story.answers()[..2], told(&["committed t1", "committed t2"]));
+    assert_eq!(story.answers()[..2], answers(&["committed t1", "committed t2"]));
     assert_eq!(log(&story, A, end)[..3], ["start-2pc t1", "commit t1", "end t1"]);
     assert_eq!(log(&story, B, end)[..2], ["yes t1", "commit t1"]);
     assert!(story.answers().contains(&Some("aborted t3".to_owned())), "to the third one, B says no");
@@ -50,7 +50,7 @@ fn a_coordinator_that_crashes_after_the_votes_blocks_everybody_until_it_is_back(
         assert_eq!(story.role(participant, Ns::ms(3_100)), Some("committed"));
         assert_eq!(log(&story, participant, Ns::ms(3_100)), ["yes t1", "commit t1"]);
     }
-    assert_eq!(story.answers(), told(&["committed t1"]));
+    assert_eq!(story.answers(), answers(&["committed t1"]));
     assert_eq!(story.broken(), [""; 0]);
 }
 
@@ -60,7 +60,7 @@ fn a_coordinator_that_crashes_before_its_decision_is_on_disk_comes_back_to_abort
     assert_eq!(story.role(B, Ns::ms(2_900)), Some("blocked"));
     assert!(story.noted(A, "My log says that I asked for votes on t1, and no decision"));
     assert_eq!(log(&story, B, Ns::s(4)), ["yes t1", "abort t1"]);
-    assert_eq!(story.answers(), told(&["aborted t1"]));
+    assert_eq!(story.answers(), answers(&["aborted t1"]));
     assert_eq!(story.broken(), [""; 0]);
 }
 
@@ -110,7 +110,7 @@ fn one_no_aborts_for_all() {
     let story = story_of("A participant votes no");
     assert_eq!(log(&story, C, Ns::s(1)), ["abort t1"], "without waiting for anyone");
     assert_eq!(log(&story, B, Ns::s(1)), ["yes t1", "abort t1"]);
-    assert_eq!(story.answers(), told(&["aborted t1"]));
+    assert_eq!(story.answers(), answers(&["aborted t1"]));
     assert_eq!(story.said("vote").len(), 2);
 }
 
@@ -136,13 +136,13 @@ fn a_participant_that_is_not_asked_in_time_aborts_by_itself() {
 fn a_participant_that_crashes_before_its_vote_makes_all_abort_and_one_that_voted_asks() {
     let before = story_of("A participant crashes before it votes");
     assert!(before.noted(A, "C kept me waiting too long"));
-    assert_eq!(before.answers(), told(&["aborted t1"]));
+    assert_eq!(before.answers(), answers(&["aborted t1"]));
     assert_eq!(log(&before, C, Ns::s(3)), ["abort t1"]);
     assert_eq!(log(&before, A, Ns::s(3)), ["start-2pc t1", "abort t1", "end t1"]);
 
     let after = story_of("A participant crashes after its yes");
     assert!(after.noted(C, "My log says that I voted yes on t1"));
-    assert_eq!(after.answers(), told(&["committed t1"]));
+    assert_eq!(after.answers(), answers(&["committed t1"]));
     assert_eq!(log(&after, C, Ns::s(3)), ["yes t1", "commit t1"]);
 }
 
@@ -152,7 +152,7 @@ fn a_call_that_is_repeated_runs_once() {
     scenario.push(Ns::ms(210), Action::Cut { from: A, to: NodeId::client(0), until: Some(Ns::ms(900)) });
     let story = play::<TwoPhaseCommit>(Scenario { until: Ns::s(3), ..scenario });
     assert_eq!(story.said("run").len(), 2, "its first answer was lost");
-    assert_eq!(story.answers(), told(&["aborted t1"]));
+    assert_eq!(story.answers(), answers(&["aborted t1"]));
 }
 
 #[test]

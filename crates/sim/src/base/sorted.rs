@@ -117,6 +117,16 @@ impl<K, V> Map<K, V> {
     pub fn iter_mut(&mut self) -> impl Iterator<Item = (&K, &mut V)> {
         self.items.iter_mut().map(|item| (&item.0, &mut item.1))
     }
+
+    /// Keeps only what this says of a key and its value.
+    pub fn retain(&mut self, mut stays: impl FnMut(&K, &mut V) -> bool) {
+        self.items.retain_mut(|item| stays(&item.0, &mut item.1));
+    }
+
+    /// Takes everything out.
+    pub fn clear(&mut self) {
+        self.items.clear();
+    }
 }
 
 /// What goes over a map.
@@ -285,6 +295,12 @@ impl<K: Ord, V> FromIterator<(K, V)> for Map<K, V> {
     }
 }
 
+impl<K: Ord, V, const N: usize> From<[(K, V); N]> for Map<K, V> {
+    fn from(items: [(K, V); N]) -> Map<K, V> {
+        items.into_iter().collect()
+    }
+}
+
 /// A set in order.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Set<T> {
@@ -359,6 +375,11 @@ impl<T: Ord> Set<T> {
             self.items.remove(place);
         }
         place.is_ok()
+    }
+
+    /// Whether another set holds all of this one.
+    pub fn is_subset(&self, other: &Set<T>) -> bool {
+        self.items.iter().all(|item| other.contains(item))
     }
 }
 

@@ -1,10 +1,9 @@
 //! One answer in every order, and a small system in which all orders are searched.
 
-use std::collections::BTreeMap;
-
 use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
 
 use super::program::{Fact, Program};
 use super::server::balance;
@@ -39,9 +38,9 @@ impl Explored for Calm {
         if self.params.program != Program::Balance {
             return Ok(());
         }
-        let facts: BTreeMap<&Name, &Fact> =
+        let facts: Map<&Name, &Fact> =
             world.nodes.iter().flat_map(|(_, local)| local.stable.facts.iter()).collect();
-        match balance(facts.into_values()) {
+        match balance(facts.values().copied()) {
             below if below < 0 => {
                 let text = format!("All withdrawals together leave {below}.");
                 Err(Broken { property: MINIMUM, text })

@@ -1,6 +1,6 @@
 //! Facts, and what each program concludes from them.
 
-use std::collections::BTreeSet;
+use lightcone_sim::sorted::Set;
 use std::fmt;
 use std::str::FromStr;
 
@@ -95,7 +95,7 @@ impl Program {
     }
 
     /// What follows from these facts.
-    pub fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> BTreeSet<EcoString> {
+    pub fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> Set<EcoString> {
         let links: Vec<(&EcoString, &EcoString)> = facts
             .filter_map(|fact| match fact {
                 Fact::Link(from, to) => Some((from, to)),
@@ -112,14 +112,14 @@ impl Program {
                 let used = reached(ROOT, &links);
                 objects().filter(|object| !used.contains(*object)).cloned().collect()
             }
-            Program::Balance => BTreeSet::new(),
+            Program::Balance => Set::new(),
         }
     }
 }
 
 /// All objects that links lead to from this one.
-fn reached(from: &str, links: &[(&EcoString, &EcoString)]) -> BTreeSet<EcoString> {
-    let mut reached: BTreeSet<EcoString> = BTreeSet::new();
+fn reached(from: &str, links: &[(&EcoString, &EcoString)]) -> Set<EcoString> {
+    let mut reached: Set<EcoString> = Set::new();
     let mut next = vec![from];
     while let Some(object) = next.pop() {
         for (_, to) in links.iter().filter(|(from, _)| *from == object) {

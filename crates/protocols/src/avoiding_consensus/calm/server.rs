@@ -1,7 +1,5 @@
 //! A server: keeps facts, tells the others, and concludes.
 
-use std::collections::BTreeSet;
-
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
@@ -18,7 +16,7 @@ pub struct Disk {
     /// The facts that it has.
     pub facts: TreeMap<Name, Fact>,
     /// What it has concluded and acted on.
-    pub concluded: BTreeSet<EcoString>,
+    pub concluded: Set<EcoString>,
     /// Its own clients' facts, and which servers have not said that they have them.
     unheard: Map<Name, Set<NodeId>>,
     /// The withdrawals that it has refused. A client that asks again gets the same answer.
@@ -141,7 +139,7 @@ impl Calm {
         let Params { program, coordinate, .. } = self.params;
         if program.is_monotone() || !coordinate || disk.is_complete(self.clients) {
             let concluded = program.conclusions(disk.facts.values());
-            for new in concluded.difference(&disk.concluded) {
+            for new in concluded.iter().filter(|new| !disk.concluded.contains(*new)) {
                 ctx.note(|| program.sentence(new));
             }
             disk.concluded.extend(concluded);

@@ -1,9 +1,8 @@
 //! The data types: how an update changes one, and how two states of one merge.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 use serde::{Deserialize, Serialize};
 
@@ -70,7 +69,7 @@ pub enum Change {
     /// Writes a register at this time.
     Write(u64, EcoString),
     /// Removes the entries of these updates, and adds one.
-    Replace(BTreeSet<Dot>, Option<Entry>),
+    Replace(Set<Dot>, Option<Entry>),
     /// Adds an element.
     Include(EcoString),
     /// Removes an element for ever.
@@ -78,7 +77,7 @@ pub enum Change {
     /// Types a text at a place.
     Type(Place, EcoString),
     /// Erases letters.
-    Erase(BTreeSet<Id>),
+    Erase(Set<Id>),
     /// Writes a key at this time, or removes it.
     Set(u64, EcoString, Option<EcoString>),
 }
@@ -106,13 +105,13 @@ pub struct Entry {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Data {
     /// What each replica has added and taken away.
-    Counts(BTreeMap<NodeId, (i64, i64)>),
+    Counts(Map<NodeId, (i64, i64)>),
     /// The latest value, its time and who wrote it.
     Latest(Option<(u64, NodeId, EcoString)>),
     /// What is there, by the update that added it.
-    Entries(BTreeMap<Dot, Entry>),
+    Entries(Map<Dot, Entry>),
     /// All that was ever added, and all that was ever removed, with an update that did it.
-    Phases(BTreeMap<EcoString, Dot>, BTreeMap<EcoString, Dot>),
+    Phases(Map<EcoString, Dot>, Map<EcoString, Dot>),
     /// A number, for the types that are wrong.
     Number(i64),
     /// A text.
@@ -125,10 +124,10 @@ impl Data {
     /// An empty state.
     pub fn new(kind: Type) -> Data {
         match kind {
-            Type::AddWins | Type::MultiValue | Type::Map => Data::Entries(BTreeMap::new()),
-            Type::TwoPhase => Data::Phases(BTreeMap::new(), BTreeMap::new()),
+            Type::AddWins | Type::MultiValue | Type::Map => Data::Entries(Map::new()),
+            Type::TwoPhase => Data::Phases(Map::new(), Map::new()),
             Type::LastWriterWins | Type::LastArrival => Data::Latest(None),
-            Type::Counter => Data::Counts(BTreeMap::new()),
+            Type::Counter => Data::Counts(Map::new()),
             Type::Rga | Type::Logoot | Type::Fugue => Data::Text(Text::default()),
             Type::Sum | Type::Mean => Data::Number(0),
             Type::LastWriterWinsMap => Data::LatestByKey(LatestMap::default()),
@@ -136,12 +135,12 @@ impl Data {
     }
 
     /// The updates whose entries have this key.
-    pub fn entries_of(&self, key: &str) -> BTreeSet<Dot> {
+    pub fn entries_of(&self, key: &str) -> Set<Dot> {
         match self {
             Data::Entries(entries) => {
                 entries.iter().filter(|(_, entry)| entry.key == key).map(|(dot, _)| *dot).collect()
             }
-            _ => BTreeSet::new(),
+            _ => Set::new(),
         }
     }
 
@@ -158,7 +157,7 @@ impl Data {
     pub fn apply(&mut self, dot: Dot, change: &Change) {
         match (self, change) {
             (Data::Counts(counts), Change::Count(by)) => {
-                let (added, taken) = counts.entry(dot.by).or_default();
+                let (added, taken) = counts.or_default(dot.by);
                 if *by >= 0 { *added += by } else { *taken -= by }
             }
             (Data::Number(number), Change::Count(by)) => *number += by,
@@ -178,10 +177,10 @@ impl Data {
                 map.set(key, &Cell { time: *time, dot, value: value.clone() });
             }
             (Data::Phases(added, _), Change::Include(element)) => {
-                added.entry(element.clone()).or_insert(dot);
+                added.get_or_insert(element.clone(), dot);
             }
             (Data::Phases(_, removed), Change::Exclude(element)) => {
-                removed.entry(element.clone()).or_insert(dot);
+                removed.get_or_insert(element.clone(), dot);
             }
             _ => {}
         }
@@ -189,11 +188,11 @@ impl Data {
 
     /// Merges another replica's state, or a part of it. `mine` are the updates that this one has seen: an entry that only one of
     /// the two has, though the other has seen its update, was removed there.
-    pub fn merge(&mut self, kind: Type, mine: &BTreeSet<Dot>, news: &News) {
+    pub fn merge(&mut self, kind: Type, mine: &Set<Dot>, news: &News) {
         match (self, &news.data) {
             (Data::Counts(counts), Data::Counts(other)) => {
                 for (node, (added, taken)) in other {
-                    let count = counts.entry(*node).or_default();
+                    let count = counts.or_default(*node);
                     *count = (count.0.max(*added), count.1.max(*taken));
                 }
             }
@@ -213,7 +212,7 @@ impl Data {
             (Data::Phases(added, removed), Data::Phases(also_added, also_removed)) => {
                 for (mine, theirs) in [(added, also_added), (removed, also_removed)] {
                     for (element, dot) in theirs {
-                        mine.entry(element.clone()).or_insert(*dot);
+                        mine.get_or_insert(element.clone(), *dot);
                     }
                 }
             }
@@ -228,11 +227,12 @@ impl Data {
     }
 
     /// What updates other than these have changed, and of the entries that they made those that are still there.
-    pub fn since(&self, seen: &BTreeSet<Dot>, known: &BTreeSet<Dot>) -> (Data, BTreeSet<Dot>) {
-        let mut kept = BTreeSet::new();
+    pub fn since(&self, seen: &Set<Dot>, known: &Set<Dot>) -> (Data, Set<Dot>) {
+        let mut kept = Set::new();
         let data = match self {
             Data::Counts(counts) => {
-                let changed: BTreeSet<NodeId> = seen.difference(known).map(|dot| dot.by).collect();
+                let changed: Set<NodeId> =
+                    seen.iter().filter(|dot| !known.contains(*dot)).map(|dot| dot.by).collect();
                 let counts = counts.iter().filter(|(node, _)| changed.contains(node));
                 Data::Counts(counts.map(|(node, count)| (*node, *count)).collect())
             }
@@ -242,7 +242,7 @@ impl Data {
                 Data::Entries(fresh.map(|(dot, entry)| (*dot, entry.clone())).collect())
             }
             Data::Phases(added, removed) => {
-                let fresh = |elements: &BTreeMap<EcoString, Dot>| {
+                let fresh = |elements: &Map<EcoString, Dot>| {
                     let fresh = elements.iter().filter(|(_, dot)| !known.contains(dot));
                     fresh.map(|(element, dot)| (element.clone(), *dot)).collect()
                 };
@@ -258,7 +258,7 @@ impl Data {
 
     /// What a client reads.
     pub fn read(&self, kind: Type) -> EcoString {
-        let listed = |values: BTreeSet<String>, nothing: &str| match values.is_empty() {
+        let listed = |values: Set<String>, nothing: &str| match values.is_empty() {
             true => nothing.into(),
             false => values.into_iter().collect::<Vec<_>>().join(", ").into(),
         };

@@ -17,7 +17,7 @@ pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
             routine: true,
             ..view(
                 "seen",
-                format!("{} seen", seen.len()),
+                format!("seen {}", seen.len()),
                 format!("I have seen {} updates. And you?", seen.len()),
             )
         },

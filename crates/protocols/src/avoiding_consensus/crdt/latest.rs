@@ -3,9 +3,8 @@
 //! A removed key leaves a **tombstone**: the time of its removal. Without it, a replica that has not heard of the removal would
 //! bring the key back.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use ecow::EcoString;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 
 /// The latest change of a key. Of two, the greater one wins.
@@ -22,7 +21,7 @@ pub struct Cell {
 /// The map.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LatestMap {
-    cells: BTreeMap<EcoString, Cell>,
+    cells: Map<EcoString, Cell>,
 }
 
 impl LatestMap {
@@ -39,7 +38,7 @@ impl LatestMap {
     }
 
     /// The part that updates other than these have changed.
-    pub fn since(&self, known: &BTreeSet<Dot>) -> LatestMap {
+    pub fn since(&self, known: &Set<Dot>) -> LatestMap {
         let fresh = self.cells.iter().filter(|(_, cell)| !known.contains(&cell.dot));
         LatestMap { cells: fresh.map(|(key, cell)| (key.clone(), cell.clone())).collect() }
     }

@@ -1,11 +1,11 @@
 //! What nodes send one another, and what clients ask for.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
 use lightcone_sim::ids::OpId;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::stamp::version::Dot;
 
 use super::replica::{News, Update};
@@ -21,7 +21,7 @@ pub enum Msg {
     /// The answer.
     Answer(OpId, Ret),
     /// All updates that a replica has seen, and whether it wants to know the same of the other one.
-    Seen(BTreeSet<Dot>, bool),
+    Seen(Set<Dot>, bool),
     /// A state, or what has changed of it.
     Merge(News),
     /// Operations.

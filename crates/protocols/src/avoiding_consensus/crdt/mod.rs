@@ -28,12 +28,11 @@ pub mod replica;
 mod scenarios;
 pub mod text;
 
-use std::collections::BTreeSet;
-
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::stamp::version::Dot;
 use lightcone_sim::time::Ns;
 
@@ -131,10 +130,13 @@ impl Crdt {
     }
 
     /// What a replica sends to one that has seen these updates.
-    fn news(&self, replica: &Replica, seen: &BTreeSet<Dot>) -> Msg {
+    fn news(&self, replica: &Replica, seen: &Set<Dot>) -> Msg {
         match self.params.form {
-            Form::States => Msg::Merge(replica.news(BTreeSet::new())),
-            Form::Deltas => Msg::Merge(replica.news(replica.seen.intersection(seen).copied().collect())),
+            Form::States => Msg::Merge(replica.news(Set::new())),
+            Form::Deltas => {
+                let both = replica.seen.iter().filter(|dot| seen.contains(*dot));
+                Msg::Merge(replica.news(both.copied().collect()))
+            }
             Form::Operations => {
                 let lacks = replica.log.iter().filter(|(dot, _)| !seen.contains(dot));
                 Msg::Updates(lacks.map(|(_, update)| update.clone()).collect())
@@ -143,7 +145,7 @@ impl Crdt {
     }
 
     /// Another replica has seen these updates.
-    fn on_seen(&self, from: NodeId, theirs: &BTreeSet<Dot>, asks: bool, ctx: &mut Ctx<'_, Crdt>) {
+    fn on_seen(&self, from: NodeId, theirs: &Set<Dot>, asks: bool, ctx: &mut Ctx<'_, Crdt>) {
         let replica = self.replica(ctx);
         let mine = &replica.seen;
         if !mine.is_subset(theirs) {

@@ -1,8 +1,7 @@
 //! A replica: the updates that it has seen, the data, and the three forms in which it tells others.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 
 use super::data::{Change, Data, Entry, Type};
@@ -17,7 +16,7 @@ pub struct Update {
     /// Who made it, and which of theirs it was.
     pub dot: Dot,
     /// What its replica had seen before: operations need these first.
-    pub after: BTreeSet<Dot>,
+    pub after: Set<Dot>,
     /// What it does.
     pub change: Change,
 }
@@ -26,11 +25,11 @@ pub struct Update {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct News {
     /// The updates that whoever gets this must have seen, or it would miss something (the condition for merging deltas causally).
-    pub since: BTreeSet<Dot>,
+    pub since: Set<Dot>,
     /// All updates that the sender has seen.
-    pub seen: BTreeSet<Dot>,
+    pub seen: Set<Dot>,
     /// Entries that are older than that and still there.
-    pub kept: BTreeSet<Dot>,
+    pub kept: Set<Dot>,
     /// The rest.
     pub data: Data,
 }
@@ -39,19 +38,19 @@ pub struct News {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica {
     /// The updates that it has seen.
-    pub seen: BTreeSet<Dot>,
+    pub seen: Set<Dot>,
     /// What came of them.
     pub data: Data,
     /// Where operations are sent: all of them, for replicas that lack some.
-    pub log: BTreeMap<Dot, Update>,
+    pub log: Map<Dot, Update>,
     /// Operations that came before others on which they depend.
-    pub early: BTreeMap<Dot, Update>,
+    pub early: Map<Dot, Update>,
 }
 
 impl Replica {
     /// A replica that has seen nothing.
     pub fn new(kind: Type) -> Replica {
-        Replica { seen: BTreeSet::new(), data: Data::new(kind), log: BTreeMap::new(), early: BTreeMap::new() }
+        Replica { seen: Set::new(), data: Data::new(kind), log: Map::new(), early: Map::new() }
     }
 
     /// What a client's operation does here, or why it cannot be done.
@@ -104,7 +103,7 @@ impl Replica {
     pub fn update(&mut self, me: NodeId, params: &Params, change: Change) -> Update {
         let seen = &self.seen;
         let count = seen.iter().filter(|dot| dot.by == me).map(|dot| dot.count).max().unwrap_or(0) + 1;
-        let after = if params.form == Form::Operations { seen.clone() } else { BTreeSet::new() };
+        let after = if params.form == Form::Operations { seen.clone() } else { Set::new() };
         let update = Update { dot: Dot { by: me, count }, after, change };
         self.execute(params, update.clone());
         update
@@ -125,15 +124,14 @@ impl Replica {
                 self.early.insert(update.dot, update.clone());
             }
         }
-        let is_next = |update: &Update, seen: &BTreeSet<Dot>| {
+        let is_next = |update: &Update, seen: &Set<Dot>| {
             params.variant == Variant::AnyOrder || update.after.is_subset(seen)
         };
-        while let Some(dot) =
-            self.early.values().find(|update| is_next(update, &self.seen)).map(|update| update.dot)
-        {
-            if let Some(update) = self.early.remove(&dot) {
-                self.execute(params, update);
-            }
+        loop {
+            let next =
+                self.early.values().find(|update| is_next(update, &self.seen)).map(|update| update.dot);
+            let Some(update) = next.and_then(|dot| self.early.remove(&dot)) else { break };
+            self.execute(params, update);
         }
     }
 
@@ -148,7 +146,7 @@ impl Replica {
     }
 
     /// What has changed since these updates; since none: the whole state.
-    pub fn news(&self, since: BTreeSet<Dot>) -> News {
+    pub fn news(&self, since: Set<Dot>) -> News {
         let (data, kept) = self.data.since(&self.seen, &since);
         News { since, seen: self.seen.clone(), kept, data }
     }

@@ -11,9 +11,8 @@
 //! - `fugue`: a letter stands to the left or the right of another one, in a tree, so that what was typed together stays together
 //!   (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 
 use super::data::Type;
@@ -25,9 +24,9 @@ pub type Id = (Dot, u32);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Text {
     /// All letters.
-    letters: BTreeMap<Id, Letter>,
+    letters: Map<Id, Letter>,
     /// Those that are gone, with an update that erased them.
-    erased: BTreeMap<Id, Dot>,
+    erased: Map<Id, Dot>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -60,7 +59,7 @@ pub enum Side {
 pub type Path = Vec<(u32, NodeId, u32)>;
 
 /// Letters by the one beside which they stand, and the side; each with what decides their order.
-type Beside = BTreeMap<(Option<Id>, Side), Vec<(u64, Id)>>;
+type Beside = Map<(Option<Id>, Side), Vec<(u64, Id)>>;
 
 /// Digits are less than this.
 const BASE: u32 = 1 << 16;
@@ -93,15 +92,15 @@ impl Text {
     /// All letters in order, those that are gone included.
     fn order(&self) -> Vec<Id> {
         let mut numbered: Vec<(&Path, Id)> = Vec::new();
-        let mut beside: Beside = BTreeMap::new();
+        let mut beside: Beside = Map::new();
         for (id, letter) in &self.letters {
             match &letter.place {
                 Place::Between(path, _) => numbered.push((path, *id)),
                 // The latest first.
                 Place::After(other, time) => {
-                    beside.entry((*other, Side::Right)).or_default().push((u64::MAX - time, *id));
+                    beside.or_default((*other, Side::Right)).push((u64::MAX - time, *id));
                 }
-                Place::Beside(other, side) => beside.entry((*other, *side)).or_default().push((0, *id)),
+                Place::Beside(other, side) => beside.or_default((*other, *side)).push((0, *id)),
             }
         }
         numbered.sort();
@@ -167,7 +166,7 @@ impl Text {
     }
 
     /// The letters from an index on.
-    pub fn letters(&self, index: usize, count: usize) -> BTreeSet<Id> {
+    pub fn letters(&self, index: usize, count: usize) -> Set<Id> {
         self.shown().into_iter().skip(index).take(count).collect()
     }
 
@@ -189,24 +188,24 @@ impl Text {
     }
 
     /// An update erases letters.
-    pub fn erase(&mut self, by: Dot, gone: &BTreeSet<Id>) {
+    pub fn erase(&mut self, by: Dot, gone: &Set<Id>) {
         for id in gone {
-            self.erased.entry(*id).or_insert(by);
+            self.erased.get_or_insert(*id, by);
         }
     }
 
     /// Adds all that another replica knows.
     pub fn merge(&mut self, other: &Text) {
         for (id, letter) in &other.letters {
-            self.letters.entry(*id).or_insert_with(|| letter.clone());
+            self.letters.get_or_insert(*id, letter.clone());
         }
         for (id, by) in &other.erased {
-            self.erased.entry(*id).or_insert(*by);
+            self.erased.get_or_insert(*id, *by);
         }
     }
 
     /// What other updates than these have typed and erased.
-    pub fn since(&self, known: &BTreeSet<Dot>) -> Text {
+    pub fn since(&self, known: &Set<Dot>) -> Text {
         let letters = self.letters.iter().filter(|((dot, _), _)| !known.contains(dot));
         let erased = self.erased.iter().filter(|(_, dot)| !known.contains(dot));
         Text {

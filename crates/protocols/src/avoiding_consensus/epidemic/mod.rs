@@ -18,7 +18,6 @@
 mod explored;
 mod site;
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
@@ -27,6 +26,7 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -109,7 +109,7 @@ pub enum Variant {
 }
 
 /// Items by key, as they travel.
-pub type Items = BTreeMap<EcoString, Item>;
+pub type Items = Map<EcoString, Item>;
 
 /// What sites send one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -272,9 +272,9 @@ impl Protocol for Epidemic {
 #[derive(Clone, Default)]
 struct StaysDeleted {
     /// What each site had of an item when it was deleted there, and the event.
-    deleted: BTreeMap<(NodeId, EcoString), (Stamp, EventId)>,
+    deleted: Map<(NodeId, EcoString), (Stamp, EventId)>,
     /// What each site has.
-    there: BTreeMap<NodeId, Items>,
+    there: Map<NodeId, Items>,
 }
 
 impl Monitor<Epidemic> for StaysDeleted {
@@ -284,7 +284,7 @@ impl Monitor<Epidemic> for StaysDeleted {
 
     fn observe(&mut self, seen: Seen<'_, Epidemic>, report: &mut Report<'_>) {
         let (event, site) = (seen.event, seen.event.node);
-        let before = self.there.entry(site).or_default();
+        let before = self.there.or_default(site);
         if before == seen.stable {
             return;
         }

@@ -1,10 +1,9 @@
 //! A site: its hot rumours, and what it does in each cycle.
 
-use std::collections::BTreeMap;
-
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
@@ -38,7 +37,7 @@ struct Rumour {
 /// A site's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Site {
-    hot: BTreeMap<EcoString, Rumour>,
+    hot: Map<EcoString, Rumour>,
 }
 
 impl Site {
@@ -94,7 +93,7 @@ impl Epidemic {
             site.hot.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
         ctx.send(to, Msg::Rumours(rumours));
         if !self.params.feedback {
-            site.hot.values_mut().for_each(|rumour| rumour.was_known = true);
+            site.hot.iter_mut().for_each(|(_, rumour)| rumour.was_known = true);
         }
     }
 
@@ -165,7 +164,7 @@ impl Epidemic {
             Msg::Change(key, value) => {
                 let time = ctx.stable().values().map(|item| item.stamp.0).max().unwrap_or(0) + 1;
                 let item = Item { stamp: (time, ctx.me()), value: value.clone() };
-                self.learn(site, &BTreeMap::from([(key.clone(), item)]), ctx);
+                self.learn(site, &Map::from([(key.clone(), item)]), ctx);
             }
         }
     }

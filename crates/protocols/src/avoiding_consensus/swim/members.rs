@@ -1,9 +1,9 @@
 //! What a member knows about the others, which news replaces which (§4.2), and how news spreads (§4.1).
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
 
 /// At most so many news travel with one message.
 const NEWS_A_MESSAGE: usize = 6;
@@ -54,16 +54,16 @@ pub type News = (NodeId, Standing);
 /// What a server knows of all members, itself included.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
-    known: BTreeMap<NodeId, Standing>,
+    known: Map<NodeId, Standing>,
     /// What is still to be told, and to how many others it has been told.
-    untold: BTreeMap<NodeId, u32>,
+    untold: Map<NodeId, u32>,
 }
 
 impl Members {
     /// All have joined, and nothing has happened yet.
     pub fn new(all: impl Iterator<Item = NodeId>) -> Members {
         let known = all.map(|member| (member, Standing::joined(0))).collect();
-        Members { known, untold: BTreeMap::new() }
+        Members { known, untold: Map::new() }
     }
 
     /// What is known of a member.

@@ -18,13 +18,13 @@ mod describe;
 mod explored;
 pub mod members;
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -118,7 +118,7 @@ pub struct Member {
     /// Its own ping of this period, until the answer comes.
     unanswered: Option<Unanswered>,
     /// Pings for others: by its own number, who asked, and under which number.
-    favours: BTreeMap<u32, (NodeId, u32)>,
+    favours: Map<u32, (NodeId, u32)>,
 }
 
 /// A ping that has no answer yet.
@@ -381,7 +381,7 @@ impl Protocol for Swim {
             round: Vec::new(),
             pings: 0,
             unanswered: None,
-            favours: BTreeMap::new(),
+            favours: Map::new(),
         };
         match *ctx.stable() {
             None => ctx.persist(|disk| *disk = Some(0)),

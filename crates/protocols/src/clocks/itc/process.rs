@@ -48,7 +48,7 @@ pub(super) fn on_do(client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Itc>) {
         (home, Some(to)) if is_peer(to) => act(home, op, ctx.me()).map(|message| Some((to, message))),
         _ => Err("there is no such other node"),
     };
-    ctx.note(|| told(op, done.as_ref().err(), &home));
+    ctx.note(|| explanation(op, done.as_ref().err(), &home));
     let ret = match (&done, &home.life) {
         (Err(why), _) => Ret::Refused(why),
         (Ok(_), Some(life)) => Ret::Stamp(life.knows.stamp.clone()),
@@ -94,7 +94,7 @@ fn act(home: &mut Home, op: &Op, me: NodeId) -> Result<Msg, &'static str> {
     Ok(Msg::Give { gift, knowledge, whole })
 }
 
-fn told(op: &Op, refused: Option<&&str>, home: &Home) -> String {
+fn explanation(op: &Op, refused: Option<&&str>, home: &Home) -> String {
     match (refused, op, &home.life) {
         (Some(why), ..) => format!("I do not do it: {why}."),
         (None, Op::Work, Some(life)) => {

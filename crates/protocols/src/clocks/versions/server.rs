@@ -43,7 +43,7 @@ pub(super) fn on_put(
     let mut object = ctx.stable().store.get(key).cloned().unwrap_or_else(|| Object::new(params.clock));
     let before = object.values().len();
     let outcome = object.put(params.clock, Put { written, context, server, now, keep });
-    ctx.note(|| told(&outcome, before, &object, written));
+    ctx.note(|| explanation(&outcome, before, &object, written));
     ctx.persist(|disk| {
         disk.taken.insert(from, (number, written.clone()));
         disk.store.insert(key.clone(), object.clone());
@@ -55,7 +55,7 @@ pub(super) fn on_put(
 }
 
 /// Why what is there now is there.
-fn told(outcome: &Outcome, before: usize, object: &Object, written: &Written) -> String {
+fn explanation(outcome: &Outcome, before: usize, object: &Object, written: &Written) -> String {
     let value = &written.value;
     let mut text = match object.values().len() {
         _ if outcome.stale => {

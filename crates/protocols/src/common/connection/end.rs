@@ -161,7 +161,7 @@ impl<M: Clone> End<M> {
     }
 
     /// For the inspector.
-    pub(super) fn told(&self, peer: NodeId) -> String {
+    pub(super) fn in_words(&self, peer: NodeId) -> String {
         let End { mine, sent, received, .. } = self;
         let name = self.yours.map_or_else(|| mine.to_string(), |yours| format!("{mine}–{yours}"));
         let phase = self.phase.word();

@@ -160,7 +160,8 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
 
     fn view(&self, host: &Self::State, disk: &P::Stable) -> View {
         let view = self.inside.view(&host.inside, disk);
-        let view = host.ends.iter().fold(view, |view, (&peer, end)| view.field("connection", end.told(peer)));
+        let view =
+            host.ends.iter().fold(view, |view, (&peer, end)| view.field("connection", end.in_words(peer)));
         let view = if host.broken > 0 { view.field("broken", host.broken) } else { view };
         if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
     }

@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 
 use super::{Bully, Msg, Procedure, Server, Standing, StateVector, Timer, Variant, names};
@@ -76,7 +77,7 @@ impl Bully {
                 ctx.persist(|vector| {
                     vector.standing = Standing::Election;
                     vector.halted_by = Some(me);
-                    vector.up.clear();
+                    vector.up = Set::new();
                 });
                 self.go_on(server, Step::HaltOthers, None, ctx);
             }
@@ -277,7 +278,7 @@ fn next(step: Step, last: Option<NodeId>, ctx: &Ctx<'_, Bully>) -> Option<NodeId
         Step::LookAbove => ctx.servers().find(|&node| node > from),
         // The highest first: it may be about to take over, and must not halt anybody after this.
         Step::HaltOthers => ctx.servers().filter(|&node| node < from).last(),
-        Step::Announce | Step::Reorganize => ctx.stable().up.range(..from).next_back().copied(),
+        Step::Announce | Step::Reorganize => ctx.stable().up.iter().rfind(|&&node| node < from).copied(),
         Step::Check => ctx.peers().find(|&node| last.is_none_or(|last| node > last)),
         Step::LookForCoordinator => ctx.stable().coordinator.filter(|_| last.is_none()),
     }

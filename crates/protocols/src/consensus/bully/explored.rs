@@ -3,11 +3,10 @@
 //! It assumes that every message arrives in time (Assumption 8), so its system is synchronous. Where messages may take for ever
 //! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).
 
-use std::collections::BTreeSet;
-
 use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};
 
@@ -78,9 +77,9 @@ impl Modelled for Bully {
 }
 
 /// What a node must have in common with all others; `None`: nothing yet.
-fn common(property: &str, vector: &StateVector) -> Option<BTreeSet<NodeId>> {
+fn common(property: &str, vector: &StateVector) -> Option<Set<NodeId>> {
     match property {
-        ONE_COORDINATOR => vector.follows().map(|coordinator| BTreeSet::from([coordinator])),
+        ONE_COORDINATOR => vector.follows().map(|coordinator| Set::from([coordinator])),
         _ => (vector.standing == Standing::Normal).then(|| vector.task.clone()),
     }
 }

@@ -19,7 +19,6 @@ mod describe;
 mod election;
 mod explored;
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
@@ -27,6 +26,7 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -101,9 +101,9 @@ pub struct StateVector {
     /// The node that halted it last (`h`).
     pub halted_by: Option<NodeId>,
     /// At a coordinator: the nodes below it that are up (`Up`).
-    pub up: BTreeSet<NodeId>,
+    pub up: Set<NodeId>,
     /// The task: here, the nodes that share the work (`d`).
-    pub task: BTreeSet<NodeId>,
+    pub task: Set<NodeId>,
 }
 
 /// What one node calls at another (Appendix I), and who calls.
@@ -118,7 +118,7 @@ pub enum Procedure {
     /// I am the coordinator.
     NewCoordinator(NodeId),
     /// This is your task.
-    Ready(NodeId, BTreeSet<NodeId>),
+    Ready(NodeId, Set<NodeId>),
 }
 
 /// What nodes send one another.
@@ -211,7 +211,7 @@ impl StateVector {
     }
 }
 
-fn names(nodes: &BTreeSet<NodeId>) -> String {
+fn names(nodes: &Set<NodeId>) -> String {
     let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
     if names.is_empty() { "nobody".to_owned() } else { names.join(", ") }
 }

@@ -49,7 +49,7 @@ impl Step<'_, '_> {
     }
 
     /// A manager does not know how a transaction ends.
-    pub(super) fn asked(&mut self, from: NodeId, txn: Txn) {
+    pub(super) fn on_ask(&mut self, from: NodeId, txn: Txn) {
         match self.server.known.get(&txn) {
             Some(&decision) => self.send(from, Msg::Outcome { txn, decision }),
             // Whoever leads it goes on by itself.

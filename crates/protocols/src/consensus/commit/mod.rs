@@ -248,7 +248,7 @@ impl Step<'_, '_> {
             Msg::Nack { promised, .. } => {
                 self.server.round = self.server.round.max(messages::round(*promised))
             }
-            Msg::Ask { txn } => self.asked(from, *txn),
+            Msg::Ask { txn } => self.on_ask(from, *txn),
             Msg::Outcome { txn, decision } => self.end(*txn, *decision),
         }
     }

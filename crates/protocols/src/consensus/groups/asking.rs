@@ -178,15 +178,15 @@ impl<Q: Clone> Asking<Q> {
 }
 
 /// What a message says to a reader: its kind, a label, a sentence.
-pub type Told = (&'static str, String, String);
+pub type Words = (&'static str, String, String);
 
 impl<Q, A> GroupMsg<Q, A> {
     /// A message for a reader. What belongs to a transaction has the colour of its client.
     pub fn describe(
         &self,
         groups: &Groups,
-        question: impl FnOnce(&Q) -> Told,
-        answer: impl FnOnce(&A) -> Told,
+        question: impl FnOnce(&Q) -> Words,
+        answer: impl FnOnce(&A) -> Words,
     ) -> MsgView {
         let (call, (kind, label, sentence)) = match self {
             GroupMsg::Log(msg) => return groups.describe(msg),

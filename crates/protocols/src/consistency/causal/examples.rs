@@ -20,7 +20,7 @@ pub(super) fn all() -> Vec<(&'static str, Scenario)> {
 }
 
 /// These are asked for, each by a client and of a replica with these numbers; what A tells C takes 300 ms.
-fn told(asked: &[(u64, u16, &str, u16)]) -> Scenario {
+fn scenario(asked: &[(u64, u16, &str, u16)]) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(600), ..Causal::scenario(None) };
     scenario.workload.ops.clear();
     scenario.network.latency = Latency::Constant(Ns::ms(20));
@@ -38,7 +38,7 @@ fn told(asked: &[(u64, u16, &str, u16)]) -> Scenario {
 
 /// c1 asks a question at A, c2 replies at B, and c3 reads both at C: the reply first.
 fn reply() -> Scenario {
-    told(&[
+    scenario(&[
         (20, 0, "put question lunch?", 0),
         (90, 1, "get question", 1),
         (140, 1, "put reply yes", 1),
@@ -50,5 +50,5 @@ fn reply() -> Scenario {
 
 /// c1 writes at A, and looks for it at C.
 fn moved() -> Scenario {
-    told(&[(20, 0, "put x 1", 0), (100, 0, "get x", 2), (450, 0, "get x", 2)])
+    scenario(&[(20, 0, "put x 1", 0), (100, 0, "get x", 2), (450, 0, "get x", 2)])
 }

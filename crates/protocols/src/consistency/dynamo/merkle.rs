@@ -6,8 +6,6 @@
 //!
 //! A server builds its trees when it compares them. Dynamo keeps them up to date instead, which changes its work but no message.
 
-use std::collections::BTreeMap;
-
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
@@ -56,14 +54,14 @@ impl Place {
 
 /// The trees of a server.
 #[derive(Debug)]
-pub struct Trees(BTreeMap<Place, Digest>);
+pub struct Trees(Map<Place, Digest>);
 
 impl Trees {
     /// The trees of all keys in a store.
     pub fn of(store: &Map<EcoString, Written>, servers: usize) -> Trees {
-        let mut hashes: BTreeMap<Place, Digest> = BTreeMap::new();
+        let mut hashes: Map<Place, Digest> = Map::new();
         for (key, Written { stamp: Stamp(time, _), value }) in store {
-            let hash = hashes.entry(Place::of(key, servers)).or_default();
+            let hash = hashes.or_default(Place::of(key, servers));
             *hash = hash.text(key).word(*time as u64).text(value);
         }
         for depth in (1..=DEPTH).rev() {
@@ -73,7 +71,7 @@ impl Trees {
                 .map(|(p, hash)| (*p, *hash))
                 .collect();
             for (place, child) in level {
-                let hash = hashes.entry(place.parent()).or_default();
+                let hash = hashes.or_default(place.parent());
                 *hash = hash.word(place.number).word(child.0);
             }
         }

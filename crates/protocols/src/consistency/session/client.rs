@@ -5,7 +5,7 @@ use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-use super::database::{Vector, Wid, join, told};
+use super::database::{Vector, Wid, in_words, join};
 use super::{Msg, Params, Session, Timer, Which};
 use crate::client::{Call, Calls};
 use crate::register::{Op, PATIENCE, Ret};
@@ -133,7 +133,7 @@ impl Client {
             .field("asks", self.calls.server())
             .field("call", self.calls.current().map_or("none".to_owned(), |call| call.op.to_string()))
             .field("waiting calls", self.calls.waiting())
-            .field("has read", told(&self.read))
-            .field("has written", told(&self.written))
+            .field("has read", in_words(&self.read))
+            .field("has written", in_words(&self.written))
     }
 }

@@ -51,7 +51,7 @@ pub struct Database {
 impl Database {
     /// Its content for the inspector.
     pub(super) fn view(&self) -> View {
-        let view = View::default().durable("has", told(&self.has));
+        let view = View::default().durable("has", in_words(&self.has));
         let register = |view: View, (key, (wid, value)): (&EcoString, &(Wid, EcoString))| {
             view.durable("register", format!("{key}={value}, at {}.{}", wid.clock, wid.server))
         };
@@ -60,7 +60,7 @@ impl Database {
 }
 
 /// A vector in words: `A's first 3, B's first 1`.
-pub(super) fn told(vector: &Vector) -> String {
+pub(super) fn in_words(vector: &Vector) -> String {
     let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
     if vector.is_empty() { "nothing".to_owned() } else { counts.collect::<Vec<String>>().join(", ") }
 }
@@ -73,7 +73,7 @@ pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx
     }
     let had = ctx.stable().has.clone();
     if !has_all(&had, needs) {
-        ctx.note(|| format!("I have {}, and must have {}.", told(&had), told(needs)));
+        ctx.note(|| format!("I have {}, and must have {}.", in_words(&had), in_words(needs)));
         if is_write {
             ctx.persist(|database| {
                 database.settled.insert(which);

@@ -34,7 +34,7 @@ pub mod database;
 pub mod monitors;
 
 use client::Client;
-use database::{Database, Vector, Wid, told};
+use database::{Database, Vector, Wid, in_words};
 
 /// The protocol.
 #[derive(Debug)]
@@ -203,13 +203,13 @@ impl Protocol for Session {
             Msg::Ask(_, op, needs) => {
                 let mut view = register::describe_ask(op);
                 if !needs.is_empty() {
-                    view.sentence += &format!(" You must have {}.", told(needs));
+                    view.sentence += &format!(" You must have {}.", in_words(needs));
                 }
                 return view;
             }
             Msg::Done(_, ret, ..) => return register::describe_answer(ret),
             Msg::Behind(_) => ("behind", "behind".to_owned(), "I do not have all that yet.".to_owned()),
-            Msg::All(all) => ("all", "all".to_owned(), format!("I have {}.", told(&all.has))),
+            Msg::All(all) => ("all", "all".to_owned(), format!("I have {}.", in_words(&all.has))),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
     }

@@ -5,7 +5,7 @@ use lightcone_sim::protocol::{Status, View, Weight};
 use super::schedule::Waiting;
 use super::server::{Answer, Question};
 use super::{Disk, State};
-use crate::consensus::groups::asking::Told;
+use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::messages::{Ret, listed};
 use crate::transactions::shards::items;
 
@@ -40,7 +40,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-pub(super) fn question(question: &Question) -> Told {
+pub(super) fn question(question: &Question) -> Words {
     match question {
         Question::Run(op) => ("run", "run".to_owned(), format!("Put this in order, and run it: {op}.")),
         Question::Open(epoch) => (
@@ -68,7 +68,7 @@ pub(super) fn question(question: &Question) -> Told {
     }
 }
 
-pub(super) fn answer(Answer(ret): &Answer) -> Told {
+pub(super) fn answer(Answer(ret): &Answer) -> Words {
     match ret {
         Ret::Committed(_) => ("done", "done".to_owned(), format!("It has run: {ret}.")),
         Ret::Aborted(_) => ("done", "gave up".to_owned(), format!("It has run, and was {ret}.")),

@@ -7,7 +7,7 @@ use lightcone_sim::sorted::Map;
 use super::State;
 use super::server::{Answer, Question, Store, Vector};
 use crate::consensus::groups::Disk;
-use crate::consensus::groups::asking::Told;
+use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::messages::{listed, shown};
 use crate::transactions::shards::items;
 
@@ -33,7 +33,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-pub(super) fn question(question: &Question) -> Told {
+pub(super) fn question(question: &Question) -> Words {
     match question {
         Question::Begin(entity, heard) if heard.is_empty() => {
             ("begin", format!("{entity}?"), format!("What is there of {entity}?"))
@@ -57,7 +57,7 @@ pub(super) fn question(question: &Question) -> Told {
     }
 }
 
-pub(super) fn answer(answer: &Answer) -> Told {
+pub(super) fn answer(answer: &Answer) -> Words {
     match answer {
         Answer::Known(vector) => ("known", vector.to_string(), format!("There is {vector}.")),
         Answer::Values(seen, last) => {

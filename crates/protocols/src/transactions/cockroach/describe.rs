@@ -4,7 +4,7 @@ use lightcone_sim::protocol::View;
 
 use super::messages::{Answer, Fate, Question};
 use super::{Disk, State};
-use crate::consensus::groups::asking::Told;
+use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::{listed, shown};
 
@@ -33,7 +33,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-fn fate(fate: &Fate) -> Told {
+fn fate(fate: &Fate) -> Words {
     match fate {
         Fate::Committed(at) => (
             "committed",
@@ -46,7 +46,7 @@ fn fate(fate: &Fate) -> Told {
     }
 }
 
-pub(super) fn question(question: &Question) -> Told {
+pub(super) fn question(question: &Question) -> Words {
     match question {
         Question::Read(items, at, limit, _) => (
             "read",
@@ -82,7 +82,7 @@ pub(super) fn question(question: &Question) -> Told {
     }
 }
 
-pub(super) fn answer(answer: &Answer) -> Told {
+pub(super) fn answer(answer: &Answer) -> Words {
     match answer {
         Answer::Values(seen) => {
             let values = match seen.iter().next() {

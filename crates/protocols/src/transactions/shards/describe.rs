@@ -4,7 +4,7 @@ use lightcone_sim::protocol::View;
 
 use super::server::{Answer, Piece, Server};
 use super::{Disk, State};
-use crate::consensus::groups::asking::Told;
+use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::{Key, Value};
 use crate::tree::TreeMap;
 
@@ -31,13 +31,13 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
-pub(super) fn piece(piece: &Piece) -> Told {
+pub(super) fn piece(piece: &Piece) -> Words {
     let key = piece.progress.next_key(&piece.op);
     let label = key.map_or("run".to_owned(), |key| format!("run {key}"));
     ("run", label, format!("Run your part of `{}` as a whole.", piece.op))
 }
 
-pub(super) fn answer(answer: &Answer) -> Told {
+pub(super) fn answer(answer: &Answer) -> Words {
     match answer {
         Answer::Done(_) => ("done", "done".to_owned(), "My part is done.".to_owned()),
         Answer::GaveUp(_) => (

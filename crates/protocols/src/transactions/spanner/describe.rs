@@ -6,7 +6,7 @@ use super::client::Client;
 use super::messages::{Answer, Commit, Fate, Question, Timestamp, Writes};
 use super::server::Server;
 use super::{Disk, State};
-use crate::consensus::groups::asking::Told;
+use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::Key;
 use crate::consistency::isolation::messages::{listed, shown};
 use crate::readings::ms;
@@ -67,7 +67,7 @@ fn written(writes: &Writes) -> String {
     writes.iter().map(word).collect::<Vec<_>>().join(" ")
 }
 
-fn fate(fate: &Fate) -> Told {
+fn fate(fate: &Fate) -> Words {
     match fate {
         Fate::Committed(at) => (
             "committed",
@@ -80,7 +80,7 @@ fn fate(fate: &Fate) -> Told {
     }
 }
 
-pub(super) fn question(question: &Question) -> Told {
+pub(super) fn question(question: &Question) -> Words {
     match question {
         Question::Read { items, .. } => {
             ("read", format!("r {items}"), format!("Lock {items} for reading. What is there?"))
@@ -110,12 +110,12 @@ pub(super) fn question(question: &Question) -> Told {
     }
 }
 
-fn vote(at: Timestamp) -> Told {
+fn vote(at: Timestamp) -> Words {
     let sentence = format!("My group is prepared. It can commit at {} or later.", ms(at));
     ("vote", "prepared".to_owned(), sentence)
 }
 
-fn commit_told(commit: &Commit) -> Told {
+fn commit_told(commit: &Commit) -> Words {
     let what = match written(&commit.writes) {
         writes if writes.is_empty() => "You have only read.".to_owned(),
         writes => format!("Write {writes}."),
@@ -128,7 +128,7 @@ fn commit_told(commit: &Commit) -> Told {
     ("commit", "commit".to_owned(), format!("Commit my transaction. {what} {role}"))
 }
 
-pub(super) fn answer(answer: &Answer) -> Told {
+pub(super) fn answer(answer: &Answer) -> Words {
     match answer {
         Answer::Values(seen) | Answer::Locked(seen, _) => {
             let values = match seen.iter().next() {

@@ -31,7 +31,7 @@ impl Monitor<Spanner> for ExternalConsistency {
         let at = at.filter(|_| seen.protocol.params.behind == Ns::ZERO).unwrap_or(Timestamp::MIN);
         // Who only reads does not wait until its timestamp has passed. So later ones may have lower timestamps.
         let counts = if client.has_only_read { Timestamp::MIN } else { at };
-        let before = self.0.told(seen.event, told, &counts);
+        let before = self.0.acknowledged(seen.event, told, &counts);
         if let Some((earlier, event)) = before.filter(|(earlier, _)| at != Timestamp::MIN && *earlier >= at) {
             let text = format!(
                 "Another transaction was acknowledged before this one began, and has the timestamp {}, not less than {}.",

@@ -1,10 +1,10 @@
 //! What servers and clients say and keep.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
 use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::sorted::{Map, Set};
 
 use crate::client::Calls;
 
@@ -41,9 +41,9 @@ impl Phase {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client brings a transaction, to which these servers will say no.
-    Run(OpId, BTreeSet<NodeId>),
+    Run(OpId, Set<NodeId>),
     /// Can you commit this? The same servers will say no.
-    VoteRequest(Txn, BTreeSet<NodeId>),
+    VoteRequest(Txn, Set<NodeId>),
     /// Yes or no.
     Vote(Txn, bool),
     /// All have said yes.
@@ -68,7 +68,7 @@ pub enum Msg {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// How far each is.
-    pub phases: BTreeMap<Txn, Phase>,
+    pub phases: Map<Txn, Phase>,
     /// How many it has begun itself.
     pub begun: u32,
 }
@@ -79,11 +79,11 @@ pub enum Waits {
     /// For the coordinator.
     Coordinator(NodeId),
     /// As the coordinator, for votes: who has said yes.
-    Votes(BTreeSet<NodeId>),
+    Votes(Set<NodeId>),
     /// As the coordinator that was elected, for the states of the others.
-    States(BTreeMap<NodeId, Phase>),
+    States(Map<NodeId, Phase>),
     /// As the coordinator, for all to know: who does not yet.
-    Acks(BTreeSet<NodeId>),
+    Acks(Set<NodeId>),
     /// It was down when others may have decided: it waits for one that knows.
     Others,
 }
@@ -94,7 +94,7 @@ pub struct Open {
     /// What it waits for.
     pub(super) waits: Waits,
     /// Servers that did not answer in time.
-    pub(super) down: BTreeSet<NodeId>,
+    pub(super) down: Set<NodeId>,
     /// Who wants to know how it ends.
     pub(super) client: Option<(NodeId, OpId)>,
 }
@@ -103,7 +103,7 @@ pub struct Open {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server, with the transactions that have no decision yet.
-    Server(BTreeMap<Txn, Open>),
+    Server(Map<Txn, Open>),
     /// A client.
     Client(Calls<Run>),
 }
@@ -119,7 +119,7 @@ pub enum Timer {
 
 /// What clients ask for: a transaction to which these servers say no.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Run(pub BTreeSet<NodeId>);
+pub struct Run(pub Set<NodeId>);
 
 impl FromStr for Run {
     type Err = &'static str;
@@ -128,7 +128,7 @@ impl FromStr for Run {
         let error = "it must be `run`, or `run no=B` if B is to say no";
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
-            ["run"] => Ok(Run(BTreeSet::new())),
+            ["run"] => Ok(Run(Set::new())),
             ["run", no] => {
                 let names = no.strip_prefix("no=").ok_or(error)?;
                 names

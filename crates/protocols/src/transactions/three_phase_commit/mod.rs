@@ -25,12 +25,11 @@ mod explored;
 mod messages;
 mod termination;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -75,7 +74,7 @@ pub enum Variant {
     NoPreCommit,
 }
 
-type Transactions = BTreeMap<Txn, Open>;
+type Transactions = Map<Txn, Open>;
 
 /// Without failures (§7.5.1).
 impl ThreePhaseCommit {
@@ -98,7 +97,7 @@ impl ThreePhaseCommit {
         &self,
         all: &mut Transactions,
         client: (NodeId, OpId),
-        no: &BTreeSet<NodeId>,
+        no: &Set<NodeId>,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let me = ctx.me();
@@ -111,11 +110,11 @@ impl ThreePhaseCommit {
         if phase == Phase::Aborted {
             return ctx.send(client.0, Msg::Outcome(client.1, Outcome::Decided(false)));
         }
-        let mut open = Open { waits: Waits::Others, down: BTreeSet::new(), client: Some(client) };
+        let mut open = Open { waits: Waits::Others, down: Set::new(), client: Some(client) };
         for peer in ctx.peers() {
             ctx.send(peer, Msg::VoteRequest(txn, no.clone()));
         }
-        self.wait(&mut open, txn, Waits::Votes(BTreeSet::from([me])), ctx);
+        self.wait(&mut open, txn, Waits::Votes(Set::from([me])), ctx);
         all.insert(txn, open);
         self.count_votes(all, txn, ctx);
     }
@@ -125,7 +124,7 @@ impl ThreePhaseCommit {
         all: &mut Transactions,
         from: NodeId,
         txn: Txn,
-        no: &BTreeSet<NodeId>,
+        no: &Set<NodeId>,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         if ctx.stable().phases.contains_key(&txn) {
@@ -135,7 +134,7 @@ impl ThreePhaseCommit {
         Self::enter(txn, if says_yes { Phase::Uncertain } else { Phase::Aborted }, ctx);
         ctx.send(from, Msg::Vote(txn, says_yes));
         if says_yes {
-            let mut open = Open { waits: Waits::Others, down: BTreeSet::new(), client: None };
+            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
             self.wait(&mut open, txn, Waits::Coordinator(from), ctx);
             all.insert(txn, open);
         }
@@ -159,7 +158,7 @@ impl ThreePhaseCommit {
         &self,
         all: &mut Transactions,
         txn: Txn,
-        unaware: BTreeSet<NodeId>,
+        unaware: Set<NodeId>,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let Some(open) = all.get_mut(&txn) else { return };
@@ -319,10 +318,10 @@ impl Protocol for ThreePhaseCommit {
         if ctx.me().is_client() {
             return State::Client(Calls::new(NodeId::server(0)));
         }
-        let mut all = BTreeMap::new();
+        let mut all = Map::new();
         let undecided = ctx.stable().phases.iter().filter(|(_, phase)| !phase.is_final());
         for txn in undecided.map(|(txn, _)| *txn).collect::<Vec<_>>() {
-            let mut open = Open { waits: Waits::Others, down: BTreeSet::new(), client: None };
+            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
             self.ask_how_it_ended(&mut open, txn, ctx);
             all.insert(txn, open);
         }

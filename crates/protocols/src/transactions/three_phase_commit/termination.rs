@@ -1,9 +1,8 @@
 //! What happens when somebody falls silent: the election (§7.5.4), the termination rules (§7.5.3), and the return of a server.
 
-use std::collections::BTreeMap;
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::Map;
 
 use super::{Msg, Open, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};
 
@@ -52,7 +51,7 @@ impl ThreePhaseCommit {
             ctx.send(peer, Msg::StateRequest(txn));
         }
         let mine = ctx.stable().phases.get(&txn).copied().unwrap_or(Phase::Aborted);
-        self.wait(open, txn, Waits::States(BTreeMap::from([(me, mine)])), ctx);
+        self.wait(open, txn, Waits::States(Map::from([(me, mine)])), ctx);
     }
 
     pub(super) fn on_elected(
@@ -112,7 +111,7 @@ impl ThreePhaseCommit {
         &self,
         all: &mut Transactions,
         txn: Txn,
-        states: &BTreeMap<NodeId, Phase>,
+        states: &Map<NodeId, Phase>,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         let is_any = |phase| states.values().any(|state| *state == phase);

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 
 use super::stage::*;
 
-fn told(stage: &Stage) -> Vec<String> {
+fn answers(stage: &Stage) -> Vec<String> {
     stage.answers().into_iter().map(|(_, ret)| ret.unwrap_or("nothing".to_owned())).collect()
 }
 
@@ -17,7 +17,7 @@ fn a_follower_sends_the_client_on_to_the_leader() {
     let mut scenario = quiet(5);
     scenario.push(Ns::ms(500), op("put x 1", E));
     let stage = play(scenario);
-    assert_eq!(told(&stage), ["ok"]);
+    assert_eq!(answers(&stage), ["ok"]);
     let asked: Vec<NodeId> = stage
         .messages("Request", |_| true)
         .into_iter()
@@ -32,7 +32,7 @@ fn a_client_that_asks_before_there_is_a_leader_is_served_when_there_is_one() {
     let mut scenario = quiet(5);
     scenario.push(Ns::ms(1), op("put x 1", A));
     let stage = play(scenario);
-    assert_eq!(told(&stage), ["ok"]);
+    assert_eq!(answers(&stage), ["ok"]);
     assert!(!stage.messages("Reply", |label| label == "no leader").is_empty());
 }
 
@@ -45,7 +45,7 @@ fn a_client_does_one_thing_at_a_time_in_the_order_asked() {
         scenario.push(Ns::ms(at), op(text, C));
     }
     let stage = play(scenario);
-    assert_eq!(told(&stage), ["ok", "ok", "12", "ok", "failed", "3", "nil"]);
+    assert_eq!(answers(&stage), ["ok", "ok", "12", "ok", "failed", "3", "nil"]);
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn a_client_whose_leader_dies_asks_another_server() {
     scenario.push(Ns::s(4), op("get x", A));
     let stage = play(scenario);
     stage.assert_safe();
-    assert_eq!(told(&stage), ["ok", "ok", "12"]);
+    assert_eq!(answers(&stage), ["ok", "ok", "12"]);
     assert!(stage.notes().contains("c1: No answer from C: the same request goes to D."), "{}", stage.notes());
 }
 
@@ -71,7 +71,7 @@ fn a_request_that_survives_its_leader_is_not_executed_twice() {
     scenario.push(Ns::s(3), op("get x", A));
     let stage = play(scenario);
     stage.assert_safe();
-    assert_eq!(told(&stage), ["ok", "1"]);
+    assert_eq!(answers(&stage), ["ok", "1"]);
 }
 
 /// All servers start again and execute the whole log, but nobody has asked them for any of it (§8).
@@ -87,7 +87,7 @@ fn only_the_server_that_accepted_a_request_answers_it() {
     }
     let stage = play(scenario);
     assert_eq!(stage.field(stage.leader(Ns::s(3)), "state machine", Ns::s(3)), "x=2");
-    assert_eq!(told(&stage), ["ok", "ok"]);
+    assert_eq!(answers(&stage), ["ok", "ok"]);
     assert_eq!(stage.unasked_answers(), Vec::<String>::new());
 }
 
@@ -100,7 +100,7 @@ fn a_client_that_crashes_never_learns_what_became_of_its_request() {
     scenario.push(Ns::s(1), op("append x 2", C));
     scenario.push(Ns::s(2), op("get x", C));
     let stage = play(scenario);
-    assert_eq!(told(&stage), ["nothing", "ok", "12"], "its new numbers go on after the old");
+    assert_eq!(answers(&stage), ["nothing", "ok", "12"], "its new numbers go on after the old");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_client_without_its_disk_is_told_its_count_and_goes_on() {
     scenario.push(Ns::s(2), op("append x 2", C));
     scenario.push(Ns::s(3), op("get x", C));
     let stage = play(scenario);
-    assert_eq!(told(&stage), ["ok", "ok", "ok", "ok", "1112"]);
+    assert_eq!(answers(&stage), ["ok", "ok", "ok", "ok", "1112"]);
     assert_eq!(stage.messages("Reply", |label| label == "stale").len(), 1);
 }
 

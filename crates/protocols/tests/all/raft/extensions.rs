@@ -66,7 +66,7 @@ pub fn with_changes(mut scenario: Scenario) -> Scenario {
 
 /// Whether what clients were told is linearizable; `None`: it takes too long to find out.
 pub fn is_linearizable(stage: &Stage) -> Option<bool> {
-    let told = runs::told(&stage.run, Key::end_of(stage.run.scenario().until));
+    let told = runs::history_of(&stage.run, Key::end_of(stage.run.scenario().until));
     let budget = Budget { steps: 200_000, ..Budget::default() };
     let question = Question { models: vec![Model::Linearizable], budget, ..Question::all(Data::Kv) };
     judge(&told.history, &question).expect("its words are those of histories").verdicts[0].1.holds()

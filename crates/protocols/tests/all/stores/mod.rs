@@ -8,7 +8,7 @@ mod search;
 
 use crate::story::Story;
 use lightcone_check::History;
-use lightcone_check::runs::told;
+use lightcone_check::runs::history_of;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
@@ -21,7 +21,7 @@ const C2: NodeId = NodeId::client(1);
 
 /// What clients asked and were told in a whole run.
 fn history(story: &Story) -> History {
-    told(story.session(), Key::end_of(story.session().scenario().until)).history
+    history_of(story.session(), Key::end_of(story.session().scenario().until)).history
 }
 
 /// A client asks a server.
