@@ -1,5 +1,4 @@
-//! A page that is to be cut into chunks keeps what the linker knows of it; and the page's stylesheets, which travel with its
-//! code, lose what only their readers need.
+//! The page's stylesheets, which travel with its code, lose what only their readers need.
 
 use std::path::Path;
 use std::{env, fs};
@@ -28,9 +27,6 @@ const SHEETS: [&str; 18] = [
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    if env::var_os("CARGO_FEATURE_SPLIT").is_some() {
-        println!("cargo::rustc-link-arg-bins=--emit-relocs");
-    }
     let out = env::var("OUT_DIR").expect("cargo names a folder");
     for sheet in SHEETS {
         let path = format!("src/{sheet}.css");

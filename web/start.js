@@ -29,8 +29,13 @@
     if (target.id === "reload") location.reload();
   });
 
-  // A link that names a protocol other than the first needs its chunk: that is fetched along with the rest.
-  const asked = `run_${location.hash.slice(1).split("?")[0]}`;
+  // The labs show their text first (web/labs/first.js).
+  await globalThis.LIGHTCONE_TEXT;
+
+  // The labs are a chunk, and a link that names a protocol other than the first needs its chunk: that is fetched along with
+  // the rest.
+  const isLabs = "labs" in document.documentElement.dataset;
+  const asked = isLabs ? "labs" : `run_${location.hash.slice(1).split("?")[0]}`;
   const chunks = one ? [] : script.dataset.chunks?.split(" ").map((names) => names.split("+"));
   for (const name of chunks?.find(([name]) => name === asked) ?? []) {
     const href = script.href.replace(/\.js$/, `-${name}.wasm`);
@@ -39,8 +44,6 @@
 
   try {
     if (one) return await one();
-    // The labs show their text first (web/labs/first.js).
-    await globalThis.LIGHTCONE_TEXT;
     const { default: init } = await import(script.href);
     await init({ module_or_path: document.getElementById("page-wasm").href });
     // A run that plays may leave a slow machine no moment without work.

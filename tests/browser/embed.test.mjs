@@ -108,7 +108,7 @@ test("frames show a lab and a run, and a step looks the same however one comes t
 
 test("a frame plays, pauses, and loads something else", async (t) => {
   // A lab that there is not.
-  const { ask, told, inside } = await around(t, [{ src: "?embed#raft" }], { expect: [/404.*\/no\/such\.md/] });
+  const { ask, told, inside } = await around(t, [{ src: "?embed#raft" }], { expect: [/404.*\/no\/such\.txt/] });
   const { step } = await told(0, "ready");
   assert.equal((await ask(0, { type: "state" })).playing, false, "it stands still at first");
   assert.equal((await ask(0, { type: "play" })).playing, true);

@@ -239,6 +239,12 @@ test("by keys alone: along a message to its effect, and when it arrives", async 
   await page.locator(".look-message").waitFor({ state: "detached" });
 });
 
+test("a message that is still to come is not said to be under way", async (t) => {
+  const { page } = await raft(t, { url: "#raft?t=200ms" });
+  await page.locator('svg.body [data-target="message A#2"]').first().dispatchEvent("click");
+  assert.equal(await page.locator(".fate-line").textContent(), "It has not been sent yet.");
+});
+
 test("by touch: a lane's menu at the place that was tapped, and a fault for a while", async (t) => {
   const { page } = await raft(t, { viewport: { width: 390, height: 844 }, context: { hasTouch: true, isMobile: true } });
   const pane = await page.locator(".scroll").boundingBox();

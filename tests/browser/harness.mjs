@@ -66,7 +66,11 @@ export async function open(
 after(stop);
 
 function watch(page, problems) {
-  page.on("pageerror", (error) => problems.push(`exception: ${error.stack ?? error}`));
+  page.on("pageerror", (error) => {
+    // Firefox 140 reports this of frames of other origins, and names no place. The frames work all the same.
+    if (inFirefox && /^Error: Permission denied to access property "length"\s+undefined$/.test(error.stack)) return;
+    problems.push(`exception: ${error.stack ?? error}`);
+  });
   page.on("crash", () => problems.push("the page crashed"));
   page.on("console", (message) => {
     // In Firefox a page that is left before it has started still says so. One that cannot start is seen not to.

@@ -43,6 +43,9 @@ test("home lists the labs of the course, and finds by words", async (t) => {
   await search.fill("acceptor forgets");
   await page.getByText("1 lab", { exact: true }).waitFor();
   assert.equal(await cards.locator("h3").innerText(), "One value, and never two");
+  // What a lab is about counts more than a word that it happens to use.
+  await search.fill("leader crash");
+  await until(async () => (await cards.locator("h3").first().innerText()) === "Electing a leader", "the best fit first");
   await search.fill("xylophone");
   await page.getByText("No lab has these words.").waitFor();
 });
@@ -126,21 +129,21 @@ test("a lab is fetched when it is opened; one that does not come says so, and ca
   const { page, context } = await open(t, { url: "about:blank", viewport: DESK, expect: [/ERR_FAILED|NS_ERROR/] });
   const asked = [];
   context.on("request", (request) => asked.push(new URL(request.url()).pathname));
-  const labs = () => asked.filter((path) => path.endsWith(".md")).map((path) => path.replace(/^.*\/course-[0-9a-f]+\//, ""));
+  const labs = () => asked.filter((path) => path.includes("/course-")).map((path) => path.replace(/^.*\/course-[0-9a-f]+\//, ""));
   const cut = (route) => route.abort();
-  await context.route("**/raft/election.md", cut);
+  await context.route("**/raft/election.txt", cut);
   const { address } = await import("./harness.mjs");
   await page.goto(new URL("labs/#raft/election", await address()).href);
   const alert = page.locator(".waiting [role=alert]");
   await alert.getByText("The lab “Electing a leader” could not be loaded").waitFor();
   await alert.getByText("There is no connection to its host.").waitFor();
-  await context.unroute("**/raft/election.md", cut);
+  await context.unroute("**/raft/election.txt", cut);
   await page.getByRole("button", { name: "Try again" }).click();
   await heading(page, "Everybody waits");
-  assert.deepEqual(labs(), ["raft/election.md", "raft/election.md"], "no other lab was wanted yet");
+  assert.deepEqual(labs(), ["raft/election.txt", "raft/election.txt"], "no other lab was wanted yet");
   await sandboxOf(page);
   // A text that is no lab is told with its place, like any other.
-  await context.route("**/raft/safety.md", (route) => route.fulfill({ contentType: "text/markdown", body: election.replace("```challenge", "```chalenge") }));
+  await context.route("**/raft/safety.txt", (route) => route.fulfill({ contentType: "text/markdown", body: election.replace("```challenge", "```chalenge") }));
   await page.evaluate(() => (location.hash = "#raft/safety"));
   await alert.getByText("did you mean `challenge`?").waitFor();
 });

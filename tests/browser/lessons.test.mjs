@@ -55,3 +55,19 @@ test("a lesson is a link, ends, and stays in the list of examples when the row i
   await page.locator("select[name=examples]").selectOption("snapshot");
   await page.locator(".lesson-notes").getByText(/Three accounts/).waitFor();
 });
+
+test("before an audience a story asks its question, leads to the next, and leaves no answer behind", async (t) => {
+  const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
+  await ready(page);
+  await teach(page, "Leader crash");
+  await page.keyboard.press("v");
+  const ask = page.locator(".caption-ask");
+  await ask.getByText(/How will the others notice/).waitFor();
+  await page.keyboard.press("PageDown");
+  await ask.waitFor({ state: "hidden" });
+  await page.getByRole("combobox", { name: "Lesson" }).selectOption({ label: "Blocked participants" });
+  await ask.getByText(/May they commit now/).waitFor();
+  await page.keyboard.press("Escape");
+  await page.locator(".presenting").waitFor({ state: "detached" });
+  assert.doesNotMatch((await playhead(page)).place, / of /, "what comes next stays hidden");
+});

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 
 import { root } from "./browser.mjs";
-import { drop, pause, playhead, press, ready, script, toNode, trouble, until } from "./hands.mjs";
+import { drop, openFile, pause, playhead, press, ready, script, toNode, trouble, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const DESK = { width: 1440, height: 900 };
@@ -141,6 +141,16 @@ test("a large log is read while the page answers, and can be left", async (t) =>
   await page.keyboard.press("Escape");
   await log.waitFor({ state: "detached" });
   assert.deepEqual(await playhead(page), before);
+});
+
+test("in a log without times, events and notes stand at their number", async (t) => {
+  const { page } = await open(t);
+  await openFile(page, JSON.stringify([
+    { type: "StateTransition", details: { log: "Node(1) becomes leader.", id: "Node(1)", clock: { "Node(1)": 1 } } },
+    { type: "AssertionFailure", details: { log: "Assertion Failed: two leaders" } },
+  ]));
+  await page.getByText("event 1: Node(1): becomes leader.", { exact: true }).first().waitFor();
+  assert.equal(await page.locator(".script-time").textContent(), "event 1");
 });
 
 test("nothing can be done to what was recorded, and where it is asked for the page says so", async (t) => {

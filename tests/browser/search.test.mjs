@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { openFile } from "./hands.mjs";
+import { openFile, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const field = (page) => page.getByLabel("Search the events");
@@ -59,4 +59,50 @@ test("one click finds the slowest request of a trace and says what it waited for
   await page.locator(".attributes", { hasText: "carrots" }).waitFor();
   await field(page).fill("carrots");
   await page.waitForFunction(() => document.querySelector(".search-found [role=status]")?.textContent.endsWith("of 1"));
+});
+
+test("the table of a trace puts what took longest first", async (t) => {
+  const { page } = await open(t);
+  await openFile(page, trace());
+  await page.locator(".lasted").first().waitFor({ state: "attached" });
+  await page.getByRole("button", { name: "Table", exact: true }).click();
+  const took = () => page.locator(".event-row .lamport").allTextContents();
+  await until(async () => (await took()).length === 4, "a row for each span");
+  const by = page.getByRole("columnheader", { name: "Took" });
+  await by.getByRole("button").click();
+  await until(async () => (await took())[0] === "200 ms", "the longest first");
+  assert.deepEqual(await took(), ["200 ms", "180 ms", "20 ms", "5 ms"]);
+  assert.equal(await page.locator(".event-row.picked .lamport").textContent(), "200 ms");
+  await by.getByRole("button").click();
+  await until(async () => (await took())[0] === "20 ms", "the order of time again");
+});
+
+test("a request that is lit travels in the link, and Escape puts it out", async (t) => {
+  const { page } = await open(t);
+  await openFile(page, trace());
+  await page.locator(".lasted").first().waitFor({ state: "attached" });
+  const address = () => page.evaluate(() => location.hash);
+  await until(async () => (await address()).length > 100, "the address of the trace");
+  const before = await address();
+  await page.getByRole("button", { name: "Find the slowest request" }).click();
+  await page.locator(".critical").first().waitFor({ state: "attached" });
+  await until(async () => (await address()) !== before, "the address of the request");
+  await page.reload();
+  await page.locator(".critical").first().waitFor({ state: "attached" });
+  assert.equal(await field(page).inputValue(), "is:slowest");
+  for (let press = 0; press < 2; press++) await page.keyboard.press("Escape");
+  await page.locator(".critical").first().waitFor({ state: "detached" });
+  await page.locator(".request").waitFor({ state: "detached" });
+});
+
+test("a clock that was behind is named beside its host", async (t) => {
+  const { page } = await open(t);
+  const late = { startTimeUnixNano: String(6_005e6), endTimeUnixNano: String(6_010e6) };
+  const [shop, store] = JSON.parse(trace()).resourceSpans;
+  Object.assign(shop.scopeSpans[0].spans[0], { startTimeUnixNano: String(11_000e6), endTimeUnixNano: String(11_020e6) });
+  Object.assign(store.scopeSpans[0].spans[0], late);
+  await openFile(page, JSON.stringify({ resourceSpans: [shop, store] }));
+  await page.locator(".card", { hasText: "store" }).getByText("clock −4.995 s").waitFor();
+  await page.locator("svg text", { hasText: "clock −4.995 s" }).first().waitFor();
+  await page.getByRole("alert").getByText("`store` by 4.995s").waitFor();
 });

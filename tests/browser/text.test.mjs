@@ -30,9 +30,9 @@ test("what two people type is kept, also while they do not hear each other", asy
   await typeAtEnd(page, "B", "?");
   assert.deepEqual(await texts(page), ["Buy: milkeggs & tea!", "Buy: milkeggs & tea?"]);
   await page.locator("[data-editor=B] input").uncheck();
-  // Time passes only while somebody types.
-  await typeAtEnd(page, "A", "12345678");
+  // Time passes only while somebody types, and a busy page takes several keys at once.
   await until(async () => {
+    await typeAtEnd(page, "A", "12345678");
     const [one, other] = await texts(page);
     return one === other && one.includes("?") && one.includes("!") && one.includes("12345678");
   }, "both agree");

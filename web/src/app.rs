@@ -8,7 +8,7 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::commands::use_commands;
+use crate::commands::{Open, use_commands};
 use crate::desk::{Desk, Goes, Pop};
 use crate::diagram::beside::{BESIDE, BesideProps, Lit};
 use crate::diagram::menu::{Crash, LaneMenuProps};
@@ -43,7 +43,7 @@ use crate::top::bar::Bar;
 use crate::top::help::HELP;
 use crate::top::options::{Options, order};
 use crate::top::share::{SHARE, ShareProps};
-use crate::top::teach::{teach, use_lesson};
+use crate::top::teach::{NOTES, teach, use_lesson};
 use crate::transport::caption::use_caption;
 use crate::transport::progress::progress;
 use crate::transport::{HealthData, Transport, transport};
@@ -116,7 +116,8 @@ fn Page(props: &PageProps) -> Html {
     use_pausing(&desk, &pop);
     use_written(&look);
     let picked = use_gone(&work.run, &pick);
-    use_commands(&desk, &work, (picked, (*pop).clone()), (*lecture, number), habits.keyless);
+    let is_open = Open { pick: picked, pop: (*pop).clone(), is_lit: look.search.request.is_some() };
+    use_commands(&desk, &work, is_open, (*lecture, number), habits.keyless);
     // An open menu belongs to the document before, or would cover a run that plays at once.
     use_effect_with((work.number, look.opens.plays.then_some(look.replaced)), {
         let pop = pop.setter();
@@ -222,9 +223,19 @@ fn Page(props: &PageProps) -> Html {
         None => html! { <span key="alone" hidden=true /> },
     };
     let stage = if lecture.on || lecture.notes {
-        let prose = lesson.iter().flat_map(|lesson| lesson.notes()).map(str::to_owned).collect();
-        let with =
-            StageProps { desk: desk.clone(), work: work.clone(), lecture: *lecture, number, caption, prose };
+        let prose = lesson.iter().flat_map(|lesson| NOTES.into_iter().zip(lesson.notes()));
+        let prose = prose.map(|(word, note)| format!("{word}: {note}")).collect();
+        let ask = lesson.as_ref().filter(|lesson| work.now <= lesson.at());
+        let with = StageProps {
+            desk: desk.clone(),
+            work: work.clone(),
+            lecture: *lecture,
+            number,
+            caption,
+            prose,
+            lesson: taught.clone(),
+            ask: ask.map(|lesson| lesson.notes()[1].to_owned().into()),
+        };
         html! { <Lazy key="stage" part={STAGE.with(with)} /> }
     } else {
         html! { <div key="stage" hidden=true /> }

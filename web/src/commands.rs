@@ -22,12 +22,23 @@ use crate::store::work::{Deed, Work, WorkAction};
 use crate::views::sights::offered;
 use crate::words;
 
+/// What Escape closes, one after another.
+#[derive(Clone, Debug)]
+pub struct Open {
+    /// What is looked into.
+    pub pick: Option<Pick>,
+    /// What is open above the page.
+    pub pop: Option<Pop>,
+    /// Whether a request is lit.
+    pub is_lit: bool,
+}
+
 /// Hears keys and does what they ask for. `lecture` comes with the number of the window with notes.
 #[hook]
 pub fn use_commands(
     desk: &Desk,
     work: &UseReducerHandle<Work>,
-    open: (Option<Pick>, Option<Pop>),
+    open: Open,
     lecture: (Lecture, u64),
     keyless: bool,
 ) {
@@ -50,7 +61,7 @@ const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown
 fn obey(
     desk: &Desk,
     work: &Work,
-    (pick, pop): (Option<Pick>, Option<Pop>),
+    Open { pick, pop, is_lit }: Open,
     (presenting, dark): (bool, bool),
     command: Command,
 ) {
@@ -120,6 +131,10 @@ fn obey(
                 desk.pop.set(None);
             } else if pick.is_some() {
                 desk.pick.set(None);
+            } else if dark {
+                desk.lecture.dispatch(LectureAction::Black);
+            } else if is_lit {
+                desk.look.dispatch(LookAction::Search(SearchAction::Light(None)));
             } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(WorkAction::Cancel);
             } else if presenting {

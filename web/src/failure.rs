@@ -51,12 +51,17 @@ pub fn show_failures(apology: Apology) {
 }
 
 /// The page cannot begin, since the code of the protocol that its address asks for did not come.
-pub fn show_not_fetched(name: &str) {
+pub fn show_protocol_not_fetched(name: &str) {
     let title = protocol(name).map_or(name, |entry| entry.title);
+    show_not_fetched(title, "The address still holds the run.");
+}
+
+/// The page cannot begin, since this part of it did not come. What there is to say beside that comes last.
+pub fn show_not_fetched(part: &str, more: &str) {
     let document = document();
     let Some(line) = document.get_element_by_id("starting-line") else { return };
     line.set_text_content(Some(&format!(
-        "{title} could not be loaded: a part of the page did not come. The address still holds the run. "
+        "{part} could not be loaded: a part of the page did not come. {more} "
     )));
     // As below: start.js reloads.
     if let Ok(again) = document.create_element("button") {

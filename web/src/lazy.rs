@@ -108,7 +108,9 @@ impl<P: PartialEq + 'static> Drawn for Filled<P> {
     }
 }
 
-/// Makes a [`Part`]; see the head of this module.
+/// Makes a [`Part`]; see the head of this module. The crate that uses it needs a feature `split` and, with that,
+/// `wasm_split_helpers`.
+#[macro_export]
 macro_rules! chunk {
     ($(#[$about:meta])* $seen:vis static $part:ident: $chunk:ident($props:ty) $(-> $made:ty)? = $draw:expr;) => {
         $(#[$about])*
@@ -127,7 +129,7 @@ macro_rules! chunk {
     };
 }
 
-pub(crate) use chunk;
+pub use crate::chunk;
 
 /// Properties of [`Lazy`].
 #[derive(Properties, PartialEq)]

@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario, Words};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{Cause, Trace};
+use lightcone_sim::trace::{Cause, EventKind, Trace};
 
 use crate::store::work::{Deed, Fault};
 
@@ -66,19 +66,51 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
     let trace = session.trace();
     let Some(id) = trace.last_event(now) else { return "Nothing has happened yet.".to_owned() };
     let Some(event) = trace.event(id) else { return String::new() };
+    let at = moment(trace, event.at());
     if let Cause::Entry(entry) = event.cause
         && let Some(entry) = scenario.script.iter().find(|other| other.id == entry)
     {
-        return format!("{}: {}.", clock(event.at()), action(&entry.action, scenario, session));
+        if let Some(words) = in_a_step_or_over(session, scenario, id, entry) {
+            return format!("{at}: {words}");
+        }
+        return format!("{at}: {}.", action(&entry.action, scenario, session));
     }
     let told = session.explain(id).unwrap_or_default();
     let why = told.notes.first().map(|note| format!(" {note}")).unwrap_or_default();
-    format!("{}: {}.{why}", clock(event.at()), told.title)
+    // Lines of a log may have a full stop of their own.
+    let stop = if told.title.ends_with(['.', '!', '?']) { "" } else { "." };
+    format!("{at}: {}{stop}{why}", told.title)
+}
+
+/// What an entry does in the middle of a step, or when it is over: its own words tell how it begins.
+fn in_a_step_or_over(
+    session: &dyn Session,
+    scenario: &Scenario,
+    id: EventId,
+    entry: &Entry,
+) -> Option<String> {
+    match (&entry.action, session.trace().event(id)?.kind) {
+        (Action::CrashInside { event, .. }, _) => {
+            let done = session.explain(*event).and_then(|told| told.effects.last().cloned());
+            let done =
+                done.map_or("Nothing came of that step".to_owned(), |done| format!("It {done}, and no more"));
+            Some(format!("{} crashes in the middle of a step. {done}.", name(scenario, event.node)))
+        }
+        (Action::Partition { .. }, EventKind::Heal) => {
+            Some("The partition is over: messages get through again.".to_owned())
+        }
+        _ => None,
+    }
 }
 
 /// An event in a few words.
 pub fn event(session: &dyn Session, id: EventId) -> String {
     session.explain(id).map(|told| told.title).unwrap_or_else(|| id.to_string())
+}
+
+/// An event's number, with the name of its node: `gateway:3`.
+pub fn id(scenario: &Scenario, id: EventId) -> String {
+    format!("{}:{}", name(scenario, id.node), id.index)
 }
 
 /// Nodes one after another: `A, B and C`.

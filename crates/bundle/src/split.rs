@@ -9,10 +9,12 @@ use wasm_split_cli_support::{Options, transform};
 
 use crate::Result;
 
-/// The prefix of the pieces that several chunks share.
-const SHARED: &str = "chunk_";
-/// The prefix of the piece that only one chunk needs.
-const OWN: &str = "split_";
+/// The file of the small pieces that several chunks need.
+const SHARED: &str = "shared";
+/// From this size on, in bytes, such pieces get a file of their own.
+const LARGE: usize = 60_000;
+/// The chunk that needs what most others need: it fetches their files.
+const GREEDY: &str = "explore";
 
 /// Writes the chunks into a folder, and tells where the main module is.
 pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
@@ -22,36 +24,61 @@ pub fn split(program: &Path, folder: &Path) -> Result<PathBuf> {
     (options.output_dir, options.main_out_path) = (&pieces, &main);
     let split = transform(options)?;
 
-    // There may be a hundred tiny shared pieces: one file of them all is fetched sooner.
-    let mut shared = Vec::new();
-    let mut places = BTreeMap::new();
-    let mut files = split.split_modules;
-    files.sort();
-    for file in &files {
+    let mut code = BTreeMap::new();
+    for file in &split.split_modules {
         let piece = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        let bytes = without_custom_sections(&fs::read(file)?)?;
-        let place = if piece.starts_with(SHARED) {
-            let from = shared.len();
-            shared.extend(bytes);
-            json!(["shared", from, shared.len()])
-        } else {
-            let name = piece.trim_start_matches(OWN);
-            fs::write(folder.join(name).with_extension("wasm"), bytes)?;
-            json!([name])
-        };
-        places.insert(piece, place);
+        code.insert(piece, without_custom_sections(&fs::read(file)?)?);
     }
-    fs::write(folder.join("shared.wasm"), shared)?;
+    let chunks: Chunks = split.prefetch_map.into_iter().collect();
+    let (files, places) = files(&chunks, &code);
+    for (name, bytes) in files {
+        fs::write(folder.join(name).with_extension("wasm"), bytes)?;
+    }
 
     // The piece of its own comes last: it needs the others.
-    let chunks: BTreeMap<String, Vec<&Value>> = split
-        .prefetch_map
-        .into_iter()
-        .map(|(chunk, pieces)| (chunk, pieces.iter().filter_map(|piece| places.get(piece)).collect()))
+    let chunks: BTreeMap<&str, Vec<&Value>> = chunks
+        .iter()
+        .map(|(chunk, pieces)| {
+            (chunk.as_str(), pieces.iter().filter_map(|piece| places.get(piece)).collect())
+        })
         .collect();
     fs::write(folder.join("chunks.json"), serde_json::to_string(&chunks)?)?;
     fs::remove_dir_all(pieces)?;
     Ok(main)
+}
+
+/// The pieces of each chunk, by the chunk's name.
+type Chunks = BTreeMap<String, Vec<String>>;
+
+/// Puts the pieces into files, and tells where each is: its file, and where in that it begins and ends.
+///
+/// There are a thousand pieces, most of them tiny, so some of them share a file. What one chunk needs lies in its file. What
+/// several need lies in a file for just those if it is large, and else in one for all.
+fn files(
+    chunks: &Chunks,
+    code: &BTreeMap<String, Vec<u8>>,
+) -> (BTreeMap<String, Vec<u8>>, BTreeMap<String, Value>) {
+    let users = |piece: &String| -> Vec<&str> {
+        let all = chunks.iter().filter(|(_, pieces)| pieces.contains(piece)).map(|(chunk, _)| chunk.as_str());
+        let but_greedy: Vec<&str> = all.clone().filter(|&chunk| chunk != GREEDY).collect();
+        if but_greedy.is_empty() { all.collect() } else { but_greedy }
+    };
+    let mut groups: BTreeMap<Vec<&str>, Vec<&String>> = BTreeMap::new();
+    for piece in code.keys() {
+        groups.entry(users(piece)).or_default().push(piece);
+    }
+    let (mut files, mut places) = (BTreeMap::<String, Vec<u8>>::new(), BTreeMap::new());
+    for (users, pieces) in groups {
+        let size: usize = pieces.iter().map(|piece| code[*piece].len()).sum();
+        let name = if users.len() == 1 || size >= LARGE { users.join("-") } else { SHARED.to_owned() };
+        let file = files.entry(name.clone()).or_default();
+        for piece in pieces {
+            let from = file.len();
+            file.extend(&code[piece]);
+            places.insert(piece.clone(), json!([name, from, file.len()]));
+        }
+    }
+    (files, places)
 }
 
 /// A module without its custom sections: they serve tools and not the browser.
@@ -88,6 +115,24 @@ mod tests {
     use super::*;
 
     const MODULE: &[u8] = b"\0asm\x01\0\0\0\x00\x05\x04name\x01\x02ab\x00\x80\x00\x03\x81\x00c";
+
+    #[test]
+    fn what_a_chunk_needs_lies_in_few_files() {
+        let words = |words: &[&str]| words.iter().map(|&word| word.to_owned()).collect::<Vec<_>>();
+        let chunks = Chunks::from([
+            ("explore".to_owned(), words(&["both", "paxos-too", "explore"])),
+            ("paxos".to_owned(), words(&["both", "large", "paxos-too", "paxos"])),
+            ("raft".to_owned(), words(&["both", "large", "raft"])),
+            ("zab".to_owned(), words(&["both"])),
+        ]);
+        let sizes =
+            [("both", 3), ("large", LARGE), ("paxos-too", 5), ("explore", 1), ("paxos", 1), ("raft", 1)];
+        let code = sizes.into_iter().map(|(piece, size)| (piece.to_owned(), vec![0; size])).collect();
+        let (files, places) = files(&chunks, &code);
+        let sizes: Vec<_> = files.iter().map(|(name, bytes)| (name.as_str(), bytes.len())).collect();
+        assert_eq!(sizes, [("explore", 1), ("paxos", 6), ("paxos-raft", LARGE), ("raft", 1), ("shared", 3)]);
+        assert_eq!(places["paxos-too"], json!(["paxos", 1, 6]));
+    }
 
     #[test]
     fn custom_sections_go_and_all_others_stay() {

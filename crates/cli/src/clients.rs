@@ -75,8 +75,8 @@ fn points(history: &History, faults: &[Fault]) -> Vec<Point> {
                 *call = Some(Point { lane, at: history.times[place], words, of, lasts: true });
             }
         };
-        put(operation.began, asked(operation));
-        operation.ended.into_iter().for_each(|ended| put(ended, told(operation)));
+        put(operation.began, call(operation));
+        operation.ended.into_iter().for_each(|ended| put(ended, answer(operation)));
     }
     // By how many observations come before.
     let mut done: Vec<Vec<Point>> = (0..=count).map(|_| Vec::new()).collect();
@@ -126,19 +126,19 @@ fn spans(points: &[Point]) -> Vec<Span> {
 }
 
 /// `write x 1`
-fn asked(operation: &Operation) -> String {
+fn call(operation: &Operation) -> String {
     let asked = Some(operation.asked.to_string()).filter(|_| !operation.asked.is_null());
     let words = [Some(operation.f.to_string()), operation.key.as_ref().map(ToString::to_string), asked];
     words.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
 /// `write x 1: ok`
-fn told(operation: &Operation) -> String {
+fn answer(operation: &Operation) -> String {
     let told = match operation.outcome {
         Outcome::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),
         Outcome::Ok => operation.told.to_string(),
         Outcome::Fail => "failed".to_owned(),
         Outcome::Unknown => "nobody knows".to_owned(),
     };
-    format!("{}: {told}", asked(operation))
+    format!("{}: {told}", call(operation))
 }

@@ -300,7 +300,7 @@ fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
 }
 
 /// A text in which words that hold a digit are all the same.
-fn without_numbers(text: &str) -> String {
+pub(crate) fn without_numbers(text: &str) -> String {
     let words = text.split_inclusive(|c: char| !c.is_alphanumeric());
     let plain = words.map(|word| {
         let end = word.trim_end_matches(|c: char| !c.is_alphanumeric()).len();

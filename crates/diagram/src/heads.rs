@@ -13,7 +13,7 @@ use crate::layout::Layout;
 use crate::palette::hue;
 use crate::pen::{Pen, Words};
 use crate::scene::{Anchor, Target};
-use crate::text::{BOLD, abbreviate, bold_width, shorten, width};
+use crate::text::{BOLD, abbreviate, bold_width, brief, shorten, width};
 use crate::view::{Flow, Stamps};
 use crate::worldlines::Stale;
 
@@ -64,6 +64,9 @@ pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
     words_of(clock.segment(now.at, now.rank), now.at, corrected)
 }
 
+/// A time with more signs is told in short: nobody wrote it.
+const EXACT: usize = 10;
+
 fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
     let (offset, drift_ppm) = (corrected.unwrap_or_else(|| segment.offset_at(now)), segment.drift_ppm);
     let mut parts = Vec::new();
@@ -86,7 +89,9 @@ fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
     }
     if offset != 0 {
         let sign = if offset < 0 { '−' } else { '+' };
-        parts.push(format!("{sign}{}", Ns(offset.unsigned_abs())));
+        let exact = Ns(offset.unsigned_abs());
+        let is_short = exact.to_string().len() <= EXACT;
+        parts.push(format!("{sign}{}", if is_short { exact.to_string() } else { brief(exact) }));
     }
     if segment.uncertainty != 0 {
         parts.push(format!("±{}", Ns(segment.uncertainty)));

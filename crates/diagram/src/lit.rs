@@ -2,21 +2,33 @@
 //!
 //! They are shapes of their own, drawn over those of a [`Layout`], whatever the moment.
 
+use std::rc::Rc;
+
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-use crate::critical::{CriticalPath, Section};
+use crate::critical::{CriticalPath, Section, critical_path};
 use crate::layout::Layout;
 use crate::palette::EPOCHS;
 use crate::pen::{Pen, Place, Words, at};
-use crate::scene::{Shape, Target};
+use crate::scene::{Layer, Shape, Target};
 use crate::text::{brief, shorten, width};
 use crate::view::Flow;
 
 /// Its look, beyond the rules of every diagram: a stylesheet for both themes.
 pub const CSS: &str = include_str!("lit.css");
+
+/// The name of the layer that holds it.
+pub const LAYER: &str = "lit";
+
+/// What is lit of a request, as a layer over a scene.
+pub fn layer(layout: &Layout, session: &dyn Session, request: EventId) -> Option<Layer> {
+    let found = critical_path(session, request)?;
+    let shapes = path(layout, session, &found, (0.0, layout.length()));
+    Some(Layer { name: LAYER, chunk: 0, shapes: Rc::new(shapes) })
+}
 
 /// Where more events than this are found in sight, a tick stands for each, and not a ring.
 const RINGS: usize = 250;

@@ -87,16 +87,17 @@ pub fn css(theme: Theme) -> String {
     format!(".lightcone {{\n{}}}\n{RULES}", variables(theme))
 }
 
-/// The rules with a theme's colours written out, for programs that read SVG but know no custom properties.
-pub(crate) fn plain_css(theme: Theme) -> String {
+/// Rules with a theme's colours written out, for programs that read SVG but know no custom properties. `more` follows those of
+/// every diagram.
+pub(crate) fn plain_css(theme: Theme, more: &str) -> String {
     if theme == Theme::Auto {
-        let [light, dark] = [Theme::Light, Theme::Dark].map(plain_css);
+        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| plain_css(theme, more));
         return format!("{light}@media (prefers-color-scheme: dark) {{\n{dark}}}\n");
     }
     // Longest names first, so that no name is taken for the beginning of another.
     let mut properties = PROPERTIES.to_vec();
     properties.sort_unstable_by_key(|(name, ..)| std::cmp::Reverse(name.len()));
-    properties.iter().fold(RULES.to_owned(), |css, &(name, light, dark)| {
+    properties.iter().fold(RULES.to_owned() + more, |css, &(name, light, dark)| {
         css.replace(&format!("var(--{name})"), if theme == Theme::Dark { dark } else { light })
     })
 }
@@ -276,7 +277,8 @@ mod tests {
     #[test]
     fn the_plain_stylesheet_has_no_property_left() {
         for theme in [Theme::Light, Theme::Dark, Theme::Auto] {
-            assert!(!plain_css(theme).contains("var("), "{}", plain_css(theme));
+            let css = plain_css(theme, crate::lit::CSS);
+            assert!(!css.contains("var("), "{css}");
         }
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use crate::draw::heads_are_beside;
+use crate::lit;
 use crate::palette::{Theme, css_of_either, plain_css};
 use crate::pen::px;
 use crate::scene::{Geometry, Layer, Scene, Shape};
@@ -22,7 +23,8 @@ pub fn svg_between(scene: &Scene, theme: Theme, part: (f64, f64)) -> String {
 
 /// The same on a sheet of this width and height, in px: as large as it fits there, in the middle.
 pub fn svg_on(scene: &Scene, theme: Theme, part: (f64, f64), sheet: Option<(f64, f64)>) -> String {
-    written(scene, &plain_css(theme), part, sheet, None)
+    let is_lit = scene.layers.iter().any(|layer| layer.name == lit::LAYER);
+    written(scene, &plain_css(theme, if is_lit { lit::CSS } else { "" }), part, sheet, None)
 }
 
 /// As [`svg_between`], light or dark as the reader's browser is, and with no more styles than it uses: a small file, for pages.
@@ -60,6 +62,38 @@ fn used_css(scene: &Scene) -> String {
     css_of_either(|class| class.starts_with("layer-") || classes.contains(class))
 }
 
+/// Where a scene stands in a picture: beside or below its heads, and on a sheet as large as it fits there, in the middle.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Sheet {
+    /// The width and height of the picture, in px.
+    pub size: (f64, f64),
+    /// What the picture shows, in px of the scene with its heads: left, top, width and height.
+    pub ground: [f64; 4],
+    /// What is seen of the body, in px of the body.
+    pub part: [f64; 4],
+    /// Where that begins beside the heads.
+    pub at: (f64, f64),
+}
+
+impl Sheet {
+    /// What is seen of a scene from one place along time to another; `None`: the picture is as large as that.
+    pub fn of(scene: &Scene, (from, to): (f64, f64), sheet: Option<(f64, f64)>) -> Sheet {
+        let length = (to - from).max(1.0);
+        let (part, (dx, dy)) = if heads_are_beside(scene) {
+            ([from, 0.0, length, scene.height], (scene.gutter, 0.0))
+        } else {
+            ([0.0, from, scene.width, length], (0.0, scene.gutter))
+        };
+        let size = (part[2] + dx, part[3] + dy);
+        let (width, height) = sheet.unwrap_or(size);
+        // How much of the scene a px of the sheet shows.
+        let scale = sheet.map_or(1.0, |_| (size.0 / width).max(size.1 / height));
+        let (wide, high) = (width * scale, height * scale);
+        let ground = [(size.0 - wide) / 2.0, (size.1 - high) / 2.0, wide, high];
+        Sheet { size: (width, height), ground, part, at: (dx, dy) }
+    }
+}
+
 fn written(
     scene: &Scene,
     css: &str,
@@ -67,20 +101,9 @@ fn written(
     sheet: Option<(f64, f64)>,
     caption: Option<Caption<'_>>,
 ) -> String {
-    let length = (to - from).max(1.0);
-    // The body's part, and where it stands.
-    let (part, (dx, dy)) = if heads_are_beside(scene) {
-        ((from, 0.0, length, scene.height), (scene.gutter, 0.0))
-    } else {
-        ((0.0, from, scene.width, length), (0.0, scene.gutter))
-    };
-    let size = (part.2 + dx, part.3 + dy);
-    let (width, height) = sheet.unwrap_or(size);
-    // How much of the scene a px of the sheet shows.
-    let scale = sheet.map_or(1.0, |_| (size.0 / width).max(size.1 / height));
-    let (wide, high) = (width * scale, height * scale);
-    let ground = [(size.0 - wide) / 2.0, (size.1 - high) / 2.0, wide, high].map(px);
-    let [left, top, wide, high] = ground;
+    let Sheet { size: (width, height), ground, part, at: (dx, dy) } = Sheet::of(scene, (from, to), sheet);
+    let size = (part[2] + dx, part[3] + dy);
+    let [left, top, wide, high] = ground.map(px);
     let mut out = String::with_capacity(4096 + 160 * crate::draw::shapes(scene).count());
     let _ = write!(
         out,
@@ -103,10 +126,10 @@ fn written(
         "<svg x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" viewBox=\"{} {} {2} {3}\">",
         px(dx),
         px(dy),
-        px(part.2),
-        px(part.3),
-        px(part.0),
-        px(part.1),
+        px(part[2]),
+        px(part[3]),
+        px(part[0]),
+        px(part[1]),
     );
     if caption.is_some() {
         write_mask(&mut out, scene, part);
@@ -139,7 +162,7 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
 }
 
 /// Writes the mask that makes faint what the veil covers.
-fn write_mask(out: &mut String, scene: &Scene, (x, y, width, height): (f64, f64, f64, f64)) {
+fn write_mask(out: &mut String, scene: &Scene, [x, y, width, height]: [f64; 4]) {
     let veil = scene.layers.iter().find(|layer| layer.name == "veil").and_then(|layer| layer.shapes.first());
     let Some(Geometry::Path(way)) = veil.map(|veil| &veil.geometry) else { return };
     let place = format!("x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"", px(x), px(y), px(width), px(height));

@@ -32,6 +32,9 @@ pub struct View {
     pub labels: Labels,
     /// What stands at events.
     pub stamps: Stamps,
+    /// The request whose critical path is lit, by the event at which it begins.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub request: Option<EventId>,
     /// Whether what happens after now is left out instead of being faint.
     pub hide_future: bool,
     /// Size of the smallest text in px: 12, or 18 before an audience. Never less than 12.
@@ -68,6 +71,7 @@ impl Default for View {
             unfolded: Set::new(),
             labels: Labels::default(),
             stamps: Stamps::default(),
+            request: None,
             hide_future: false,
             text_px: MIN_TEXT_PX,
             lane_gap_px: 56.0,

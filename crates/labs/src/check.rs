@@ -57,7 +57,7 @@ pub fn check(lab: &Lab, registry: &[ProtocolEntry]) -> Checked {
                 points(step, &*session, &mut say);
                 for that in &step.shows {
                     let holds = judge.holds(that, end(&*session));
-                    say(holds, format!("it shows {}", told(that)));
+                    say(holds, format!("it shows {}", as_written(that)));
                 }
                 for table in &step.tables {
                     for (row, column, cell) in table.cells() {
@@ -159,6 +159,6 @@ fn solved(task: &Task, entry: &ProtocolEntry, scenario: &Scenario, say: &mut imp
 }
 
 /// A predicate as one would write it in a lab.
-fn told(predicate: &Predicate) -> String {
+fn as_written(predicate: &Predicate) -> String {
     toml::Value::try_from(predicate).map_or_else(|error| error.to_string(), |value| value.to_string())
 }

@@ -1,7 +1,7 @@
 //! What can be measured of clients' calls.
 
 use lightcone_check::availability::service::{self, Call};
-use lightcone_check::runs::{Told, told};
+use lightcone_check::runs::{RunHistory, history_of};
 use lightcone_check::staleness::ages;
 use lightcone_sim::ids::{EventId, NodeId, OpId};
 use lightcone_sim::order::Key;
@@ -79,7 +79,7 @@ impl Measure {
 
     /// What it is in a run up to a moment, in its [`unit`](Measure::unit); `None`: there are no such calls.
     pub fn of(&self, session: &dyn Session, now: Key) -> Option<f64> {
-        let told = told(session, now);
+        let told = history_of(session, now);
         let calls = self.calls().among(session, &told);
         let patience = self.calls().within.unwrap_or(FOR_EVER);
         let share = match self {
@@ -194,7 +194,7 @@ fn trips(session: &dyn Session, id: OpId) -> f64 {
 const FOR_EVER: Ns = Ns(u64::MAX);
 
 impl Calls {
-    fn among(&self, session: &dyn Session, told: &Told) -> Vec<Call> {
+    fn among(&self, session: &dyn Session, told: &RunHistory) -> Vec<Call> {
         let window = self.from.unwrap_or_default()..self.to.unwrap_or(FOR_EVER);
         let mut calls = service::calls(session, told, window);
         calls.retain(|call| {

@@ -222,15 +222,46 @@ pub fn linked(text: &str) -> Vec<Inline> {
 /// So many letters an audience reads at a glance.
 const GLANCE: usize = 150;
 
-/// Prose in short: its first sentence, and those after it in its paragraph as long as all can be read at a glance.
+/// Prose in short: its first sentence, and those after it in its paragraph as long as all can be read at a glance. If the paragraph
+/// speaks of a moment of the run only after that, the sentence that does so comes last: it tells what is seen.
 pub fn summed_up(prose: &[Block]) -> String {
     let first = paragraphs(prose).into_iter().next().unwrap_or_default();
-    let ends = first.match_indices(['.', '?', '!']).map(|(at, _)| at + 1);
+    let (begin, rest) = first.split_at(at_a_glance(&first));
+    let moment = moment(prose).and_then(|words| Some((rest.find(&words)?, words.len())));
+    let Some((at, length)) = moment.filter(|_| !speaks_of_a_moment(prose, begin)) else {
+        return begin.to_owned();
+    };
+    let from = ends(&rest[..at]).last().copied().unwrap_or(0);
+    let to = ends(rest).into_iter().find(|&end| end >= at + length).unwrap_or(rest.len());
+    format!("{begin} {}", rest[from..to].trim())
+}
+
+/// What stands for the first moment of the run that the first paragraph leads to.
+fn moment(prose: &[Block]) -> Option<String> {
+    let Some(Block::Paragraph(content)) = prose.first() else { return None };
+    content.iter().find_map(|part| match part {
+        Inline::Link { to: Target::Moment(_) | Target::Event(_), content } => Some(plain(content)),
+        _ => None,
+    })
+}
+
+/// Whether the words that lead to a moment stand in a text.
+fn speaks_of_a_moment(prose: &[Block], text: &str) -> bool {
+    moment(prose).is_none_or(|words| text.contains(&words))
+}
+
+/// Where sentences end.
+fn ends(text: &str) -> Vec<usize> {
+    let ends = text.match_indices(['.', '?', '!']).map(|(at, _)| at + 1);
     // A sentence ends before a space: `1.A` and `2.5 s` do not.
-    let ends: Vec<usize> =
-        ends.filter(|&end| first[end..].chars().next().is_none_or(char::is_whitespace)).collect();
+    ends.filter(|&end| text[end..].chars().next().is_none_or(char::is_whitespace)).collect()
+}
+
+/// How much of a text can be read at a glance: at least its first sentence.
+fn at_a_glance(first: &str) -> usize {
+    let ends = ends(first);
     let end = ends.iter().rev().find(|&&end| first[..end].chars().count() <= GLANCE).or(ends.first());
-    first[..end.copied().unwrap_or(first.len())].to_owned()
+    end.copied().unwrap_or(first.len())
 }
 
 fn name_of(event: &Event<'_>) -> &'static str {

@@ -1,7 +1,8 @@
 //! The labs of the course as files beside the page that shows them: each is fetched when it is opened.
 //!
 //! They lie in a folder whose name holds a hash of all of them. So the service worker may keep them with the page's other
-//! parts, and a page of one build never reads the labs of another.
+//! parts, and a page of one build never reads the labs of another. Their names end in `.txt`: a program that makes a website of a
+//! folder would take `.md` for pages of its own.
 
 use std::collections::hash_map::DefaultHasher;
 use std::fs;
@@ -22,7 +23,7 @@ pub fn write(project: &Project) -> Result<(), Failure> {
     let dist = project.dist().join("labs");
     let folder = folder(&labs);
     for (path, text) in &labs {
-        let path = dist.join(&folder).join(path);
+        let path = dist.join(&folder).join(path).with_extension("txt");
         let unwritten = |source| Failure::File { doing: "write", path: path.clone(), source };
         path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritten)?;
         fs::write(&path, text).map_err(unwritten)?;

@@ -36,14 +36,11 @@ impl Artist {
         }
     }
 
-    /// Compiles it, unless that has been done.
-    pub fn compile(self, project: &Project) -> Result<(), Failure> {
-        match self {
-            Artist::Tested => Ok(()),
-            Artist::Quick => {
-                command::run(command::cargo().arg("build").args(QUICK).current_dir(project.root()))
-            }
-        }
+    /// What compiles it, unless that has been done.
+    pub fn compiler(self, project: &Project) -> Option<Command> {
+        let mut cargo = command::cargo();
+        cargo.arg("build").args(QUICK).current_dir(project.root());
+        matches!(self, Artist::Quick).then_some(cargo)
     }
 
     /// Where the tests leave it.

@@ -7,39 +7,48 @@ use std::path::Path;
 
 use crate::failure::Failure;
 use crate::one;
+use crate::page;
 use crate::program::Program;
 use crate::project::Project;
+
+/// What a page's own file is called, in its source and in dist/.
+const INDEX: &str = "index.html";
 
 /// The mark of a tag that stands for a file of the source.
 const MARK: &str = "data-trunk";
 
-/// Writes a page into an empty folder: `source` holds its `index.html` and `Trunk.toml`, `name` is that of its program.
-pub fn write(
-    project: &Project,
-    source: &Path,
-    name: &str,
-    program: &Program,
-    dist: &Path,
-) -> Result<(), Failure> {
-    let index = text(&source.join("index.html"))?;
+/// Writes the sandbox and, below it, the labs into an empty folder. They share one program.
+pub fn write(project: &Project, program: &Program, dist: &Path) -> Result<(), Failure> {
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
+    let sandbox = text(&project.root().join(INDEX))?;
     let mut sheet = String::new();
-    for tag in index.lines().filter(|line| is_marked(line, "css")) {
-        sheet += &text(&source.join(attribute(tag, "href")?))?;
+    for tag in sandbox.lines().filter(|line| is_marked(line, "css")) {
+        sheet += &text(&project.root().join(attribute(tag, "href")?))?;
     }
-
     let (module, one) = (program.module(), one::script(project, program, &sheet)?);
     let files: Vec<_> = program.files().collect();
-    let name = format!("{name}-{}", hash(&(&module, &one, &files)));
+    let name = format!("{}-{}", page::NAME, hash(&(&module, &one, &files)));
     for (part, bytes) in files {
         write_file(dist, &part_name(&name, part), bytes)?;
     }
     write_file(dist, &format!("{name}.js"), module.as_bytes())?;
     write_file(dist, &format!("{name}{}", one::ENDING), one.as_bytes())?;
 
-    let links = links(&text(&source.join("Trunk.toml"))?, &name, &program.chunks())?;
+    let chunks = program.chunks();
+    write_page(project.root(), dist, |trunk| links(trunk, &format!("./{name}"), &chunks))?;
+    write_page(&project.labs(), &dist.join("labs"), |trunk| links(trunk, &format!("../{name}"), &chunks))
+}
+
+/// Writes one page: `source` holds its `index.html` and `Trunk.toml`, from which `links` makes the links to the program.
+fn write_page(
+    source: &Path,
+    dist: &Path,
+    links: impl Fn(&str) -> Result<String, Failure>,
+) -> Result<(), Failure> {
+    fs::create_dir_all(dist).map_err(failed("create", dist))?;
+    let links = links(&text(&source.join("Trunk.toml"))?)?;
     let mut page = String::new();
-    for line in index.lines() {
+    for line in text(&source.join(INDEX))?.lines() {
         let line = match line {
             tag if is_marked(tag, "css") => {
                 format!("    <link rel=\"stylesheet\" href=\"./{}\">", copied(source, tag, "href", dist)?)
@@ -52,7 +61,7 @@ pub fn write(
         };
         page += &(line + "\n");
     }
-    write_file(dist, "index.html", page.as_bytes())
+    write_file(dist, INDEX, page.as_bytes())
 }
 
 /// The file name of a part of the program. `start.js` and `module.js` know it, too.
@@ -60,12 +69,13 @@ fn part_name(name: &str, part: &str) -> String {
     if part == "main" { format!("{name}_bg.wasm") } else { format!("{name}-{part}.wasm") }
 }
 
-/// The links to the program, as Trunk.toml has Trunk write them, with the names of its chunks.
-fn links(trunk: &str, name: &str, chunks: &str) -> Result<String, Failure> {
+/// The links to the program, as Trunk.toml has Trunk write them, with the names of its chunks. `program` is the way to its files
+/// and how their names begin.
+fn links(trunk: &str, program: &str, chunks: &str) -> Result<String, Failure> {
     let pattern = trunk.lines().find_map(|line| line.strip_prefix("pattern_preload = '")?.strip_suffix('\''));
     let pattern = pattern.ok_or_else(|| Failure::Page("Trunk.toml has no pattern_preload".to_owned()))?;
-    let (js, wasm) = (format!("{name}.js"), part_name(name, "main"));
-    let links = pattern.replace("{base}", "./").replace("{js}", &js).replace("{wasm}", &wasm);
+    let (js, wasm) = (format!("{program}.js"), part_name(program, "main"));
+    let links = pattern.replace("{base}", "").replace("{js}", &js).replace("{wasm}", &wasm);
     if chunks.is_empty() {
         return Ok(links);
     }
@@ -121,13 +131,13 @@ mod tests {
     fn the_program_is_linked_as_trunk_would_link_it() {
         let trunk = "[build]\npattern_preload = '<link id=\"page-script\" href=\"{base}{js}\"><link href=\"{base}{wasm}\">'\n";
         let whole = "<link id=\"page-script\" href=\"./app-1f.js\"><link href=\"./app-1f_bg.wasm\">";
-        assert_eq!(links(trunk, "app-1f", "").unwrap(), whole);
-        let split = links(trunk, "app-1f", "help table+shared").unwrap();
+        assert_eq!(links(trunk, "./app-1f", "").unwrap(), whole);
+        let split = links(trunk, "./app-1f", "help table+shared").unwrap();
         assert!(
             split.starts_with("<link id=\"page-script\" data-chunks=\"help table+shared\" href="),
             "{split}"
         );
-        assert!(links("", "app-1f", "").is_err());
+        assert!(links("", "./app-1f", "").is_err());
     }
 
     #[test]

@@ -23,6 +23,7 @@ mod packed;
 mod page;
 mod program;
 mod project;
+mod quarto;
 mod quick;
 #[cfg(test)]
 mod scratch;

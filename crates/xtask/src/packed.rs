@@ -14,7 +14,7 @@ use crate::pack::gzip;
 use crate::project::Project;
 
 /// What gets smaller. Pages are left out: they are small, and written anew for each address.
-const KINDS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".md", ".json"];
+const KINDS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".txt", ".json"];
 /// Where pages lie that are parts of another one.
 const TEXTS: &str = "text";
 /// A smaller file comes in one packet as it is.

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::thread;
 
 use crate::command;
 use crate::course;
@@ -17,11 +18,10 @@ use crate::program::{self, Kind, Program};
 use crate::project::Project;
 use crate::tools::{self, WASM};
 
-/// The profile that the pages are compiled with; each index.html names it for Trunk.
-const PROFILE: &str = "page";
-
-/// The profile of a draft.
-const DRAFT: &str = "draft";
+/// The page's program, and what its files are called. Both index.html name it for Trunk.
+const PACKAGE: &str = "lightcone-web-page";
+/// See [`PACKAGE`].
+pub const NAME: &str = "lightcone-web";
 
 /// How well a page is compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,113 +32,81 @@ pub enum Quality {
     Draft,
 }
 
-/// A page: a crate, which is compiled into a folder of its own. Cargo builds one thing at a time in a folder, and half of the time
-/// that a page takes goes into steps that keep one core busy: so both pages are compiled side by side.
-struct Page {
-    package: &'static str,
-    features: &'static [&'static str],
-    kind: Kind,
-    target: PathBuf,
-}
-
-impl Page {
-    /// The sandbox. What its first view does without comes in chunks.
-    fn sandbox(project: &Project) -> Page {
-        let features = &["--features", "lightcone-web/split"];
-        Page { package: "lightcone-web", features, kind: Kind::Split, target: project.target() }
-    }
-
-    /// The labs, a page of their own below it, which is fetched only where it is used.
-    fn labs(project: &Project) -> Page {
-        Page { package: "lightcone-web-labs", features: &[], kind: Kind::Whole, target: labs_target(project) }
-    }
-
-    fn compile(&self, project: &Project) -> Command {
-        let mut cargo = command::cargo();
-        cargo.args(["build", "--locked", "--profile", PROFILE, "--target", WASM, "-p", self.package]);
-        cargo.args(["--bin", self.package]).args(self.features).arg("--target-dir").arg(&self.target);
-        // The hash of a run is a small thing: small code before fast.
-        let small = ["--cfg", "sha2_backend_soft=\"compact\""];
-        cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(project.root(), &sources(), &small));
-        cargo.current_dir(project.root());
-        cargo
-    }
-
-    fn program(&self, project: &Project) -> Result<Program, Failure> {
-        let compiled = self.target.join(WASM).join(PROFILE).join(self.package).with_extension("wasm");
-        let folder = project.target().join("bundle").join(self.package);
-        program::bundle(project, self.kind, &compiled, &folder)?;
-        Program::read(&folder)
-    }
-}
-
 /// Builds the page into dist/, with relative addresses throughout.
 pub fn build(project: &Project, artist: Artist, quality: Quality) -> Result<(), Failure> {
     tools::wasm_target()?;
-    let (sandbox, labs) = match quality {
-        Quality::Release => release(project, artist)?,
-        Quality::Draft => draft(project, artist)?,
-    };
+    println!("{}", quality.time());
+    compile(project, artist, quality)?;
+    println!("Putting the page together (half a minute).");
+    let program = quality.program(project)?;
+
     let dist = project.dist();
     if dist.exists() {
         let failed = |source| Failure::File { doing: "clear", path: dist.clone(), source };
         fs::remove_dir_all(&dist).map_err(failed)?;
     }
-    html::write(project, project.root(), "lightcone-web", &sandbox, &dist)?;
-    html::write(project, &project.labs(), "lightcone-web-labs", &labs, &dist.join("labs"))?;
+    html::write(project, &program, &dist)?;
     course::write(project)?;
     offline::write(project)?;
     hosts::write(project, artist)?;
     packed::write(project)
 }
 
-/// The sandbox and the labs, each in one piece. Both are compiled by one call, and so share all their crates.
-fn draft(project: &Project, artist: Artist) -> Result<(Program, Program), Failure> {
-    println!("Compiling a draft of the page (some 3 minutes the first time, under 1 after a change).");
-    let mut cargo = command::cargo();
-    cargo.args(["build", "--locked", "--profile", DRAFT, "--target", WASM]);
-    cargo.args(["-p", "lightcone-web", "-p", "lightcone-web-labs", "--bins"]);
-    command::run(cargo.current_dir(project.root()))?;
-    program::compile_bundler(project)?;
-    artist.compile(project)?;
-    let program = |name: &str| {
-        let compiled = project.target().join(WASM).join(DRAFT).join(name).with_extension("wasm");
-        let folder = project.target().join("bundle").join(DRAFT).join(name);
-        program::bundle(project, Kind::Whole, &compiled, &folder)?;
-        Program::read(&folder)
-    };
-    Ok((program("lightcone-web")?, program("lightcone-web-labs")?))
+/// Compiles the page and, beside it, what puts it together and draws its figures: the last step of the page keeps one core busy
+/// for minutes.
+fn compile(project: &Project, artist: Artist, quality: Quality) -> Result<(), Failure> {
+    let tools = || std::iter::once(program::compiler_of_bundler(project)).chain(artist.compiler(project));
+    thread::scope(|scope| {
+        // In silence: two progress bars would overwrite each other.
+        scope.spawn(|| {
+            tools().for_each(|mut tool| {
+                let _ = tool.stdout(Stdio::null()).stderr(Stdio::null()).status();
+            });
+        });
+        command::run(&mut quality.compile(project))
+    })?;
+    // This does nothing for what has been compiled, and otherwise shows why not.
+    tools().try_for_each(|mut tool| command::run(&mut tool))
 }
 
-/// The sandbox and the labs as they are published.
-fn release(project: &Project, artist: Artist) -> Result<(Program, Program), Failure> {
-    let (sandbox, labs) = (Page::sandbox(project), Page::labs(project));
-    println!("Compiling the page and its labs (some 5 minutes the first time, 3 after a change).");
-    // Both would fetch the same sources.
-    command::run(command::cargo().args(["fetch", "--locked"]).current_dir(project.root()))?;
-    // The labs are compiled in silence: two progress bars would overwrite each other.
-    let mut ahead = labs.compile(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
-    let compiled = command::run(&mut sandbox.compile(project)).and_then(|()| {
-        println!("Compiling what puts it together and draws its figures (1 minute the first time).");
-        program::compile_bundler(project)?;
-        artist.compile(project)
-    });
-    if let (Ok(labs), Err(_)) = (&mut ahead, &compiled) {
-        // It may have ended by itself.
-        let _ = labs.kill();
+impl Quality {
+    fn time(self) -> &'static str {
+        match self {
+            Quality::Release => "Compiling the page (some 5 minutes the first time, 3 after a change).",
+            Quality::Draft => {
+                "Compiling a draft of the page (some 3 minutes the first time, under 1 after a change)."
+            }
+        }
     }
-    let _ = ahead.and_then(|mut labs| labs.wait());
-    compiled?;
-    // This does nothing if they have been compiled, and otherwise shows why not.
-    command::run(&mut labs.compile(project))?;
 
-    println!("Putting the page together (half a minute).");
-    Ok((sandbox.program(project)?, labs.program(project)?))
-}
+    fn profile(self) -> &'static str {
+        match self {
+            Quality::Release => "page",
+            Quality::Draft => "draft",
+        }
+    }
 
-/// Where the labs are compiled.
-pub fn labs_target(project: &Project) -> PathBuf {
-    project.target().join("labs")
+    fn compile(self, project: &Project) -> Command {
+        let mut cargo = command::cargo();
+        cargo.args(["build", "--locked", "--profile", self.profile(), "--target", WASM, "-p", PACKAGE]);
+        if self == Quality::Release {
+            cargo.args(["--features", "split"]);
+            // The hash of a run is a small thing: small code before fast.
+            let small = ["--cfg", "sha2_backend_soft=\"compact\""];
+            cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(project.root(), &sources(), &small));
+        }
+        cargo.current_dir(project.root());
+        cargo
+    }
+
+    /// What was compiled, as a browser loads it.
+    fn program(self, project: &Project) -> Result<Program, Failure> {
+        let kind = if self == Quality::Release { Kind::Split } else { Kind::Whole };
+        let compiled = project.target().join(WASM).join(self.profile()).join(NAME).with_extension("wasm");
+        let folder = project.target().join("bundle").join(self.profile());
+        program::bundle(project, kind, &compiled, &folder)?;
+        Program::read(&folder)
+    }
 }
 
 /// What rustc is told beside what its caller wants: a program says where a panic came from, and that should name a crate

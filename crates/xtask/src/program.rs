@@ -1,7 +1,8 @@
 //! The program of a page: what `lightcone-bundle` makes of a compiled crate, and the scripts that load it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::process::Command;
 use std::{fs, io};
 
 use serde_json::Value;
@@ -29,9 +30,11 @@ pub enum Kind {
     Node,
 }
 
-/// Compiles the bundler, unless that has been done.
-pub fn compile_bundler(project: &Project) -> Result<(), Failure> {
-    command::run(command::cargo().arg("build").args(BUNDLER).current_dir(project.root()))
+/// What compiles the bundler, unless that has been done.
+pub fn compiler_of_bundler(project: &Project) -> Command {
+    let mut cargo = command::cargo();
+    cargo.arg("build").args(BUNDLER).current_dir(project.root());
+    cargo
 }
 
 /// Has a compiled program turned into what a browser or node loads.
@@ -104,13 +107,14 @@ impl Program {
         std::iter::once(("main", self.main.as_slice())).chain(parts)
     }
 
-    /// The names of its chunks, each with `+shared` where it needs what chunks share.
+    /// The names of its chunks, each with the other files that it needs: `paxos+shared`.
     pub fn chunks(&self) -> String {
-        let is_shared = |piece: &Piece| piece.first().is_some_and(|name| name == "shared");
-        let names = self.chunks.iter().map(|(name, pieces)| {
-            if pieces.iter().any(is_shared) { format!("{name}+shared") } else { name.clone() }
-        });
-        names.collect::<Vec<_>>().join(" ")
+        let files = |name: &String, pieces: &[Piece]| {
+            let files: BTreeSet<&str> = pieces.iter().filter_map(|piece| piece.first()?.as_str()).collect();
+            let others = files.into_iter().filter(|file| file != name);
+            std::iter::once(name.as_str()).chain(others).collect::<Vec<_>>().join("+")
+        };
+        self.chunks.iter().map(|(name, pieces)| files(name, pieces)).collect::<Vec<_>>().join(" ")
     }
 }
 

@@ -19,6 +19,7 @@ use crate::package;
 use crate::page::{self, Quality};
 use crate::program::BUNDLER;
 use crate::project::Project;
+use crate::quarto;
 use crate::quick::Changes;
 use crate::system::{self, BrowserTools, Program};
 use crate::tally::Tally;
@@ -60,7 +61,8 @@ const DETERMINISM: &str = "lightcone-determinism";
 const HASHES: &str = "hashes";
 
 /// What leaves the page out where all is compiled for this machine.
-const NO_PAGE: [&str; 4] = ["--exclude", "lightcone-web", "--exclude", "lightcone-web-labs"];
+const NO_PAGE: [&str; 6] =
+    ["--exclude", "lightcone-web", "--exclude", "lightcone-web-labs", "--exclude", "lightcone-web-page"];
 
 /// The browser tests that stand for all in Firefox: steps and edits of a run, keys, and frames in slides. Other protocols show
 /// nothing more of the browser.
@@ -276,7 +278,7 @@ fn tidy(project: &Project, stage: Stage) {
         Stage::Page | Stage::Firefox | Stage::WholeFirefox => {
             let parts = ["deps", "build", "examples", "incremental"].map(|part| native.join(part));
             let wasm = project.target().join(tools::WASM).join("debug");
-            disk::remove(parts.into_iter().chain([wasm, page::labs_target(project)]));
+            disk::remove(parts.into_iter().chain([wasm]));
         }
         _ => {}
     }
@@ -316,8 +318,9 @@ fn clippy_stage(project: &Project) -> Outcome {
     let native = clippy(project, &[&["--workspace"][..], &NO_PAGE].concat());
     // The page is compiled for its own target alone, and some code exists only there.
     let packages =
-        ["-p", "lightcone-web", "-p", "lightcone-web-labs", "-p", "lightcone-bench", "-p", DETERMINISM];
-    let page = ["--features", "lightcone-web/split", "--target", tools::WASM];
+        ["lightcone-web", "lightcone-web-labs", "lightcone-web-page", "lightcone-bench", DETERMINISM];
+    let packages: Vec<&str> = packages.into_iter().flat_map(|package| ["-p", package]).collect();
+    let page = ["--features", "lightcone-web-page/split", "--target", tools::WASM];
     native.and(match tools::wasm_target() {
         Ok(()) => clippy(project, &[&packages[..], &page].concat()),
         Err(missing) => Outcome::of_step(Err(missing)),
@@ -409,11 +412,13 @@ fn packages(project: &Project) -> Result<String, Failure> {
 fn packages_stage(project: &Project, repository: &str) -> Outcome {
     let folder = project.browser_tests().join("packages");
     let ready = BrowserTools::get(project).and_then(|tools| Ok((tools, test_files(&folder, |_| true)?)));
+    let quarto = quarto::called(project);
     let on = |mut tests: Command| {
         tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
         tests.env("LIGHTCONE_PACKAGES", package::folder(project)).current_dir(project.root());
         // No test here may use the page of this checkout.
         tests.env("LIGHTCONE_URL", "http://127.0.0.1:9/");
+        tests.envs(quarto.as_ref().map(|quarto| ("LIGHTCONE_QUARTO", quarto)));
         tests
     };
     match ready {
@@ -424,6 +429,8 @@ fn packages_stage(project: &Project, repository: &str) -> Outcome {
 
 /// How many files of browser tests run at once: a browser waits much.
 const AT_ONCE: &str = "--test-concurrency=2";
+/// What failed gets the machine for itself: of two such options the last one counts.
+const ONE_BY_ONE: &str = "--test-concurrency=1";
 
 /// What node is told. A page that hangs must not hold everything up for ever.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
@@ -459,7 +466,7 @@ fn browser_tests(on: impl Fn(Command) -> Command, tools: &BrowserTools, files: &
     let first = Outcome::of_tests(tally, result);
     let Some(again) = failed.again(first.tally.failed) else { return first };
     println!("\nOnce more what failed, since browsers answer late on a busy machine:");
-    let second = counted(on(tools.node_with_window()).args(again));
+    let second = counted(on(tools.node_with_window()).arg(ONE_BY_ONE).args(again));
     if second.passed() && second.tally.passed == first.tally.failed {
         let passed = first.tally.passed + second.tally.passed;
         return Outcome { tally: Tally { passed, failed: 0 }, failures: Vec::new() };

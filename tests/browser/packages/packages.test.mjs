@@ -3,8 +3,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import test from "node:test";
@@ -13,28 +12,9 @@ import { pathToFileURL } from "node:url";
 import { installed, live } from "../elsewhere.mjs";
 import { ready } from "../hands.mjs";
 import { open } from "../harness.mjs";
+import { empty, packed, program } from "./installing.mjs";
 
-const { LIGHTCONE_PACKAGES: packages, LIGHTCONE_REPOSITORY: repository } = process.env;
-
-/** A folder that is empty, and gone after the test. */
-function empty(t) {
-  const folder = mkdtempSync(join(tmpdir(), "lightcone-installed-"));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
-
-/** The path of the one package whose name matches. */
-function packed(pattern) {
-  const names = readdirSync(packages).filter((name) => pattern.test(name));
-  assert.equal(names.length, 1, `${pattern} is one of ${readdirSync(packages)}`);
-  return join(packages, names[0]);
-}
-
-/** Unpacks a release's program, and returns its path. */
-function program(folder) {
-  execFileSync("tar", ["-xzf", packed(/^lightcone-[\d.]+-.*\.tar\.gz$/), "--strip-components=1"], { cwd: folder });
-  return join(folder, "lightcone");
-}
+const repository = process.env.LIGHTCONE_REPOSITORY;
 
 /** Starts a server that prints its address, until the test ends. */
 async function served(t, folder, command, ...words) {

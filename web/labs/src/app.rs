@@ -8,7 +8,7 @@ use lightcone_web::lab::place::{OPENED, Place};
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::course::{Known, told};
+use crate::course::{Known, summary_of};
 use crate::home::Home;
 use crate::lab::fetched::Fetching;
 use crate::lab::page::Page;
@@ -37,7 +37,7 @@ pub fn App() -> Html {
         Place::Home => {
             html! { <Home key="home" {progress} strange={None::<String>} {open} /> }
         }
-        Place::Lab { id, step } => match ((*opened).clone().filter(|_| id == OPENED), told(id)) {
+        Place::Lab { id, step } => match ((*opened).clone().filter(|_| id == OPENED), summary_of(id)) {
             // Another file is another page, though it has the same place.
             (Some(known), _) => {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
@@ -110,7 +110,7 @@ fn use_opening(
         let open = open.clone();
         move |()| {
             // Who comes back to a step of it finds it open; else it is fetched.
-            if let Some(path) = source::asked()
+            if let Some(path) = source::lab_of_address()
                 && Place::here() == Place::Home
             {
                 source::fetch(path, open);

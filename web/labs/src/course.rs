@@ -5,9 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use lightcone_labs::{Lab, Summary, course, read};
-use lightcone_protocols::all;
 use lightcone_web::lab::place::Place;
-use lightcone_web::lab::text;
+use lightcone_web::lab::{code, text};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -29,7 +28,7 @@ impl PartialEq for Known {
 }
 
 /// What is told of the lab of this id.
-pub fn told(id: &str) -> Option<&'static Summary> {
+pub fn summary_of(id: &str) -> Option<&'static Summary> {
     course().iter().find(|lab| lab.id == id)
 }
 
@@ -39,6 +38,15 @@ pub fn finds(words: &str, lab: &Summary) -> bool {
     let parts = [&lab.id, &lab.title, &lab.chapter, lab.lead(), &lab.claim, &lab.protocol];
     let keywords = lab.keywords.iter().map(String::as_str);
     has_all(words, &parts.into_iter().chain(keywords).chain(steps).collect::<Vec<_>>().join("\n"))
+}
+
+/// How well a search fits a lab that it finds; the lowest fits best. Its title says what a lab is about, and then its keywords,
+/// the most important one first.
+pub fn rank(words: &str, lab: &Summary) -> usize {
+    let phrase = words.trim().to_lowercase();
+    let about = || std::iter::once(&lab.title).chain(&lab.keywords);
+    let place = about().position(|text| text.to_lowercase().contains(&phrase));
+    place.unwrap_or_else(|| about().count())
 }
 
 /// Whether every word stands somewhere in a text.
@@ -60,7 +68,7 @@ thread_local! {
 /// Fetches the lab that the address asks for, before anything is drawn.
 pub async fn ahead() {
     let Place::Lab { id, .. } = Place::here() else { return };
-    let Some(lab) = told(&id) else { return };
+    let Some(lab) = summary_of(&id) else { return };
     let id = Rc::from(lab.id.as_str());
     if let Err(why) = fetch(&id).await {
         MISSING.set(Some((id, why)));
@@ -115,8 +123,14 @@ pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
 
 async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
     let text = text::of_course(id).await.map_err(Refused::Missing)?;
-    let lab = read(&format!("{id}.md"), &text, all()).map_err(Refused::Bad)?;
+    let lab = lab(&format!("{id}.md"), &text).await?;
     let known = Known { id: id.clone(), lab: Rc::new(lab) };
     HERE.with_borrow_mut(|here| here.insert(id.clone(), known.clone()));
     Ok(known)
+}
+
+/// Reads a lab's text, with the code of the protocols that it names.
+pub async fn lab(name: &str, text: &str) -> Result<Lab, Refused> {
+    code::fetch(text).await.map_err(|why| Refused::Missing(why.to_string()))?;
+    read(name, text, &code::here()).map_err(Refused::Bad)
 }

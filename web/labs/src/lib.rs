@@ -17,5 +17,34 @@ pub mod shade;
 pub mod source;
 pub mod way;
 
+use gloo::utils::document;
+use lightcone_web::failure::{Apology, show_failures};
+use wasm_bindgen_futures::spawn_local;
+use web_sys::Element;
+
+/// Starts the page of the labs.
+pub fn begin() {
+    show_failures(Apology {
+        title: "The labs have stopped",
+        text: "This is a fault of the page. What you have done so far is kept.",
+        scenario: false,
+    });
+    spawn_local(async {
+        // Until the lab is here, its text stands on the page already (first.js), and stays where its reader has scrolled it.
+        course::ahead().await;
+        source::ahead().await;
+        let scrolled = text().map(|text| text.scroll_top());
+        yew::Renderer::<app::App>::new().render();
+        if let (Some(text), Some(scrolled)) = (text(), scrolled) {
+            text.set_scroll_top(scrolled);
+        }
+    });
+}
+
+/// What scrolls the text of a lab.
+fn text() -> Option<Element> {
+    document().query_selector(".text-scroll").ok().flatten()
+}
+
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

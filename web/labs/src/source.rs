@@ -1,11 +1,11 @@
 //! Labs from elsewhere: a file that is dropped or chosen, or `?lab=` with a path on the same host.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::file::Blob;
 use gloo::utils::window;
-use lightcone_labs::{BadLab, read};
-use lightcone_protocols::all;
+use lightcone_labs::BadLab;
 use lightcone_web::keep;
 use lightcone_web::lab::place::OPENED;
 use lightcone_web::lab::text::fetched;
@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, Url};
 use yew::prelude::*;
 
-use crate::course::Known;
+use crate::course::{Known, lab};
 
 /// Where the tab keeps the file that is open, so that a reload takes nothing away.
 const KEPT: &str = "lightcone.labs.opened";
@@ -33,17 +33,28 @@ pub enum Refused {
 pub type Opening = Result<Known, Refused>;
 
 /// Reads a lab's text and keeps it for a reload.
-fn opened(name: &str, text: &str) -> Opening {
-    let lab = read(name, text, all()).map_err(Refused::Bad)?;
+async fn opened(name: &str, text: &str) -> Opening {
+    let lab = lab(name, text).await?;
     keep::set(KEPT, &format!("{name}\n{text}"));
     Ok(Known { id: OPENED.into(), lab: Rc::new(lab) })
 }
 
+thread_local! {
+    /// The lab that this tab had open from a file, from [`ahead`] to [`recall`].
+    static BEFORE: RefCell<Option<Known>> = const { RefCell::new(None) };
+}
+
+/// Reads the lab that this tab had open from a file, before anything is drawn.
+pub async fn ahead() {
+    let kept = keep::get(KEPT);
+    if let Some((name, text)) = kept.as_deref().and_then(|kept| kept.split_once('\n')) {
+        BEFORE.set(opened(name, text).await.ok());
+    }
+}
+
 /// The lab that this tab had open from a file.
 pub fn recall() -> Option<Known> {
-    let kept = keep::get(KEPT)?;
-    let (name, text) = kept.split_once('\n')?;
-    opened(name, text).ok()
+    BEFORE.take()
 }
 
 /// Opens a file.
@@ -56,7 +67,7 @@ pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
     spawn_local(async move {
         let text = gloo::file::futures::read_as_text(&blob).await;
         open.emit(match text {
-            Ok(text) => opened(&name, &text),
+            Ok(text) => opened(&name, &text).await,
             Err(_) => Err(Refused::Missing(format!("{name} could not be read."))),
         });
     });
@@ -72,7 +83,7 @@ pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
 }
 
 /// The lab that the address asks for by `?lab=`, if it does.
-pub fn asked() -> Option<String> {
+pub fn lab_of_address() -> Option<String> {
     let href = window().location().href().ok()?;
     Url::new(&href).ok()?.search_params().get("lab").filter(|path| !path.is_empty())
 }
@@ -85,7 +96,10 @@ pub fn fetch(path: String, open: Callback<Opening>) {
             None => Err("labs are opened from this page's own host only".to_owned()),
             Some(address) => fetched(&address).await,
         };
-        open.emit(found.map_err(missing).and_then(|text| opened(&path, &text)));
+        open.emit(match found {
+            Ok(text) => opened(&path, &text).await,
+            Err(why) => Err(missing(why)),
+        });
     });
 }
 

@@ -2,7 +2,7 @@
 
 use lightcone_labs::{Summary, course};
 
-use crate::course::told;
+use crate::course::summary_of;
 use crate::progress::{Done, Progress};
 
 /// Where the reader goes on.
@@ -31,7 +31,7 @@ pub fn next(id: &str) -> Option<&'static Summary> {
 /// Where the reader goes on.
 pub fn onward(progress: &Progress) -> Onward {
     let is_open = |lab: &Summary| !is_through(lab, &progress.of(&lab.id));
-    let last = progress.last().and_then(|(id, step)| Some((told(id)?, step)));
+    let last = progress.last().and_then(|(id, step)| Some((summary_of(id)?, step)));
     if let Some((lab, step)) = last.filter(|(lab, _)| is_open(lab)) {
         return Onward::Continue(lab, step);
     }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use lightcone_diagram::differences::{Differences, Stretch, Texts};
 use lightcone_diagram::overlay::Two;
+use lightcone_diagram::slower::slower;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
@@ -79,6 +80,10 @@ fn Beside(props: &BesideProps) -> Html {
         }
     });
     let (differences, used) = (&found.0.0, found.1);
+    let slower = use_memo((work.run.clone(), other.run.clone()), {
+        let (work, other) = (work.clone(), other.clone());
+        move |_| read(&work, &other, "", slower)
+    });
     let together = use_together(work, &other, Some(found.0.clone()));
     let names = [work.branches.name().to_owned(), branch.name.clone()];
     let lit = use_memo((found.0.clone(), names), |(found, names)| {
@@ -128,7 +133,11 @@ fn Beside(props: &BesideProps) -> Html {
     let said = if work.hides() {
         String::new()
     } else {
-        read(work, &other, &branch.name, |two| sentence(differences, two, *place))
+        read(work, &other, &branch.name, |two| {
+            let slower = slower.as_ref().as_ref().filter(|_| place.is_none());
+            let slower = slower.map(|slower| slower.sentence(two.names) + " ").unwrap_or_default();
+            slower + &sentence(differences, two, *place)
+        })
     };
     html! {
         <div class="beside" role="region" aria-label={format!("Branch {}", branch.name)}>

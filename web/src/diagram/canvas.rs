@@ -47,14 +47,14 @@ impl Paints {
         };
         let key = (layer, tag, shape.classes());
         if !self.known.contains_key(&key) {
-            let paint = asked(&self.probe, layer, tag, &key.2);
+            let paint = computed(&self.probe, layer, tag, &key.2);
             self.known.insert(key.clone(), paint);
         }
         self.known.get(&key)?.as_ref()
     }
 }
 
-fn asked(probe: &Element, layer: &str, tag: &str, class: &str) -> Option<Paint> {
+fn computed(probe: &Element, layer: &str, tag: &str, class: &str) -> Option<Paint> {
     let group = document().create_element_ns(Some(SVG), "g").ok()?;
     let mark = document().create_element_ns(Some(SVG), tag).ok()?;
     group.set_attribute("class", &format!("layer-{layer}")).ok()?;
@@ -113,10 +113,15 @@ pub fn paint(
     };
     // A canvas that was given no room, or too much, draws nothing; there is nobody to tell.
     let _ = context.set_transform(ratio, 0.0, 0.0, ratio, -x * ratio, -y * ratio);
+    paint_on(&context, layers, paints);
+}
+
+/// Draws layers where the canvas has been set to.
+pub fn paint_on(context: &CanvasRenderingContext2d, layers: &[Layer], paints: &mut Paints) {
     for layer in layers {
         for shape in layer.shapes.iter() {
             if let Some(paint) = paints.of(layer.name, shape) {
-                draw(&context, &shape.geometry, paint);
+                draw(context, &shape.geometry, paint);
             }
         }
     }

@@ -44,9 +44,9 @@ fn step(key: &str, flow: Flow) -> Option<Step> {
     Some(Step::Go(way))
 }
 
-/// What [`Told`] is drawn from.
+/// What [`Spoken`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
-pub struct ToldProps {
+pub struct SpokenProps {
     /// The element that scrolls and has the focus.
     pub node: NodeRef,
     /// The id of what is told, which that element names as its active one.
@@ -65,7 +65,7 @@ pub struct ToldProps {
 
 /// Hears the keys of a diagram, tells what is picked, and keeps that in sight.
 #[component]
-pub fn Told(props: &ToldProps) -> Html {
+pub fn Spoken(props: &SpokenProps) -> Html {
     use_effect_with((props.node.clone(), props.flow, props.onstep.clone()), |(node, flow, onstep)| {
         let (flow, onstep) = (*flow, onstep.clone());
         let listener = node.cast::<Element>().map(|element| {
@@ -198,7 +198,7 @@ fn Marks(props: &MarksProps) -> Html {
     };
     let (node, id, flow, gutter) =
         (props.node.clone(), props.id.clone(), layout.view().flow, layout.gutter());
-    html! { <Told {node} {id} {flow} {gutter} words={words} {at} {onstep} /> }
+    html! { <Spoken {node} {id} {flow} {gutter} words={words} {at} {onstep} /> }
 }
 
 /// The menu of what is picked, beside its mark.

@@ -14,7 +14,7 @@ use crate::desk::{Desk, Pop, use_desk};
 use crate::diagram::model_menu::models;
 use crate::dom;
 use crate::icons::Sign;
-use crate::panels::explore::{self, explore_here};
+use crate::panels::explore::explore_here;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::parts::pop::Sheet;
@@ -104,7 +104,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
             { request }
             { clock_form(&desk, node, (&props.run, now.at), when) }
             { models(&desk, node, (&props.run, now), when) }
-            if explore::IS_HERE { <div class="menu-life">{ explore_from(&desk, when) }</div> }
+            <div class="menu-life">{ explore_from(&desk, when) }</div>
             { lane_form(&desk, node, &name, &props.lanes) }
         </Sheet>
     }

@@ -14,7 +14,7 @@ use crate::diagram::click::{Click, NEAR, click_on, clicked, place};
 use crate::diagram::drag::{Ground, use_drag};
 use crate::diagram::fit::fitting;
 use crate::diagram::layer::Layer;
-use crate::diagram::marks::{Step, Told, menu_of, pick_of, told_until};
+use crate::diagram::marks::{Spoken, Step, menu_of, pick_of, told_until};
 use crate::diagram::other::{Elsewhere, use_other, use_theirs, use_together};
 use crate::diagram::pane::{HOW, Plan, Shown, selected, space};
 use crate::diagram::scroll::{Playing, use_scroll};
@@ -164,7 +164,7 @@ fn Over(props: &OverProps) -> Html {
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
             let onstep = steps(&desk, (&runs, both), (side, pick), work, theirs.setter());
-            html! { <Told {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
+            html! { <Spoken {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
         }
         None => html! { <span /> },
     };

@@ -87,7 +87,7 @@ pub fn use_scroll(
         // What is in sight in the end is told, and not what would be if the playhead were not followed.
         let x = plan.0.x_of(playing.now.instant());
         let room = room(&element, flow, plan.0.gutter());
-        let to = followed(x, (to, room), playing.playing).filter(|_| !pointed).unwrap_or(to);
+        let to = followed(x, (to, room), reach(plan, playing.playing)).filter(|_| !pointed).unwrap_or(to);
         Some(about(to.clamp(0.0, last), whole))
     });
     use_effect_with((plan.clone(), playing), {
@@ -232,18 +232,28 @@ fn about(from: f64, room: f64) -> (f64, f64) {
 /// Keeps the playhead in sight.
 fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: bool) {
     let sight = (offset(element, flow), room(element, flow, plan.0.gutter()));
-    if let Some(to) = followed(x, sight, playing) {
+    if let Some(to) = followed(x, sight, reach(plan, playing)) {
         scroll_to(element, flow, to);
     }
 }
 
+/// How far the playhead comes in what is in sight, and where it stands after it had to be followed, as parts of that.
+fn reach(plan: &Plan, playing: bool) -> (f64, f64) {
+    match (playing, plan.0.view().hide_future) {
+        (true, _) => (FAR, FAR),
+        // What is past tells what happens, and what comes needs no room.
+        (false, true) => (NEAR_END, FAR),
+        (false, false) => (NEAR_END, 0.5),
+    }
+}
+
 /// Where it has to be scrolled to for a place to be in sight, if it is not.
-fn followed(x: f64, (offset, room): (f64, f64), playing: bool) -> Option<f64> {
+fn followed(x: f64, (offset, room): (f64, f64), (farthest, then): (f64, f64)) -> Option<f64> {
     let at = x - offset;
-    if playing && at > room * FAR {
-        Some(x - room * FAR)
-    } else if at < 0.0 || at > room * NEAR_END {
-        Some(x - room * 0.5)
+    if at > room * farthest {
+        Some(x - room * then)
+    } else if at < 0.0 {
+        Some(x - room * then.min(0.5))
     } else {
         None
     }

@@ -4,12 +4,11 @@ use std::rc::Rc;
 
 use lightcone_diagram::view::MIN_TEXT_PX;
 use lightcone_formats::link::Document;
-use lightcone_protocols::{all, chunk};
-use lightcone_sim::registry::TRANSPORT;
-use serde_json::Value;
+use lightcone_protocols::chunk;
 
 use crate::embed::lesson::{LESSON, Lesson};
 use crate::hooks::address::ready;
+use crate::lab::code;
 use crate::lab::fit::Window;
 use crate::lab::place::Place;
 use crate::lab::text;
@@ -126,13 +125,6 @@ async fn lesson(id: &str) -> Result<Rc<dyn Lesson>, String> {
         return Err("this is no lab's name".to_owned());
     }
     let text = text::of_course(id).await?;
-    // A lab is read with the protocols that it names, in its head and in its steps.
-    for entry in all().iter().filter(|entry| text.contains(&format!("protocol = \"{}\"", entry.name))) {
-        let mut scenario = link::from_link(entry.name)?.scenario;
-        if text.contains("transport = ") {
-            scenario.params.insert(TRANSPORT.to_owned(), Value::from("connections"));
-        }
-        chunk::fetch(&scenario).await.map_err(|why| why.to_string())?;
-    }
+    code::fetch(&text).await.map_err(|why| why.to_string())?;
     LESSON.fetch().await.map_err(|why| why.to_string())?(&(id.to_owned(), text))
 }

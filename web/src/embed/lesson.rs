@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::{Lab, read, summed_up};
-use lightcone_protocols::{all, find};
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::time::Ns;
 
+use crate::lab::code;
 use crate::lab::fit::Window;
 use crate::lab::stage;
 use crate::lazy;
@@ -29,9 +28,7 @@ pub trait Lesson {
 lazy::chunk! {
     /// Reads a lab, by its id and its text, or says what is wrong with it. The code of the protocols that it names is here.
     pub static LESSON: lesson((String, String)) -> Result<Rc<dyn Lesson>, String> = |(id, text)| {
-        // Those that were fetched come with their code, which the list of all of them lacks.
-        let here: Vec<ProtocolEntry> = all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect();
-        let lab = read(&format!("{id}.md"), text, &here).map_err(|bad| bad.to_string())?;
+        let lab = read(&format!("{id}.md"), text, &code::here()).map_err(|bad| bad.to_string())?;
         Ok(Rc::new(lab))
     };
 }

@@ -164,20 +164,26 @@ mod tests {
         read(message.as_object().unwrap())
     }
 
-    fn asked(mut message: Value) -> Result<Request, String> {
+    fn request_of(mut message: Value) -> Result<Request, String> {
         message[MARK] = Value::from(VERSION);
         letter(message).unwrap().asked
     }
 
     #[wasm_bindgen_test(unsupported = test)]
     fn each_request_is_understood() {
-        assert_eq!(asked(json!({ "type": "goto", "step": 3 })), Ok(Request::GoTo(3)));
-        assert_eq!(asked(json!({ "type": "goto", "step": 3.0 })), Ok(Request::GoTo(3)));
-        assert_eq!(asked(json!({ "type": "load", "src": "raft" })), Ok(Request::Load("raft".to_owned())));
-        assert_eq!(asked(json!({ "type": "keys", "use": "none" })), Ok(Request::Keys(Keys::None)));
-        assert_eq!(asked(json!({ "type": "theme", "theme": "dark" })), Ok(Request::Theme(Theme::Dark, None)));
+        assert_eq!(request_of(json!({ "type": "goto", "step": 3 })), Ok(Request::GoTo(3)));
+        assert_eq!(request_of(json!({ "type": "goto", "step": 3.0 })), Ok(Request::GoTo(3)));
+        assert_eq!(
+            request_of(json!({ "type": "load", "src": "raft" })),
+            Ok(Request::Load("raft".to_owned()))
+        );
+        assert_eq!(request_of(json!({ "type": "keys", "use": "none" })), Ok(Request::Keys(Keys::None)));
+        assert_eq!(
+            request_of(json!({ "type": "theme", "theme": "dark" })),
+            Ok(Request::Theme(Theme::Dark, None))
+        );
         let navy = json!({ "type": "theme", "theme": "dark", "ground": "#001f3f" });
-        assert_eq!(asked(navy), Ok(Request::Theme(Theme::Dark, Some("#001f3f".to_owned()))));
+        assert_eq!(request_of(navy), Ok(Request::Theme(Theme::Dark, Some("#001f3f".to_owned()))));
         let plain = [
             ("next", Request::Next),
             ("previous", Request::Previous),
@@ -187,7 +193,7 @@ mod tests {
             ("figure", Request::Figure),
         ];
         for (name, request) in plain {
-            assert_eq!(asked(json!({ "type": name, "more": ["nobody looks at this"] })), Ok(request));
+            assert_eq!(request_of(json!({ "type": name, "more": ["nobody looks at this"] })), Ok(request));
         }
     }
 
@@ -195,12 +201,14 @@ mod tests {
     fn what_is_not_ours_is_nothing_and_what_claims_to_be_is_told_what_is_wrong() {
         assert_eq!(letter(json!({ "type": "goto", "step": 3 })), None);
         for step in [json!(0), json!(-1), json!(1.5), json!("3"), json!(null), json!(1e300), json!([3])] {
-            assert!(asked(json!({ "type": "goto", "step": step })).unwrap_err().contains("`step`"));
+            assert!(request_of(json!({ "type": "goto", "step": step })).unwrap_err().contains("`step`"));
         }
-        assert!(asked(json!({ "type": "dance" })).unwrap_err().contains("dance"));
-        assert!(asked(json!({ "step": 3 })).unwrap_err().contains("`type`"));
-        assert!(asked(json!({ "type": "theme", "theme": "mauve" })).unwrap_err().contains("light, dark"));
-        assert!(asked(json!({ "type": "load", "src": "x".repeat(LONGEST + 1) })).is_err());
+        assert!(request_of(json!({ "type": "dance" })).unwrap_err().contains("dance"));
+        assert!(request_of(json!({ "step": 3 })).unwrap_err().contains("`type`"));
+        assert!(
+            request_of(json!({ "type": "theme", "theme": "mauve" })).unwrap_err().contains("light, dark")
+        );
+        assert!(request_of(json!({ "type": "load", "src": "x".repeat(LONGEST + 1) })).is_err());
         let later = letter(json!({ "lightcone": 2, "type": "next", "id": "a" })).unwrap();
         assert!(later.asked.unwrap_err().contains("version 1"));
         assert_eq!(later.id, Some(json!("a")));

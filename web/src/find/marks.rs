@@ -41,6 +41,6 @@ pub fn Marks(props: &MarksProps) -> Html {
         (None, Some(found)) => lit::hits(layout, &*session, &found.0, window),
         (None, None) => Vec::new(),
     };
-    let layer = LayerData { name: "lit", chunk: 0, shapes: Rc::new(shapes) };
+    let layer = LayerData { name: lit::LAYER, chunk: 0, shapes: Rc::new(shapes) };
     html! { <Layer {layer} /> }
 }

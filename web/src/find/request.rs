@@ -4,6 +4,7 @@ use lightcone_diagram::critical::{CriticalPath, Share, critical_path};
 use lightcone_diagram::text::brief;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::desk::use_desk;
@@ -42,13 +43,14 @@ pub fn Request(props: &RequestProps) -> Html {
             (share.took == most).then_some("most"),
             (props.pick == Some(pick)).then_some("picked")
         );
+        let failed = session.span(share.event).is_some_and(|span| span.failed);
         let whose = words::name(session.scenario(), share.event.node);
         let key = format!("{} {:?} {}", share.event, share.message, share.what);
         html! {
             <li {key}><button type="button" {class} onclick={desk.picking(Some(pick))}>
-                <span class="share-what"><b>{ whose }</b>{ " " }{ &share.what }</span>
+                <span class="share-what"><b>{ whose }</b>{ " " }{ &share.what }if failed { <em class="violated">{ " failed" }</em> }</span>
                 <span class="share-took">{ brief(share.took) }</span>
-                <span class="share-part">{ percent(share, path) }</span>
+                <span class="share-part">{ percent(share.took, path) }</span>
                 <span class="share-times" aria-hidden="true">{ for share.times.iter().map(|&time| stretch(path, time)) }</span>
             </button></li>
         }
@@ -69,22 +71,32 @@ fn summary(session: &dyn Session, path: &CriticalPath, shares: &[Share]) -> Stri
         Some(_) => format!("{what} at {} took {}", name(path.request), brief(path.lasted())),
         None => format!("{what}: answered after {}", brief(path.lasted())),
     };
-    match shares.iter().max_by_key(|share| share.took) {
-        Some(most) if shares.len() > 1 => {
-            format!("{begin}, {} of it: {} ({})", percent(most, path), most.what, name(most.event))
+    // The same thing that a host did several times is one reason.
+    let mut reasons: Vec<(&Share, u64, Ns)> = Vec::new();
+    for share in shares {
+        let is_same = |one: &Share| one.event.node == share.event.node && one.what == share.what;
+        match reasons.iter_mut().find(|(one, ..)| is_same(one)) {
+            Some((_, times, took)) => (*times, *took) = (*times + 1, *took + share.took),
+            None => reasons.push((share, 1, share.took)),
+        }
+    }
+    match reasons.iter().max_by_key(|&&(.., took)| took) {
+        Some(&(most, times, took)) if reasons.len() > 1 => {
+            let times = if times > 1 { format!("{times} × ") } else { String::new() };
+            format!("{begin}, {} of it: {times}{} ({})", percent(took, path), most.what, name(most.event))
         }
         _ => begin,
     }
 }
 
-fn percent(share: &Share, path: &CriticalPath) -> String {
-    let part = 100.0 * share.took.0 as f64 / path.lasted().0.max(1) as f64;
+fn percent(took: Ns, path: &CriticalPath) -> String {
+    let part = 100.0 * took.0 as f64 / path.lasted().0.max(1) as f64;
     if part < 1.0 { "< 1 %".to_owned() } else { format!("{part:.0} %") }
 }
 
 /// When in the request it was.
-fn stretch(path: &CriticalPath, (from, to): (lightcone_sim::time::Ns, lightcone_sim::time::Ns)) -> Html {
-    let part = |time: lightcone_sim::time::Ns| 100.0 * time.0 as f64 / path.lasted().0.max(1) as f64;
+fn stretch(path: &CriticalPath, (from, to): (Ns, Ns)) -> Html {
+    let part = |time: Ns| 100.0 * time.0 as f64 / path.lasted().0.max(1) as f64;
     let style = format!("left: {}%; width: {}%", part(from.since(path.from)), part(to.since(from)));
     html! { <i key={from.0.to_string()} ~style={style} /> }
 }

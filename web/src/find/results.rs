@@ -110,16 +110,15 @@ fn place(session: &dyn Session, found: &[EventId], pick: Option<Pick>) -> Result
 /// Goes to the next event found, or to the one before, each time that is asked for; from the last to the first.
 #[hook]
 fn use_steps(desk: &Desk, run: &Run, search: &Search, found: &Rc<Vec<EventId>>, pick: Option<Pick>) {
-    let done = use_mut_ref(|| 0);
-    let (steps, back) = search.steps;
+    let ((steps, back), gone) = (search.steps, search.gone);
     use_effect_with((steps, found.clone()), {
         let (desk, run, lights) =
             (desk.clone(), run.clone(), ASK_FOR_REQUESTS.iter().any(|ask| search.text.contains(ask)));
         move |(steps, found): &(u32, Rc<Vec<EventId>>)| {
-            if *steps == *done.borrow() || found.is_empty() {
+            if *steps == gone || found.is_empty() {
                 return;
             }
-            *done.borrow_mut() = *steps;
+            desk.look.dispatch(LookAction::Search(SearchAction::Gone(*steps)));
             let place = place(&*run.session(), found, pick);
             let next = match (place, back) {
                 (Ok(place), false) => place + 1,

@@ -108,7 +108,7 @@ pub fn Log(props: &LogProps) -> Html {
                 { choice(&executions, &chosen) }
                 if props.goes == Goes::Here { { compared(&executions, *chosen, &second) } }
             </div>
-            <div class="log-told" role="status">{ if is_opening { ordering() } else { told(&heard, *chosen, &onshow) } }</div>
+            <div class="log-told" role="status">{ if is_opening { ordering() } else { outcome(&heard, *chosen, &onshow) } }</div>
             { match &*read {
                 Ok(read) => html! { <Shown key="lines" read={read.clone()} sought={shown.1} {onshow} /> },
                 Err(bad) => html! { <p key="wrong" class="wrong log-wrong" role="alert">{ bad.to_string() }</p> },
@@ -179,7 +179,7 @@ fn ordering() -> Html {
 }
 
 /// What came of the whole log so far.
-fn told(heard: &Heard, chosen: usize, onshow: &Callback<u32>) -> Html {
+fn outcome(heard: &Heard, chosen: usize, onshow: &Callback<u32>) -> Html {
     match heard {
         Heard::Under(100) => ordering(),
         Heard::Under(percent) => html! {

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use lightcone_formats::import::{self, BadTrace, Opened, Outside, Recorded};
 use lightcone_formats::link::Document;
+use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
@@ -62,6 +63,10 @@ async fn open(desk: &Desk, wanted: &Wanted, file: &str, goes: Goes) {
         Some((other, place)) if place != *chosen => Some((read(other, file).await, name_of(other, place))),
         _ => None,
     };
+    // What shows recordings may not have come yet. Once it is here the run opens at once, and what is said after that stays.
+    if let Ok(opened) = &opened {
+        let _ = chunk::fetch(&opened.scenario).await;
+    }
     desk.pop.set(None);
     let Opened { scenario, mut notes, view, notable, .. } = match opened {
         Ok(opened) => opened,

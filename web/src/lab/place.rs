@@ -1,6 +1,6 @@
 //! Where the reader is, as the address says it: `#raft/election/3` is the third step of a lab.
 
-use gloo::utils::window;
+use gloo::utils::{document, window};
 
 /// The id of a lab that was opened from a file.
 pub const OPENED: &str = "opened";
@@ -17,6 +17,11 @@ pub enum Place {
         /// The step, from 0.
         step: usize,
     },
+}
+
+/// Whether this is the page of the labs: the build names them in its head.
+pub fn is_labs() -> bool {
+    document().document_element().is_some_and(|page| page.has_attribute("data-labs"))
 }
 
 impl Place {

@@ -3,7 +3,7 @@
 use lightcone_diagram::{Layout, TimeScale, View};
 use lightcone_formats::link::Document;
 use lightcone_labs::{Beat, Choice, Lab, Look, Selection, Step, right};
-use lightcone_protocols::all;
+use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Entry, Scenario};
@@ -76,7 +76,8 @@ fn aim(look: &Look, scenario: &Scenario, window: Option<Window>, view: &mut Map<
 /// the words tell of.
 pub fn before_audience(lab: &Lab, step: usize, beat: Beat, window: Option<Window>) -> Document {
     let Some(of) = lab.steps.get(step) else { return document(lab, step, None, false, window) };
-    let hides = of.prediction.is_some() && matches!(beat, Beat::Tell | Beat::Ask);
+    let tells = matches!(beat, Beat::Tell | Beat::Ask);
+    let hides = tells && (of.prediction.is_some() || is_asked_later(lab, step));
     let mut document = document(lab, step, None, hides, window);
     let more = match (beat, &of.prediction, &of.task) {
         (Beat::Answer, Some(question), _) => {
@@ -88,8 +89,33 @@ pub fn before_audience(lab: &Lab, step: usize, beat: Beat, window: Option<Window
     };
     if let Some(more) = more {
         go_on_with(&mut document, of, more);
+        bring_into_sight(&mut document, of, more, window);
     }
     document
+}
+
+/// So much before something is done is seen, too.
+const LEAD: Ns = Ns::ms(50);
+
+/// Begins what is in sight where the first of some entries is done, if that is before what the step shows.
+fn bring_into_sight(document: &mut Document, of: &Step, done: &[Entry], window: Option<Window>) {
+    let first = done.iter().map(|entry| Ns(entry.at.since(LEAD).0)).min();
+    if let (Some(first), Some(from), Some(end), Some(window)) =
+        (first, of.look.from, document.playhead, window)
+        && first < from
+    {
+        document.view.insert(FROM.to_owned(), Value::from(first.to_string().replace(' ', "")));
+        zoom(&document.scenario, (first, end.at), window, &mut document.view);
+    }
+}
+
+/// Whether a later step asks what comes next in the run of this one.
+fn is_asked_later(lab: &Lab, step: usize) -> bool {
+    let run = lab.scenario_of(step);
+    let same = (step + 1..lab.steps.len()).take_while(|&later| lab.scenario_of(later) == run);
+    let at = |step: usize| lab.steps[step].look.at;
+    let has_moment = at(step).is_some() && lab.steps[step].task.is_none();
+    has_moment && same.into_iter().any(|later| lab.steps[later].prediction.is_some() && at(later) >= at(step))
 }
 
 /// The document of a step in a frame on a page of others. Nobody answers there, so what a step asks for and hides has no
@@ -140,7 +166,7 @@ pub fn is_what_if(lab: &Lab, step: usize, made: &Scenario) -> bool {
 pub fn answers(lab: &Lab, step: usize) -> Option<Vec<bool>> {
     let question = lab.steps.get(step)?.prediction.as_ref()?;
     let scenario = lab.scenario_of(step);
-    let entry = all().iter().find(|entry| entry.name == scenario.protocol)?;
+    let entry = find(&scenario.protocol)?;
     right(question, entry, scenario).ok()
 }
 
@@ -219,6 +245,7 @@ pub fn solved(scenario: &Scenario, solution: &[Entry]) -> Document {
 #[cfg(test)]
 mod tests {
     use lightcone_labs::{find, read};
+    use lightcone_protocols::all;
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;

@@ -17,7 +17,7 @@ pub async fn of_course(id: &str) -> Result<String, String> {
     }
     let page = document().document_element();
     let folder = page.and_then(|page| page.get_attribute("data-course")).unwrap_or_default();
-    fetched(&format!("{folder}/{id}.md")).await
+    fetched(&format!("{folder}/{id}.txt")).await
 }
 
 /// The texts that came with the page, if it is a single file.

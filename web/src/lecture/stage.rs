@@ -2,6 +2,7 @@
 
 use gloo::events::EventListener;
 use gloo::utils::document;
+use lightcone_labs::OFFERED;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
@@ -16,9 +17,11 @@ use crate::lazy;
 use crate::lecture::channel::{NOT_OPENED, Order, Slip, open_window, use_channel};
 use crate::lecture::state::{Lecture, LectureAction};
 use crate::parts::button::Button;
+use crate::parts::pick_list::PickList;
 use crate::store::gesture;
 use crate::store::run::protocol;
 use crate::store::work::{Work, WorkAction};
+use crate::top::teach;
 use crate::transport::NEXT_HIGHLIGHT;
 use crate::transport::caption::Caption;
 use crate::words;
@@ -38,6 +41,10 @@ pub struct StageProps {
     pub caption: Caption,
     /// The notes of the lesson that is open: what to point at, what to ask, and the answer.
     pub prose: Vec<String>,
+    /// Its name.
+    pub lesson: Option<String>,
+    /// What the audience is asked at this moment.
+    pub ask: Option<AttrValue>,
 }
 
 lazy::chunk! {
@@ -47,7 +54,7 @@ lazy::chunk! {
 
 #[component]
 fn Stage(props: &StageProps) -> Html {
-    let StageProps { desk, work, lecture, number, caption, prose } = props;
+    let StageProps { desk, work, lecture, number, caption, prose, lesson, ask } = props;
     let lecture = *lecture;
     use_notes(desk, work, lecture, *number, prose);
     let trouble = use_trouble(work, lecture.on);
@@ -61,18 +68,31 @@ fn Stage(props: &StageProps) -> Html {
     };
     html! {
         <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
-            <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>{ trouble.unwrap_or_else(|| caption.text.clone()) }</p>
+            <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
+                { trouble.unwrap_or_else(|| caption.text.clone()) }
+                <strong class="caption-ask" hidden={ask.is_none()}>{ ask.clone() }</strong>
+            </p>
             <p class="caption-place">{ format!("event {events}") }</p>
             // For a hand without keys; who has them needs no more than the caption.
             <div class="row caption-keys" role="group" aria-label="Lecture">
                 { Button::new(Sign::StepBack, "Step back", desk.working(WorkAction::StepBack)).class("quiet").html() }
                 { Button::new(Sign::Step, "Step", desk.working(WorkAction::Step)).class("quiet").html() }
                 { Button::new(Sign::Next, NEXT_HIGHLIGHT, desk.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
+                if let Some(lesson) = lesson { { lessons(desk, lesson) } }
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
             </div>
             { over_all(lecture) }
         </section>
     }
+}
+
+/// The way to the next story, without leaving the audience.
+fn lessons(desk: &Desk, open: &str) -> Html {
+    let choices: Vec<(AttrValue, AttrValue)> =
+        OFFERED.iter().map(|&(name, title)| (name.into(), title.into())).collect();
+    let desk = desk.clone();
+    let onpick = Callback::from(move |name: String| teach::open(&desk, &name));
+    html! { <PickList label="Lesson" labelled={false} {choices} value={open.to_owned()} {onpick} name="lesson" /> }
 }
 
 /// What lies over all: the dark screen, and the red dot.
@@ -202,8 +222,7 @@ pub fn open_notes(desk: &Desk, number: u64) {
 /// Begins or ends the lecture, on the whole screen where the browser lets it.
 pub fn toggle(desk: &Desk, on: bool) {
     desk.work.dispatch(WorkAction::Pause);
-    // The audience is not to see a crash before it happens.
-    desk.work.dispatch(WorkAction::Veil(!on));
+    desk.work.dispatch(WorkAction::Present(!on));
     desk.pop.set(None);
     desk.pick.set(None);
     desk.lecture.dispatch(LectureAction::Toggle);

@@ -13,11 +13,20 @@ use crate::words;
 /// So far back it is told.
 const LONGEST: usize = 12;
 
+/// Why an event happened: in a trace because of the span that it is a part of. What merely came before that on the same host was
+/// another request's.
+pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
+    match session.span(id) {
+        Some(span) if span.lasted.is_some() || span.parent.is_some() => span.parent,
+        _ => session.trace().cause(id),
+    }
+}
+
 /// The chain of causes, folded until it is asked for.
 pub fn chain(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: EventId) -> Html {
     let trace = session.trace();
     let causes: Vec<EventId> =
-        std::iter::successors(trace.cause(id), |&id| trace.cause(id)).take(LONGEST + 1).collect();
+        std::iter::successors(cause(session, id), |&id| cause(session, id)).take(LONGEST + 1).collect();
     let first = *causes.last().unwrap_or(&id);
     let row = |&id: &EventId| {
         let at = trace.event(id).map(|event| words::moment(trace, event.at())).unwrap_or_default();
@@ -40,6 +49,9 @@ pub fn chain(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: EventI
 
 /// What no event caused.
 fn beginning(session: &dyn Session, scenario: &Scenario, id: EventId) -> String {
+    if session.lasted(id).is_some() {
+        return "That is where the request begins.".to_owned();
+    }
     match session.trace().event(id).map(|event| event.cause) {
         Some(Cause::Entry(entry)) => {
             let entry = scenario.script.iter().find(|other| other.id == entry);

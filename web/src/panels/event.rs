@@ -17,7 +17,7 @@ use crate::dom;
 use crate::find;
 use crate::icons::Sign;
 use crate::lazy;
-use crate::panels::chain::chain;
+use crate::panels::chain::{cause as why, chain};
 use crate::panels::message::message;
 use crate::parts::button::Button;
 use crate::store::pick::Pick;
@@ -90,7 +90,7 @@ fn Event(props: &EventProps) -> Html {
     html! {
         <div class="look-event">
             <ul class="broken violated">{ for broken }</ul>
-            <h3>{ &told.title }</h3>
+            { title(&told.title) }
             <p class="clocks">{ clocks(trace, &props.scenario, id, &event) }</p>
             <p hidden={told.sentence.is_empty()}>{ &told.sentence }</p>
             <ul class="why" hidden={told.notes.is_empty()} aria-label="Why">{ for told.notes.iter().map(note) }</ul>
@@ -106,6 +106,20 @@ fn Event(props: &EventProps) -> Html {
             { consequences(&desk, &*session, &props.scenario, id, props.told) }
             { notes }
         </div>
+    }
+}
+
+/// What a longer title begins with, in signs: a log may have a line of ten thousand.
+const GLANCE: usize = 240;
+
+/// What happened, in short if it is long.
+fn title(title: &str) -> Html {
+    let Some((end, _)) = title.char_indices().nth(GLANCE) else { return html! { <h3>{ title }</h3> } };
+    html! {
+        <>
+            <h3>{ format!("{}…", &title[..end]) }</h3>
+            <details class="whole"><summary>{ "All of it" }</summary><p>{ title }</p></details>
+        </>
     }
 }
 
@@ -142,9 +156,14 @@ pub fn going(desk: &Desk, now: Key) -> Callback<MouseEvent> {
 
 fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) -> String {
     let mut line = if trace.is_timed() {
-        format!("{id} · true {} · local {}", words::clock(event.at()), words::local(event.local))
+        format!(
+            "{} · true {} · local {}",
+            words::id(scenario, id),
+            words::clock(event.at()),
+            words::local(event.local)
+        )
     } else {
-        format!("{id} · {}", trace.when(event.at()))
+        format!("{} · {}", words::id(scenario, id), trace.when(event.at()))
     };
     let vector = trace.vector(id);
     if !vector.is_empty() {
@@ -167,7 +186,6 @@ fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) 
 }
 
 fn cause(desk: &Desk, session: &dyn Session, id: EventId, event: &EventRecord) -> Html {
-    let trace = session.trace();
     let message = match event.cause {
         Cause::Message(message) => {
             let pick = desk.picking(Some(Pick::Message(message)));
@@ -175,11 +193,13 @@ fn cause(desk: &Desk, session: &dyn Session, id: EventId, event: &EventRecord) -
         }
         _ => html! { <span /> },
     };
-    let cause = match trace.cause(id) {
+    let cause = match why(session, id) {
         Some(cause) => {
             let label = format!("Its cause: {}", words::event(session, cause));
             let pick = desk.picking(Some(Pick::Event(cause)));
-            Button::new(Sign::StepBack, label, pick).text(format!("because of {cause}")).html()
+            Button::new(Sign::StepBack, label, pick)
+                .text(format!("because of {}", words::id(session.scenario(), cause)))
+                .html()
         }
         None => html! { <span /> },
     };
@@ -201,7 +221,7 @@ fn consequences(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: Eve
         let to = words::name(scenario, record.to);
         let what = session.message(message).map(|told| told.label).unwrap_or_default();
         let fate = match record.fate_at(told.instant()) {
-            FateKind::Delivered => format!("handled as {}:{}", record.to, record.fate.event),
+            FateKind::Delivered => format!("handled as {to}:{}", record.fate.event),
             FateKind::Dropped => "lost".to_owned(),
             FateKind::Cut => "cut".to_owned(),
             FateKind::ToCrashed => format!("{to} is down"),

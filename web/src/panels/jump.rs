@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::desk::{Desk, use_desk};
 use crate::dom;
 use crate::lazy;
-use crate::panels::explore::{self, explore_here};
+use crate::panels::explore::explore_here;
 use crate::parts::pick_list::PickList;
 use crate::store::look::{LookAction, Sight};
 use crate::store::pick::Pick;
@@ -68,7 +68,7 @@ fn Jump(props: &JumpProps) -> Html {
     if let Some(node) = props.node {
         rows.push((format!("Next event of {}", words::name(&work.scenario, node)), Landmark::At(node)));
     }
-    let last = if is_log {
+    let (onclick, word, hint) = if is_log {
         let onclick = {
             let desk = desk.clone();
             Callback::from(move |_: MouseEvent| {
@@ -76,20 +76,17 @@ fn Jump(props: &JumpProps) -> Html {
                 desk.look.dispatch(LookAction::See(Sight::Table));
             })
         };
-        Some((onclick, "Search what was said…", "in the table of events"))
+        (onclick, "Search what was said…", "in the table of events")
     } else {
         let desk = desk.clone();
         let onclick = Callback::from(move |_: MouseEvent| explore_here(&desk));
-        explore::IS_HERE.then_some((onclick, "Explore from here…", "can this ever happen?"))
+        (onclick, "Explore from here…", "can this ever happen?")
     };
-    let last = last.map(|(onclick, word, hint)| {
-        html! { <button type="button" class="effect-row" {onclick}><span>{ word }</span><span class="fate">{ hint }</span></button> }
-    });
     html! {
         <>
             <ul>{ for rows.into_iter().map(row) }</ul>
             <Until work={work.clone()} node={props.node} />
-            { last.unwrap_or_default() }
+            <button type="button" class="effect-row" {onclick}><span>{ word }</span><span class="fate">{ hint }</span></button>
         </>
     }
 }

@@ -4,7 +4,7 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::{FateKind, MessageRecord};
+use lightcone_sim::trace::{FateKind, MessageRecord, Trace};
 use yew::prelude::*;
 
 use crate::desk::Desk;
@@ -48,7 +48,7 @@ pub fn message(desk: &Desk, work: &Work, id: MsgId) -> Html {
             <h3>{ format!("{}  {}", words::way(scenario, id, record.to), told.as_ref().map(|told| told.label.clone()).unwrap_or_default()) }</h3>
             <p class="clocks">{ format!("{id} · {kind} · sent at {}", words::moment(trace, record.sent.0)) }</p>
             <p>{ told.map(|told| told.sentence).unwrap_or_default() }</p>
-            <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(&record, trace.replaced_by(id).is_some(), scenario, now) }</p>
+            <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>
             <div class="row">
                 { Button::new(Sign::StepBack, "The event that sent it", desk.picking(Some(Pick::Event(sender)))).text(format!("sent by {sender}")).html() }
                 if let Some(handler) = handler {
@@ -70,14 +70,18 @@ pub fn message(desk: &Desk, work: &Work, id: MsgId) -> Html {
     }
 }
 
-fn fate(record: &MessageRecord, is_replaced: bool, scenario: &Scenario, now: Key) -> String {
+fn fate(trace: &Trace, record: &MessageRecord, is_replaced: bool, scenario: &Scenario, now: Key) -> String {
     let to = words::name(scenario, record.to);
     let network = &scenario.network;
     let has_queue = network.queue.is_some() || network.links.iter().any(|link| link.queue.is_some());
     let by_hand = if record.by_hand { " Its way was changed by hand." } else { "" };
     let fate = match record.fate_at(now.instant()) {
+        _ if now.instant() < record.sent => "It has not been sent yet.".to_owned(),
         FateKind::InFlight if record.is_held() => "It is held until someone lets it go.".to_owned(),
         FateKind::InFlight => "It is under way.".to_owned(),
+        FateKind::Delivered if !trace.is_timed() => {
+            format!("{to} handled it at {}.", trace.when(record.fate.at.0))
+        }
         FateKind::Delivered => format!(
             "{to} handled it at {}, after {}.",
             words::clock(record.fate.at.0),

@@ -6,6 +6,7 @@ use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::sorted::sort_by_key;
+use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::desk::{Desk, use_desk};
@@ -54,8 +55,14 @@ pub fn Script(props: &ScriptProps) -> Html {
         let reached = entry.at <= session.trace().reached();
         let inert = reached && !matches!(entry.action, Action::Note { .. }) && !session.trace().has_acted(id);
         let words = words::action(&entry.action, &props.scenario, &*session);
-        let ahead = entry.at > props.now.at;
-        Row { entry, scenario: &props.scenario, words, inert, ahead, is_open, onopen }.html(&desk)
+        // A note belongs to its event, whenever it was written.
+        let at = match &entry.action {
+            Action::Note { event, .. } => session.trace().event(*event).map_or(entry.at, |event| event.at()),
+            _ => entry.at,
+        };
+        let ahead = at > props.now.at;
+        let when = words::moment(session.trace(), at);
+        Row { entry, at, when, scenario: &props.scenario, words, inert, ahead, is_open, onopen }.html(&desk)
     };
     html! {
         <div class="script">
@@ -67,6 +74,8 @@ pub fn Script(props: &ScriptProps) -> Html {
 /// One entry, in its line.
 struct Row<'a> {
     entry: &'a Entry,
+    at: Ns,
+    when: String,
     scenario: &'a Rc<Scenario>,
     words: String,
     inert: bool,
@@ -83,7 +92,7 @@ impl Row<'_> {
             .expanded(self.is_open);
         let out = Button::new(Sign::Cross, format!("Take out: {words}"), desk.acting(Deed::Remove(entry.id)));
         let goto = {
-            let (desk, at) = (desk.clone(), entry.at);
+            let (desk, at) = (desk.clone(), self.at);
             let pick = words::target(entry);
             Callback::from(move |_| {
                 desk.go(Key::end_of(at));
@@ -95,7 +104,7 @@ impl Row<'_> {
         html! {
             <li key={entry.id.to_string()} class={classes!("script-row", self.inert.then_some("inert"), self.ahead.then_some("ahead"))} data-entry={entry.id.to_string()} data-inert={self.inert.to_string()}>
                 <div class="script-line">
-                    <button type="button" class="script-time" title="Go to this moment" onclick={goto}>{ words::clock(entry.at) }</button>
+                    <button type="button" class="script-time" title="Go to this moment" onclick={goto}>{ self.when }</button>
                     <span class="script-words">{ words }</span>
                     { pen.html() }
                     { out.class("quiet").html() }

@@ -28,6 +28,7 @@ use crate::store::look::{Habits, LookAction};
 use crate::store::pick::Pick;
 use crate::store::search::SearchAction;
 use crate::store::work::Work;
+use crate::words;
 
 /// Properties of [`Side`].
 #[derive(Properties, PartialEq)]
@@ -164,7 +165,7 @@ fn picked(
     branch: &str,
 ) -> Html {
     let (title, id) = match pick {
-        Pick::Event(id) => ("Event", id.to_string()),
+        Pick::Event(id) => ("Event", words::id(&work.scenario, id)),
         Pick::Message(id) => ("Message", id.to_string()),
     };
     let close =

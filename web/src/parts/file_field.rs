@@ -11,6 +11,9 @@ use crate::parts::button::Button;
 pub struct FileFieldProps {
     /// What stands on the button.
     pub label: AttrValue,
+    /// What else there is to say of it.
+    #[prop_or_default]
+    pub hint: &'static str,
     /// Told which files were chosen.
     pub onfiles: Callback<Option<FileList>>,
 }
@@ -38,7 +41,7 @@ pub fn FileField(props: &FileFieldProps) -> Html {
     };
     html! {
         <span class="open-file">
-            { Button::new(Sign::Folder, props.label.clone(), onclick).worded().html() }
+            { Button::new(Sign::Folder, props.label.clone(), onclick).worded().hint(props.hint).html() }
             <input ref={field} type="file" multiple=true accept=".json,.jsonl,.edn,.log,.txt,.gz" class="unseen" tabindex="-1" aria-label="File to open" {onchange} />
         </span>
     }

@@ -48,6 +48,10 @@ impl Sight {
 const SIGHT: &str = "as";
 /// The name of [`Look::bare`] there.
 const BARE: &str = "bare";
+/// The words of the search.
+const FIND: &str = "find";
+/// The request whose critical path is shown.
+const REQUEST: &str = "request";
 /// The name of [`Look::lesson`] there.
 pub const LESSON: &str = "lesson";
 
@@ -188,6 +192,12 @@ impl Look {
         if let Some(lesson) = &self.lesson {
             map.insert(LESSON.to_owned(), Value::from(lesson.as_str()));
         }
+        if !self.search.text.trim().is_empty() {
+            map.insert(FIND.to_owned(), Value::from(self.search.text.as_str()));
+        }
+        if let Some(request) = self.search.request {
+            map.insert(REQUEST.to_owned(), Value::from(request.to_string()));
+        }
         // What fits is measured again in the window in which it is opened.
         if self.fitted.is_some() {
             map.insert("fit".to_owned(), Value::Bool(true));
@@ -214,6 +224,8 @@ impl Look {
         view.text_px = usual.text_px;
         view.lane_gap_px = usual.lane_gap_px;
         view.hide_future = usual.hide_future;
+        // The page lights it over the diagram.
+        view.request = None;
         let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
@@ -235,7 +247,11 @@ impl Look {
                 plays: map.get("plays").and_then(Value::as_bool).unwrap_or(false),
             },
             written: text("explore").map(Rc::from),
-            search: Search::default(),
+            search: Search {
+                text: text(FIND).unwrap_or_default().to_owned().into(),
+                request: text(REQUEST).and_then(|request| request.parse().ok()),
+                ..Search::default()
+            },
             replaced: 0,
         }
     }

@@ -1,4 +1,4 @@
-//! What is searched for in a run, and the request that is lit. It belongs to the look of a document, and travels in no link.
+//! What is searched for in a run, and the request that is lit. Both travel in links and files.
 
 use std::rc::Rc;
 
@@ -14,6 +14,8 @@ pub struct Search {
     pub found: Option<Found>,
     /// How often the next event was asked for, and whether the last time it was the one before.
     pub steps: (u32, bool),
+    /// How many of these steps have been gone.
+    pub gone: u32,
     /// The request whose critical path is lit, by the event at which it begins.
     pub request: Option<EventId>,
 }
@@ -37,6 +39,8 @@ pub enum SearchAction {
     Find(Option<Found>),
     /// To the next event that was found, or to the one before.
     Step(bool),
+    /// So many steps have been gone.
+    Gone(u32),
     /// The request that took longest is looked for, and lit.
     Slowest,
     /// The critical path of a request is lit, or none.
@@ -51,9 +55,14 @@ impl Search {
     #[must_use]
     pub fn after(mut self, action: SearchAction) -> Search {
         match action {
-            SearchAction::Write(text) => self.text = text,
+            SearchAction::Write(text) => {
+                // Hits would be hard to see beside a request that is lit.
+                self.request = self.request.filter(|_| text == self.text);
+                self.text = text;
+            }
             SearchAction::Find(found) => self.found = found,
             SearchAction::Step(back) => self.steps = (self.steps.0 + 1, back),
+            SearchAction::Gone(steps) => self.gone = steps,
             SearchAction::Slowest => {
                 self.text = SLOWEST.into();
                 self.steps = (self.steps.0 + 1, false);

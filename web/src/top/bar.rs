@@ -8,13 +8,15 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::sort_by_key;
+use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Opening, Pop, use_desk};
+use crate::desk::{Desk, Goes, Opening, Pop, use_desk};
 use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::lecture::stage;
 use crate::parts::button::Button;
+use crate::parts::file_field::FileField;
 use crate::parts::pick_list::PickList;
 use crate::store::look::{Habits, HabitsAction, Shade};
 use crate::store::run::protocol;
@@ -52,12 +54,17 @@ pub fn Bar(props: &BarProps) -> Html {
     };
     let large = if habits.large { "Usual text" } else { "Large text" };
     let aside = if habits.aside { "Show panels" } else { "Hide panels" };
+    let onfiles = {
+        let desk = desk.clone();
+        Callback::from(move |files: Option<FileList>| desk.take(files, Goes::Here))
+    };
     let toggles = |pop: Pop| desk.popping((props.pop.as_ref() != Some(&pop)).then_some(pop));
     html! {
         <header class="bar">
             <h1 class="brand">{ "Lightcone" }</h1>
             { chooser(&desk, &props.scenario, &props.origin, &props.lesson) }
             <a class="button labs-link" href="labs/" title="Labs: lessons on a run">{ icon(Sign::Flask) }<span class="button-text">{ "Labs" }</span></a>
+            <span class="wide-only"><FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} /></span>
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
                 { Button::new(Sign::Undo, "Undo", desk.working(WorkAction::Undo)).worded().hint("u, Ctrl+Z").disabled(!props.can_undo).html() }

@@ -20,6 +20,9 @@ use crate::parts::button::Button;
 use crate::store::look::{HabitsAction, LESSON, LookAction};
 use crate::store::work::{Work, WorkAction};
 
+/// What the notes of a lesson are.
+pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
+
 /// A lesson as the page tells it.
 pub trait Taught {
     /// Where its run is paused.
@@ -56,7 +59,10 @@ impl Taught for Lesson {
     fn document(&self) -> Result<Document, String> {
         // Those that were fetched come with their code, which the list of all of them lacks.
         let here: Vec<ProtocolEntry> = all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect();
-        let view = Map::from_iter([(LESSON.to_owned(), Value::from(self.name.as_str()))]);
+        let text = |text: String| Value::from(text);
+        // What led there is in sight.
+        let from = ("from".to_owned(), text(format!("{}ns", self.at.0)));
+        let view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
         let scenario = self.scenario(&here)?;
         Ok(Document { playhead: Some(Taught::at(self)), view, ..Document::from(scenario) })
     }
@@ -93,7 +99,7 @@ pub fn use_lesson(desk: &Desk, name: &Option<String>) -> Option<Rc<dyn Taught>> 
         let (set, work) = (lesson.setter(), desk.work.clone());
         move |name| {
             if was_open.replace(name.is_some()) || name.is_some() {
-                work.dispatch(WorkAction::Veil(name.is_some()));
+                work.dispatch(WorkAction::Teach(name.is_some()));
             }
             set.set(None);
             if let Some(name) = name.clone() {
@@ -144,7 +150,7 @@ fn notes(lesson: &dyn Taught, has_gone_on: bool) -> Html {
     let next = if has_gone_on {
         html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }
     } else {
-        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next, step by step. " }<kbd>{ "Space" }</kbd>{ " plays it." }</span></p> }
+        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next, step by step. " }<kbd>{ "Space" }</kbd>{ " plays it. " }<kbd>{ "v" }</kbd>{ " shows it large, " }<kbd>{ "n" }</kbd>{ " opens your notes." }</span></p> }
     };
     html! {
         <div class="lesson-notes" aria-live="polite">

@@ -102,7 +102,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
             <div ref={node} class="cluster" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>
                 <div class="unseen">
                     if let Some(chosen) = chosen {
-                        <span id="cluster-node" role="img" aria-roledescription="node" aria-label={told(&*session, now, chosen)} />
+                        <span id="cluster-node" role="img" aria-roledescription="node" aria-label={description(&*session, now, chosen)} />
                     }
                 </div>
                 { picture.unwrap_or_else(|| html! { <svg /> }) }
@@ -115,7 +115,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
 const HOW: &str = "Arrows go from node to node round the ring, Enter opens what can be done with one.";
 
 /// A node in a sentence: what it is, and how many messages are on their way to it.
-fn told(session: &dyn Session, now: Key, node: NodeId) -> String {
+fn description(session: &dyn Session, now: Key, node: NodeId) -> String {
     let name = words::name(session.scenario(), node);
     let state = session.node(node, now);
     let role = match state.as_ref().map(|state| (state.condition, state.status)) {

@@ -1,14 +1,17 @@
 //! Every event of the run in a row, to be searched, stepped through and listened to. Only the rows in sight are on the
 //! page, so that a run may be long.
 
+use std::cmp::Reverse;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
 use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of};
+use lightcone_diagram::text::brief;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -31,9 +34,20 @@ const MORE: usize = 8;
 /// The first row on the page is a multiple of this, so that scrolling redraws now and then and not always.
 const STEP: usize = 4;
 
+/// Whether events have lengths is seen on the first of them.
+const LOOKED_AT: usize = 1_000;
+
+/// The order of the rows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    Time,
+    /// Those that took longest first.
+    Length,
+}
+
 /// The rows that were asked for, compared by identity.
 #[derive(Clone)]
-struct Rows(Rc<Vec<EventId>>);
+struct Rows(Rc<Vec<EventId>>, Order);
 
 impl PartialEq for Rows {
     fn eq(&self, other: &Rows) -> bool {
@@ -42,15 +56,21 @@ impl PartialEq for Rows {
 }
 
 impl Rows {
-    /// How many of the rows happen at or before a moment.
-    fn until(&self, session: &dyn Session, key: Key) -> usize {
-        self.0.partition_point(|&id| session.trace().event(id).is_some_and(|event| event.key <= key))
+    /// The row of the last event until a moment, where rows stand in order of time.
+    fn at(&self, session: &dyn Session, key: Key) -> Option<usize> {
+        let is_until = |&id: &EventId| session.trace().event(id).is_some_and(|event| event.key <= key);
+        if self.1 == Order::Time { self.0.partition_point(is_until).checked_sub(1) } else { None }
     }
 
     /// In which row an event stands.
     fn of(&self, session: &dyn Session, event: EventId) -> Option<usize> {
-        let row = self.until(session, session.trace().event(event)?.key).checked_sub(1)?;
-        (self.0[row] == event).then_some(row)
+        match self.1 {
+            Order::Time => {
+                let row = self.at(session, session.trace().event(event)?.key)?;
+                (self.0[row] == event).then_some(row)
+            }
+            Order::Length => self.0.iter().position(|&id| id == event),
+        }
     }
 }
 
@@ -61,11 +81,12 @@ pub fn Table(props: &ViewProps) -> Html {
     let node = use_node_ref();
     let filter = use_state_eq(Filter::default);
     let work = &props.work;
-    let rows = use_rows(work, &filter, &props.look.search);
+    let order = use_state_eq(|| Order::Time);
+    let rows = use_rows(work, &filter, &props.look.search, *order);
     use_focus(&node, props.chosen);
     let height = (props.text_px * if props.narrow { 3.8 } else { 2.3 }).round();
     let session = work.run.session();
-    let here = rows.until(&*session, work.now).checked_sub(1);
+    let here = rows.at(&*session, work.now);
     let picked = props.pick.and_then(|pick| pick.event(session.trace()));
     let picked = picked.and_then(|event| rows.of(&*session, event));
     let first = use_window(&node, &rows, height, here, picked);
@@ -79,6 +100,7 @@ pub fn Table(props: &ViewProps) -> Html {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
     let row = |place: usize| Row { place, now: here, picked }.html(&desk, work, rows.0[place]);
+    let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some());
     let in_sight = picked.filter(|place| (first..last).contains(place));
     let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
     html! {
@@ -86,7 +108,7 @@ pub fn Table(props: &ViewProps) -> Html {
             <div class="toolbar" role="toolbar" aria-label="Diagram">
                 { sights(&desk, props.sight, &*session) }
                 { field(&desk, work, &props.look.search, props.pick) }
-                { asked(work, &filter, &props.lanes) }
+                { filters(work, &filter, &props.lanes) }
                 <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
             </div>
             <div ref={node} class="rows" ~style={format!("--row: {height}px")}>
@@ -94,7 +116,7 @@ pub fn Table(props: &ViewProps) -> Html {
                     aria-activedescendant={active} {onkeydown}>
                     <thead><tr aria-rowindex="1">
                         <th scope="col" class="at">{ "Time" }</th><th scope="col" class="who">{ "Node" }</th><th scope="col" class="sort">{ "Kind" }</th>
-                        <th scope="col" class="what">{ "What happened" }</th><th scope="col" class="lamport">{ "Lamport" }</th>
+                        <th scope="col" class="what">{ "What happened" }</th>{ if lasts { length_column(&desk, work, &rows, &order) } else { html! { <th scope="col" class="lamport">{ "Lamport" }</th> } } }
                     </tr></thead>
                     <tbody>{ gap(first, "before") }{ for (first..last).map(row) }{ gap(rows.0.len() - last, "after") }</tbody>
                 </table>
@@ -103,12 +125,31 @@ pub fn Table(props: &ViewProps) -> Html {
     }
 }
 
+/// The head of the column that says how long events took. A click on it puts the longest first, and picks it.
+fn length_column(desk: &Desk, work: &Work, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
+    let is_sorted = **order == Order::Length;
+    let (desk, run, rows, order) = (desk.clone(), work.run.clone(), rows.clone(), order.clone());
+    let onclick = Callback::from(move |_| {
+        order.set(if is_sorted { Order::Time } else { Order::Length });
+        if !is_sorted {
+            let longest = rows.0.iter().rev().max_by_key(|&&id| run.session().lasted(id)).copied();
+            desk.pick.set(longest.map(Pick::Event));
+        }
+    });
+    let title = if is_sorted { "Sort by time" } else { "Sort: the longest first" };
+    html! {
+        <th scope="col" class="lamport" aria-sort={if is_sorted { "descending" } else { "none" }}>
+            <button type="button" class="sorter" {title} {onclick}>{ if is_sorted { "Took ▾" } else { "Took" } }</button>
+        </th>
+    }
+}
+
 fn counted(rows: usize) -> String {
     if rows == 1 { "1 event".to_owned() } else { format!("{rows} events") }
 }
 
 /// What of the run's fates a reader is told: in a quiz, what is known at the playhead.
-fn told(work: &Work) -> Key {
+fn known_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
@@ -128,16 +169,23 @@ fn use_focus(node: &NodeRef, chosen: bool) {
 
 /// The events that are asked for; in a quiz, of those that have happened.
 #[hook]
-fn use_rows(work: &Work, filter: &Filter, search: &Search) -> Rows {
+fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows {
     let until = if work.hides() { work.now } else { Key::end_of(work.scenario.until) };
     let found = search.found.clone();
     let rows = use_memo(
-        (work.run.clone(), filter.clone(), until, told(work), found),
-        |(run, filter, until, told, found)| {
+        (work.run.clone(), filter.clone(), until, known_until(work), found, order),
+        |(run, filter, until, told, found, order)| {
             let session = run.session();
-            let Some(found) = found else { return Rows(Rc::new(events(&*session, filter, *until, *told))) };
-            let rows = found.0.iter().copied().filter(|&id| filter.takes(session.trace(), id));
-            Rows(Rc::new(rows.collect()))
+            let mut rows: Vec<EventId> = match found {
+                Some(found) => {
+                    found.0.iter().copied().filter(|&id| filter.takes(session.trace(), id)).collect()
+                }
+                None => events(&*session, filter, *until, *told),
+            };
+            if *order == Order::Length {
+                sort_by_key(&mut rows, |&id| Reverse(session.lasted(id)));
+            }
+            Rows(Rc::new(rows), *order)
         },
     );
     (*rows).clone()
@@ -225,7 +273,7 @@ fn use_keys_of_table(desk: &Desk, work: &Work, rows: &Rows, from: Option<usize>)
 }
 
 /// What is asked for beside the search: a node, a kind.
-fn asked(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Html {
+fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Html {
     let change = |change: fn(&mut Filter, String)| {
         let filter = filter.clone();
         move |value: String| {
@@ -264,8 +312,14 @@ impl Row {
         let key = id.to_string();
         let Some(event) = trace.event(id).copied() else { return html! { <tr {key} /> } };
         let (is_now, is_picked) = (self.now == Some(self.place), self.picked == Some(self.place));
-        let is_ahead = self.now.is_none_or(|now| self.place > now);
-        let said = sentence(&*session, id, told(work));
+        let is_ahead = event.key > work.now;
+        let said = sentence(&*session, id, known_until(work));
+        let span = session.span(id).unwrap_or_default();
+        let last = match (span.lasted, event.lamport) {
+            (Some(lasted), _) => brief(lasted),
+            (None, 0) => "–".to_owned(),
+            (None, lamport) => lamport.to_string(),
+        };
         let broken = trace.violations().iter().find(|broken| broken.event == id);
         let broken = broken.map(|broken| format!("Violated, {}: {}", broken.monitor, broken.text));
         let status = trace.status(id.node, event.key).and_then(|status| status.epoch);
@@ -287,8 +341,8 @@ impl Row {
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
-                <td class="what"><div><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
-                <td class="lamport">{ if event.lamport > 0 { event.lamport.to_string() } else { "–".to_owned() } }</td>
+                <td class="what"><div><span class="violated" hidden={!span.failed}>{ "failed " }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
+                <td class="lamport">{ last }</td>
             </tr>
         }
     }

@@ -48,7 +48,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let question = question(args, data, &file.history, streams)?;
     let report = judge(&file.history, &question)
         .map_err(|error| about(on_line(&file, &error) + &fitting(&file.history, data)))?;
-    let told = Told { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
+    let told = Answer { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
     unless_closed(if args.json {
         writeln!(streams.out, "{}", told.json())
     } else {
@@ -150,13 +150,13 @@ fn fitting(history: &History, data: Data) -> String {
 }
 
 /// An answer, and what it was given for.
-struct Told<'a> {
+struct Answer<'a> {
     history: &'a History,
     report: &'a Report,
     seconds: f64,
 }
 
-impl Told<'_> {
+impl Answer<'_> {
     fn operation(&self, place: u32) -> Option<&Operation> {
         self.history.operations.get(place as usize)
     }

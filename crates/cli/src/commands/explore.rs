@@ -44,7 +44,7 @@ pub(super) fn run(
     let report = asked.search.report();
     let is_deep = question.limits.depth <= report.depth;
     let growing = if report.finished || is_deep { Vec::new() } else { asked.search.growing() };
-    let told = Told { model, asked: &asked, report: &report, growing, seconds: progress.seconds() };
+    let told = Answer { model, asked: &asked, report: &report, growing, seconds: progress.seconds() };
     let story = report.found.as_ref().map(|found| Story::new(registry, &asked, found));
     if args.json {
         writeln!(streams.out, "{}", told.json(story.as_ref()))?;
@@ -85,7 +85,13 @@ fn question(args: &ExploreArgs) -> Result<Question, Failure> {
 
 fn list(out: &mut dyn Write) -> Result<Code, Failure> {
     for model in all() {
-        writeln!(out, "{}  {}. The network is {}.", model.name, model.summary, model.network.words())?;
+        writeln!(
+            out,
+            "{}  {}. The network is {}.",
+            model.name,
+            model.summary.trim_end_matches('.'),
+            model.network.words()
+        )?;
         for (name, meaning, usual) in model.settings {
             writeln!(out, "    {:<14}  {meaning}", format!("{name}={usual}"))?;
         }
@@ -134,7 +140,7 @@ impl Story {
 }
 
 /// An answer, and what it was given for.
-struct Told<'a> {
+struct Answer<'a> {
     model: &'a Model,
     asked: &'a Asked,
     report: &'a Report,
@@ -143,7 +149,7 @@ struct Told<'a> {
     seconds: f64,
 }
 
-impl Told<'_> {
+impl Answer<'_> {
     fn peak_bytes(&self) -> u64 {
         resident("VmHWM:").unwrap_or(self.report.bytes)
     }

@@ -15,7 +15,7 @@ pub(super) fn run(source: Source<'_>, budget: Budget, streams: &mut Streams<'_>)
         return Ok(Code::Fine);
     }
     let ran = Ran::new(source, budget)?;
-    print(&runs::told(ran.session.as_ref(), ran.end()).history, streams)?;
+    print(&runs::history_of(ran.session.as_ref(), ran.end()).history, streams)?;
     Ok(ran.conclude(streams.err)?)
 }
 

@@ -42,18 +42,18 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
     source::warn(&notes, args, streams)?;
     log.warn(streams)?;
     let executions = log.read(&args.log).map_err(about)?;
-    let told = Told { log: &log, events }.print(args, &executions, streams.out);
+    let told = Listing { log: &log, events }.print(args, &executions, streams.out);
     unless_closed(told.and_then(|()| streams.out.flush()))?;
     Ok(Code::Fine)
 }
 
-struct Told<'a> {
+struct Listing<'a> {
     log: &'a Log<'a>,
     /// How many events of each execution are shown.
     events: usize,
 }
 
-impl Told<'_> {
+impl Listing<'_> {
     fn print(&self, args: &SourceArgs, executions: &[Recorded], out: &mut dyn Write) -> std::io::Result<()> {
         writeln!(out, "{}", self.log.kind.name())?;
         if self.log.kind == Kind::ShiViz && args.log.parser.is_none() {

@@ -2,6 +2,8 @@
 
 use crate::common::{raft, run};
 use lightcone_diagram::critical::{CriticalPath, critical_path, request_of, requests, slowest};
+use lightcone_diagram::overlay::Two;
+use lightcone_diagram::slower::slower;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
 use lightcone_sim::recorded::{Detail, ENTRY, Recording, Told, scenario};
@@ -32,7 +34,7 @@ fn first() -> EventId {
 }
 
 /// The sections in µs: `A 0-10`. Of two spans that begin at once the second begins 1 ns later.
-fn told(path: &CriticalPath) -> Vec<String> {
+fn sections(path: &CriticalPath) -> Vec<String> {
     let us = |time: Ns| (time.0 + 500) / 1_000;
     path.sections.iter().map(|part| format!("{} {}-{}", part.what, us(part.from), us(part.to))).collect()
 }
@@ -43,7 +45,7 @@ fn path(spans: &[(&str, Option<u32>, u64, u64)]) -> Vec<String> {
     let sum: u64 = path.sections.iter().map(|part| part.to.since(part.from).0).sum();
     assert_eq!(Ns(sum), path.lasted(), "the parts are all of it");
     assert!(path.sections.windows(2).all(|pair| pair[0].to == pair[1].from), "without a gap");
-    told(&path)
+    sections(&path)
 }
 
 #[test]
@@ -114,4 +116,16 @@ fn a_call_consists_of_messages_and_waits_from_the_call_to_the_answer() {
             path.sections
         );
     }
+}
+
+#[test]
+fn beside_a_good_run_a_bad_one_says_what_took_longer() {
+    let run = |stock: u64| {
+        trace(&[("GET /order", None, 0, 20 + stock), ("UPDATE stock 7", Some(0), 10, 10 + stock)])
+    };
+    let (good, bad) = (run(4_000), run(700_000));
+    let two = Two { first: &*good, second: &*bad, names: ["good", "bad"] };
+    let found = slower(two).expect("something took longer");
+    assert_eq!(found.sentence(two.names), "UPDATE stock 7 at web took 4 ms in good and 700 ms in bad.");
+    assert_eq!(slower(Two { second: &*good, ..two }), None);
 }

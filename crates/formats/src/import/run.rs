@@ -63,8 +63,9 @@ fn clocks(trace: &Outside, moved: &[Ns]) -> Option<String> {
     /// So many are named.
     const NAMED: usize = 5;
     let all = || trace.lanes.iter().zip(moved).filter(|&(_, &by)| by > Ns::ZERO);
-    let name =
-        |(lane, &by): (&String, &Ns)| format!("`{}` by {}", crate::text::excerpt(lane), exact_time(by));
+    let name = |(lane, &by): (&String, &Ns)| {
+        format!("`{}` by {}", crate::text::excerpt(lane), exact_time(rounded(by)))
+    };
     let mut named: Vec<String> = all().take(NAMED).map(name).collect();
     let others = all().count().saturating_sub(NAMED);
     if others > 0 {
@@ -77,6 +78,16 @@ fn clocks(trace: &Outside, moved: &[Ns]) -> Option<String> {
             named.join(", ")
         )
     })
+}
+
+/// A time to four digits or more: nobody wants to know how far a clock was behind to the nanosecond.
+fn rounded(time: Ns) -> Ns {
+    let step = match time.0 {
+        1_000_000_000.. => 1_000_000,
+        1_000_000.. => 1_000,
+        _ => 1,
+    };
+    Ns((time.0 + step / 2) / step * step)
 }
 
 async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording, Vec<Ns>), BadScenario> {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use lightcone_sim::pauses;
 
+use super::attributes::push;
 use super::{BadTrace, Detail, Event, Lanes, Outside};
 
 /// A span.
@@ -41,6 +42,16 @@ pub(super) struct Id {
 }
 
 impl Id {
+    /// The trace, as other tools show it.
+    fn trace(&self) -> String {
+        let is_number = !self.trace.is_empty() && self.trace.bytes().all(|byte| byte.is_ascii_hexdigit());
+        match self.trace.len() {
+            1..=16 if is_number => format!("{:0>16}", self.trace),
+            17..=32 if is_number => format!("{:0>32}", self.trace),
+            _ => self.trace.clone(),
+        }
+    }
+
     /// From texts as files have them; `None`: there is none.
     pub fn new(trace: &str, span: &str) -> Option<Id> {
         let span = plain(span);
@@ -120,7 +131,11 @@ pub(super) async fn trace(
     drop(known);
     pause().await;
     let detail = |((span, parent), event): ((&mut Span, Option<u32>), u32)| {
-        let attributes = std::mem::take(&mut span.attributes);
+        let mut attributes = std::mem::take(&mut span.attributes);
+        // It leads to the same request in other tools, and stands once.
+        if parent.is_none() {
+            push(&mut attributes, "trace_id", &span.id.trace());
+        }
         Detail { event, lasted: span.lasted.filter(|&ns| ns > 0), parent, failed: span.failed, attributes }
     };
     let details = spans.iter_mut().zip(parents).zip(0..).map(detail).collect();

@@ -8,7 +8,7 @@ use std::str::FromStr;
 
 use lightcone_diagram::view::PRESENTER_TEXT_PX;
 use lightcone_diagram::{
-    Caption, Flow, Frame, Layout, Scene, Theme, View, overview, svg_on, svg_with_caption,
+    Caption, Flow, Frame, Layout, Scene, Sheet, Theme, View, lit, overview, svg_on, svg_with_caption,
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -168,13 +168,23 @@ impl Laid {
         svg_with_caption(&self.scene(session, now), self.part, caption)
     }
 
+    /// The same as shapes, and where they stand in the picture.
+    pub fn shapes(&self, session: &dyn Session, now: Key) -> (Scene, Sheet) {
+        let scene = self.scene(session, now);
+        let sheet = Sheet::of(&scene, self.part, self.sheet);
+        (scene, sheet)
+    }
+
     fn scene(&self, session: &dyn Session, now: Key) -> Scene {
         let frame = Frame::at(now);
-        if self.layout.is_overview() {
+        let mut scene = if self.layout.is_overview() {
             overview(&self.layout, session, &frame).scene(&self.layout, session)
         } else {
             self.layout.scene(session, &frame)
-        }
+        };
+        let request = self.layout.view().request;
+        scene.layers.extend(request.and_then(|request| lit::layer(&self.layout, session, request)));
+        scene
     }
 
     /// How long the whole run is in the picture, in px.

@@ -43,6 +43,24 @@ fn what_lasted_is_an_operation_of_its_lane_and_travels_as_text() {
 }
 
 #[test]
+fn a_clock_that_was_behind_travels_as_text_and_shows_its_own_time() {
+    let told = |lane, ms: u64, words| Told { lane, at: Some(ms * 1_000_000), words };
+    let events = [told(0, 1_000, "ask"), told(1, 400, "hear")];
+    let lanes = vec!["a".to_owned(), "b".to_owned()];
+    let recording = Recording::new(lanes, &events, &[(0, 1)]).expect("a recording");
+    let text = recording.to_text();
+    assert_eq!(text, "time\n=a\n=b\\|0+600000000\n0+0 ask\n1+1<1 hear\n");
+    assert_eq!(Recording::from_text(&text).as_ref(), Ok(&recording));
+    assert!(Recording::from_text("time\n=a\\|0-5\n0+0 ask\n").is_err());
+    let scenario = scenario(recording, "");
+    let until = scenario.until;
+    let mut run = (ENTRY.start)(scenario).expect("a run");
+    run.run_until(until, u64::MAX);
+    let heard = run.trace().event(EventId { node: NodeId::server(1), index: 1 }).expect("it was heard");
+    assert_eq!((heard.at(), heard.local), (Ns(1), 1 - 600_000_000));
+}
+
+#[test]
 fn a_span_has_its_length_in_the_run_its_text_and_the_diagram() {
     let jaeger = r#"{"data": [{"spans": [
         {"traceID": "1", "spanID": "1", "operationName": "GET /", "startTime": 1000, "duration": 300, "processID": "web"},

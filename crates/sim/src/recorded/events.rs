@@ -1,7 +1,7 @@
 //! What a recording holds.
 
 use crate::pauses;
-use crate::recorded::order::Order;
+use crate::recorded::order::{Order, Shift};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
@@ -41,6 +41,8 @@ pub struct Recording {
     /// Whether the log says when things happened; else each event stands a [`STEP`] after the one before.
     pub(super) is_timed: bool,
     pub(super) events: Vec<Event>,
+    /// Clocks that were behind, in order of time: the events stand where they happened, and not where these clocks had them.
+    pub(super) shifts: Vec<Shift>,
     /// What happened at all events, one after the other.
     pub(super) words: String,
     /// By the event that sent them, and then by the one that heard.
@@ -155,7 +157,9 @@ impl Recording {
         messages.dedup();
         let moved = order.moved.into_iter().map(Ns).collect();
         let is_timed = order.is_timed;
-        let mut recording = Recording { lanes, is_timed, events, words, messages, ..Recording::default() };
+        let shifts = order.shifts;
+        let mut recording =
+            Recording { lanes, is_timed, shifts, events, words, messages, ..Recording::default() };
         pause().await;
         recording.keep_details(details, &places);
         Ok((recording, moved))

@@ -11,7 +11,20 @@ pub(super) struct Order {
     pub is_timed: bool,
     /// By lane: by how much its clock was set forward in all, in ns.
     pub moved: Vec<u64>,
+    /// From when on it was, and by how much.
+    pub shifts: Vec<Shift>,
 }
+
+/// From a moment on, the clock of a lane was so much behind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Shift {
+    pub lane: u16,
+    pub from: Ns,
+    pub by: Ns,
+}
+
+/// A clock that falls back by less than this, in ns, is not told anew: nobody would see it.
+const LEAST_SHIFT: u64 = 1_000_000;
 
 /// After so many rounds it is given up to explain all messages by clocks that are wrong by a constant.
 const ROUNDS: usize = 64;
@@ -35,13 +48,14 @@ impl Order {
             let in_file = messages.iter().all(|(from, to)| from < to);
             let events = if in_file { (0..told.len() as u32).collect() } else { by_level };
             let events = events.into_iter().zip(1..).map(|(event, place)| (event, Ns(STEP.0 * place)));
-            return Ok(Order { events: events.collect(), is_timed: false, moved: vec![0; lanes] });
+            let (moved, shifts) = (vec![0; lanes], Vec::new());
+            return Ok(Order { events: events.collect(), is_timed: false, moved, shifts });
         };
         let first = times.iter().copied().min().unwrap_or(0);
         let times: Vec<u64> = times.into_iter().map(|at| at - first).collect();
         let offsets = offsets(lanes, told, messages, &times);
         pause().await;
-        let (settled, moved) = causes.settle(&by_level, told, (&times, offsets), pause).await;
+        let (settled, behind, moved) = causes.settle(&by_level, told, (&times, offsets), pause).await;
         let first = settled.iter().map(|&(at, _)| at).min().unwrap_or(0);
         let mut events = by_level;
         events.sort_by_key(|&event| settled[event as usize]);
@@ -52,8 +66,27 @@ impl Order {
             next = at.saturating_add(1);
             (event, Ns(at))
         });
-        Ok(Order { events: one_by_one.collect(), is_timed: true, moved })
+        let events: Vec<(u32, Ns)> = one_by_one.collect();
+        let shifts = shifts(lanes, &events, told, &behind);
+        Ok(Order { events, is_timed: true, moved, shifts })
     }
+}
+
+/// From when on each clock was behind, and by how much, given that for each event.
+fn shifts(lanes: usize, events: &[(u32, Ns)], told: &[Told<'_>], behind: &[u64]) -> Vec<Shift> {
+    let mut known = vec![None; lanes];
+    let news = events.iter().filter_map(|&(event, at)| {
+        let (lane, by) = (told[event as usize].lane, behind[event as usize]);
+        let before = &mut known[lane as usize];
+        let is_new = before.map_or(by > 0, |before| by >= before + LEAST_SHIFT);
+        // A clock that is wrong from its first event on was so before.
+        let from = if before.is_none() { Ns::ZERO } else { at };
+        *before = Some(if is_new { by } else { before.unwrap_or(0) });
+        is_new.then_some(Shift { lane: lane as u16, from, by: Ns(by) })
+    });
+    let mut shifts: Vec<Shift> = news.collect();
+    shifts.sort_by_key(|shift| (shift.from, shift.lane));
+    shifts
 }
 
 /// By how much the clock of each lane is to be set forward so that no message arrives before it was sent, if it is enough
@@ -150,15 +183,15 @@ impl Causes {
     }
 
     /// Times that grow along each lane and each message, given an order in which causes come first: what stands at one time
-    /// is told apart by a number. And by how much each clock was set forward for that.
+    /// is told apart by a number. And by how much each clock was set forward for that: at each event, and in all.
     async fn settle(
         &self,
         order: &[u32],
         told: &[Told<'_>],
         (times, mut offsets): (&[u64], Vec<u64>),
         pause: &impl AsyncFn(),
-    ) -> (Vec<(u64, u32)>, Vec<u64>) {
-        let mut settled = vec![(0u64, 0u32); times.len()];
+    ) -> (Vec<(u64, u32)>, Vec<u64>, Vec<u64>) {
+        let (mut settled, mut behind) = (vec![(0u64, 0u32); times.len()], vec![0; times.len()]);
         for (done, &event) in order.iter().enumerate() {
             pauses::after(done, pause).await;
             let offset = &mut offsets[told[event as usize].lane as usize];
@@ -170,10 +203,11 @@ impl Causes {
             let heard = self.heard(event).map(after).max().unwrap_or_default();
             // The clock was behind, and what follows on it is as much later.
             *offset = offset.saturating_add(heard.0.saturating_sub(own));
+            behind[event as usize] = *offset;
             let previous = self.previous[event as usize].map(after).unwrap_or_default();
             settled[event as usize] = (own, 0).max(heard).max(previous);
         }
-        (settled, offsets)
+        (settled, behind, offsets)
     }
 }
 

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use crate::clock::Clock;
+use crate::clock::{Change, Clock};
 use crate::hash::PortableHasher;
-use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::order::Key;
 use crate::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use crate::recorded::events::{Known, Recording};
@@ -93,7 +93,7 @@ impl Replayed {
         check(&scenario, &recording)?;
         let trace = Trace {
             nodes: scenario.node_set(),
-            lanes: recording.lanes.iter().map(|_| Lane::new(Clock::new(ClockSpec::default()))).collect(),
+            lanes: clocks(&recording).into_iter().map(Lane::new).collect(),
             order: Vec::new(),
             violations: Vec::new(),
             cuts: Vec::new(),
@@ -136,6 +136,21 @@ impl Replayed {
     fn name(&self, node: NodeId) -> &str {
         self.past.recording.lanes.get(usize::from(node.number())).map_or("", String::as_str)
     }
+}
+
+/// The clocks of the hosts, each as far behind as its events say.
+fn clocks(recording: &Recording) -> Vec<Clock> {
+    let mut clocks = vec![Clock::new(ClockSpec::default()); recording.lanes.len()];
+    for shift in &recording.shifts {
+        let offset = 0i64.saturating_sub_unsigned(shift.by.0);
+        let clock = &mut clocks[usize::from(shift.lane)];
+        if shift.from == Ns::ZERO {
+            *clock = Clock::new(ClockSpec { offset, ..ClockSpec::default() });
+        } else {
+            clock.set((shift.from, 0), Change { offset: Some(offset), ..Change::default() }, EntryId::CHANCE);
+        }
+    }
+    clocks
 }
 
 /// Lets the next event of a recording happen.
@@ -181,7 +196,7 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
         key,
         kind,
         cause,
-        local: at.0 as i64,
+        local: line.clock.wall(at, 0),
         lamport,
         activation: index,
         sent: line.messages.len() as u32,
@@ -272,7 +287,8 @@ impl Session for Replayed {
     }
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
-        self.trace.lane(node)?;
+        // Spans lie beside and within each other, and are no list.
+        self.trace.lane(node).filter(|_| self.past.recording.details.is_empty())?;
         let length = u64::from(self.trace.node_count_until(node, now));
         let shown = before.min(length) + 1..=before.saturating_add(count).min(length);
         let item = |index: u64| {

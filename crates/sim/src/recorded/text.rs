@@ -14,14 +14,15 @@
 //! ok`; a bar alone begins what is never over. A tilde and a number say how many ns an event lasted: `1+2500<1~90000 looks for 90`.
 //! After that, `^3` says that it is a part of what began 3 events before, and `!` that it failed. What else is known of it follows
 //! its words after a backslash and a bar: `1+2500~90000^3! looks for 90\|key=90\nhits=0`.
-//! A backslash stands before a backslash, and before an `n` that is a line break.
+//! A backslash stands before a backslash, and before an `n` that is a line break. After a host's name, a backslash and a bar say that
+//! its clock was behind, from which ns on and by how many: `=kv-node 10\|0+5000000000`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::ids::excerpt;
 use crate::recorded::events::{Event, Known, Recording, STEP};
-use crate::recorded::order::begins;
+use crate::recorded::order::{Shift, begins};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
@@ -33,9 +34,13 @@ impl Recording {
         let begins = begins(self.events.len(), heard.iter().map(|&(_, to)| to));
         let mut text = String::with_capacity(self.words.len() + 8 * self.events.len());
         text.push_str(if self.is_timed { "time\n" } else { "order\n" });
-        for lane in &self.lanes {
+        for (place, lane) in self.lanes.iter().enumerate() {
             text.push('=');
             push_escaped(&mut text, lane);
+            let own = self.shifts.iter().filter(|shift| usize::from(shift.lane) == place);
+            for (number, Shift { from, by, .. }) in own.enumerate() {
+                let _ = write!(text, "{}{}+{}", if number == 0 { "\\|" } else { "," }, from.0, by.0);
+            }
             text.push('\n');
         }
         let mut before = Ns::ZERO;
@@ -82,13 +87,16 @@ impl Recording {
         let mut recording = Recording { is_timed, ..Recording::default() };
         for (number, line) in lines {
             match line.strip_prefix('=') {
-                Some(lane) if recording.is_empty() => recording.lanes.push(plain(lane)),
+                Some(lane) if recording.is_empty() => recording
+                    .read_lane(lane)
+                    .ok_or_else(|| bad(number, "a clock was behind `from+by`, such as `0+5000000`"))?,
                 _ => recording.read_event(line).ok_or_else(|| {
                     let text = format!("`{}` is no event such as `1+2500<1 looks for 90`", excerpt(line));
                     bad(number, &text)
                 })?,
             }
         }
+        recording.shifts.sort_by_key(|shift| (shift.from, shift.lane));
         recording.spans.sort_unstable();
         // One event begins one thing.
         recording.spans.dedup_by_key(|&mut (from, _)| from);
@@ -99,6 +107,19 @@ impl Recording {
             return Err(bad(1, "an event is a part of one that is not there"));
         }
         Ok(recording)
+    }
+
+    /// Adds a host with its clock.
+    fn read_lane(&mut self, line: &str) -> Option<()> {
+        let (name, shifts) = split_attributes(line);
+        let lane = u16::try_from(self.lanes.len()).ok()?;
+        for shift in shifts.into_iter().flat_map(|shifts| shifts.split(',')) {
+            let (from, by) = shift.split_once('+')?;
+            let time = |text: &str| text.parse().ok().filter(|&ns: &u64| ns < LATEST).map(Ns);
+            self.shifts.push(Shift { lane, from: time(from)?, by: time(by)? });
+        }
+        self.lanes.push(plain(name));
+        Some(())
     }
 
     /// Adds the event of a line, if that is one which may stand here.

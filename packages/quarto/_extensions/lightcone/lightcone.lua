@@ -1,7 +1,7 @@
 -- {{< lightcone raft/election steps=3 >}}: a live diagram in a page or a deck, and a figure on paper.
 --
--- The page of Lightcone is in the folder `lightcone` beside the document, or at the address that `lightcone-base` names in its
--- head.
+-- The page of Lightcone is in the folder `lightcone` beside the document or, in a project, in the project's own folder. The head of
+-- the document may name another place: `lightcone-base`.
 
 local ATTRIBUTES = { "lab", "src", "step", "steps", "view", "theme", "keys", "title", "still", "style" }
 
@@ -15,7 +15,13 @@ end
 
 local function base(meta)
   local written = text(meta["lightcone-base"])
-  return (written == "" and "lightcone" or written):gsub("/*$", "") .. "/"
+  local place = (written == "" and "lightcone" or written):gsub("/*$", "") .. "/"
+  local offset = quarto.project.offset
+  if not offset or place:match("^/") or place:match("^%a[%w+.-]*:") then
+    return place
+  end
+  -- In a project, pages lie in folders, and all of them mean the same place.
+  return offset .. "/" .. place
 end
 
 local function lightcone(args, kwargs, meta)

@@ -8,11 +8,12 @@ mod thumbnail;
 use lightcone_labs::{CHAPTERS, Summary, course};
 use lightcone_protocols::all;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::sorted::sort_by_key;
 use lightcone_web::icons::{Sign, icon};
 use web_sys::{Event, HtmlInputElement, InputEvent};
 use yew::prelude::*;
 
-use crate::course::{finds, has_all};
+use crate::course::{finds, has_all, rank};
 use crate::home::card::Card;
 use crate::home::onward::{Forget, way};
 use crate::progress::Progress;
@@ -34,7 +35,11 @@ pub struct Props {
 #[component]
 pub fn Home(props: &Props) -> Html {
     let words = use_state_eq(String::new);
-    let found: Vec<&'static Summary> = course().iter().filter(|lab| finds(&words, lab)).collect();
+    let mut found: Vec<&'static Summary> = course().iter().filter(|lab| finds(&words, lab)).collect();
+    let is_search = !words.trim().is_empty();
+    if is_search {
+        sort_by_key(&mut found, |lab| rank(&words, lab));
+    }
     let oninput = {
         let words = words.setter();
         Callback::from(move |event: InputEvent| {
@@ -71,7 +76,13 @@ pub fn Home(props: &Props) -> Html {
                     <span class="home-gap"></span>
                     { chooser(props.open.clone()) }
                 </div>
-                <div class="chapters">{ for CHAPTERS.iter().filter_map(|chapter| self::chapter(chapter, &found, &props.progress)) }</div>
+                <div class="chapters">
+                    if is_search {
+                        <section class="chapter" aria-label="Found">{ cards(&found, &found, &props.progress) }</section>
+                    } else {
+                        { for CHAPTERS.iter().filter_map(|chapter| self::chapter(chapter, &found, &props.progress)) }
+                    }
+                </div>
                 { sandboxes(&words, &found) }
                 { more() }
                 <Forget progress={props.progress.clone()} />
@@ -88,19 +99,26 @@ fn short(id: &str) -> String {
 /// A chapter, if a lab of it was found.
 fn chapter(chapter: &str, found: &[&'static Summary], progress: &Progress) -> Option<Html> {
     let labs: Vec<&'static Summary> = found.iter().copied().filter(|lab| lab.chapter == chapter).collect();
-    let first = found.first().map(|lab| &lab.id);
     (!labs.is_empty()).then(|| {
         html! {
             <section key={chapter.to_owned()} class="chapter" aria-label={chapter.to_owned()}>
                 <div class="chapter-head"><h2>{ chapter }</h2>{ far(chapter, progress) }</div>
-                <ul class="cards">
-                    { for labs.into_iter().map(|lab| html! {
-                        <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={first == Some(&lab.id)} />
-                    }) }
-                </ul>
+                { cards(&labs, found, progress) }
             </section>
         }
     })
+}
+
+/// A card for each lab. The first of all that were found plays.
+fn cards(labs: &[&'static Summary], found: &[&'static Summary], progress: &Progress) -> Html {
+    let first = found.first().map(|lab| &lab.id);
+    html! {
+        <ul class="cards">
+            { for labs.iter().map(|&lab| html! {
+                <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={first == Some(&lab.id)} />
+            }) }
+        </ul>
+    }
 }
 
 /// How many labs of a chapter the reader has been through.

@@ -4,10 +4,9 @@ use std::rc::Rc;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::{Choice, moment_of};
-use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::lab::stage;
+use lightcone_web::lab::{code, stage};
 use yew::prelude::*;
 
 use crate::course::Known;
@@ -116,7 +115,7 @@ fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
             frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false, frame.size()));
         let (moment, pick) = match spot {
             Spot::Moment(at) => (Some(Key::end_of(at)), None),
-            Spot::Event(event) => (moment_of(&document.scenario, event, all()), Some(event)),
+            Spot::Event(event) => (moment_of(&document.scenario, event, &code::here()), Some(event)),
             Spot::Search(question) => return frame.open(&stage::searching(&document, &question)),
         };
         if let Some(moment) = moment {

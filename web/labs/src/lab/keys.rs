@@ -9,26 +9,26 @@ use yew::prelude::*;
 
 use crate::lab::frame::Frame;
 use crate::lab::inside::inside;
-use crate::lecture::Asked;
+use crate::lecture::Command;
 
 /// What a key asks of the lab, if anything; the others are the sandbox's. Before an audience those of a clicker go through the
 /// lab; j, k and l go through the run.
-fn meaning(key: &str, presenting: bool) -> Option<Asked> {
+fn meaning(key: &str, presenting: bool) -> Option<Command> {
     Some(match (key, presenting) {
-        ("v", _) | ("Escape", true) => Asked::Present,
-        ("n", false) | ("ArrowRight" | " " | "PageDown", true) => Asked::Go(1),
-        ("N", false) | ("ArrowLeft" | "PageUp", true) => Asked::Go(-1),
-        ("Home", true) => Asked::ToStart,
-        ("b" | ".", true) => Asked::Black,
-        ("o", true) => Asked::Laser,
-        ("n", true) => Asked::Notes,
+        ("v", _) | ("Escape", true) => Command::Present,
+        ("n", false) | ("ArrowRight" | " " | "PageDown", true) => Command::Go(1),
+        ("N", false) | ("ArrowLeft" | "PageUp", true) => Command::Go(-1),
+        ("Home", true) => Command::ToStart,
+        ("b" | ".", true) => Command::Black,
+        ("o", true) => Command::Laser,
+        ("n", true) => Command::Notes,
         _ => return None,
     })
 }
 
 /// Hears keys, wherever the focus is, and has them obeyed.
 #[hook]
-pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Asked>) {
+pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Command>) {
     use_effect_with((frame.clone(), presenting, obey), |(frame, presenting, obey)| {
         let presenting = *presenting;
         let own = {
@@ -36,7 +36,11 @@ pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Asked>) {
             listener(&document(), EventListenerPhase::Bubble, move |event| {
                 // What is open above the page has the keys: the browser closes it with Escape.
                 let is_covered = document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
-                if !is_covered && !ours(event, presenting, &obey) {
+                // Nobody may look into a frame with an origin of its own.
+                let sandbox = frame.element().and_then(|element| element.content_document());
+                let is_ours = sandbox.is_none_or(|sandbox| !closes(event, &sandbox));
+                let is_obeyed = !is_covered && is_ours && ours(event, presenting, &obey);
+                if !is_covered && !is_obeyed {
                     forward(event, &frame);
                 }
             })
@@ -45,14 +49,22 @@ pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Asked>) {
             let obey = obey.clone();
             inside(frame, move |document| {
                 let obey = obey.clone();
+                let sandbox = document.clone();
                 // Before the sandbox hears them.
                 listener(document, EventListenerPhase::Capture, move |event| {
-                    ours(event, presenting, &obey);
+                    if !closes(event, &sandbox) {
+                        ours(event, presenting, &obey);
+                    }
                 })
             })
         };
         move || drop((own, framed))
     });
+}
+
+/// Whether a key closes what is open in the sandbox.
+fn closes(event: &KeyboardEvent, sandbox: &Document) -> bool {
+    event.key() == "Escape" && sandbox.query_selector(".popped > :not(span)").is_ok_and(|open| open.is_some())
 }
 
 fn listener(
@@ -66,7 +78,7 @@ fn listener(
 }
 
 /// Whether a key is the lab's; then it is obeyed.
-fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Asked>) -> bool {
+fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Command>) -> bool {
     let with_more = event.ctrl_key() || event.meta_key() || event.alt_key();
     if event.default_prevented() || with_more || writes(event) {
         return false;

@@ -10,7 +10,7 @@ use lightcone_web::lab::stage;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::course::{Known, told};
+use crate::course::{Known, summary_of};
 use crate::lab::acts::{Acts, use_acts};
 use crate::lab::frame::{Frame, use_document, use_ready};
 use crate::lab::inside::use_drops;
@@ -24,7 +24,7 @@ use crate::lab::steps::steps;
 use crate::lab::table::Table;
 use crate::lab::task::Task;
 use crate::lab::verdict::{Verdict, judge};
-use crate::lecture::{Asked, Caption, Lecturing, use_lecture};
+use crate::lecture::{Caption, Command, Lecturing, use_lecture};
 use crate::progress::{Did, Progress, today};
 use crate::source::Opening;
 use crate::way;
@@ -77,8 +77,9 @@ pub fn Page(props: &Props) -> Html {
     });
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     let Some(of) = lab.steps.get(step) else { return html! { <main></main> } };
-    // What follows a question would answer it.
-    let tells_after = of.prediction.is_none() || done.knows(step, today());
+    // What follows a question would answer it, and what follows a task speaks of what came of it.
+    let tells_answer = of.prediction.is_none() || done.knows(step, today());
+    let is_over = of.task.is_none() || verdict == Verdict::Done || done.solved.contains(&step);
     let tell = |prose, terms| Telling::new(&acts.onspot, terms).blocks(prose);
     html! {
         <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), lecturing.lecture.laser.then_some("pointing"))}>
@@ -98,8 +99,8 @@ pub fn Page(props: &Props) -> Html {
                     { tell(&of.prose, &terms.prose) }
                     <div class="tables">{ tables(known, step, &acts.onrun) }</div>
                     <div class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
-                    <div class="after">{ tells_after.then(|| tell(&of.after, &terms.after)) }</div>
-                    <div class="recap">{ (tells_after && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
+                    <div class="after">{ (tells_answer && is_over).then(|| tell(&of.after, &terms.after)) }</div>
+                    <div class="recap">{ (tells_answer && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
                     <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
                     <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                     { keys_line() }
@@ -156,7 +157,7 @@ fn asks(
 
 /// Begins the lecture.
 fn present(lecturing: &Lecturing) -> Html {
-    let onclick = lecturing.obey.reform(|_: MouseEvent| Asked::Present);
+    let onclick = lecturing.obey.reform(|_: MouseEvent| Command::Present);
     html! {
         <button type="button" class="button quiet present" title="Before an audience: the diagram, and this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
     }
@@ -186,7 +187,7 @@ fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &P
 
 /// The labs that one should know before.
 fn needs(known: &Known, progress: &Progress) -> Html {
-    let needs: Vec<_> = known.lab.needs.iter().filter_map(|id| told(id)).collect();
+    let needs: Vec<_> = known.lab.needs.iter().filter_map(|id| summary_of(id)).collect();
     let one = |lab: &Summary| {
         let knows = way::is_through(lab, &progress.of(&lab.id));
         let href = Place::Lab { id: lab.id.clone(), step: 0 }.fragment();

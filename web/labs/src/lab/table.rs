@@ -2,9 +2,9 @@
 //! its run.
 
 use gloo::timers::callback::Timeout;
-use lightcone_labs::{Cell, Table as Told};
-use lightcone_protocols::all;
+use lightcone_labs::{Cell, Table as Contents};
 use lightcone_sim::scenario::Scenario;
+use lightcone_web::lab::code;
 use yew::prelude::*;
 
 use crate::course::Known;
@@ -43,7 +43,7 @@ pub fn Table(props: &Props) -> Html {
                         self::table(&known, step, place).and_then(|table| table.cells().nth(answers.len()));
                     if let Some((_, _, cell)) = cell {
                         let mut now = (*answers).clone();
-                        now.push(cell.answer(all()));
+                        now.push(cell.answer(&code::here()));
                         answers.set(now);
                     }
                 })
@@ -82,7 +82,7 @@ pub fn Table(props: &Props) -> Html {
     }
 }
 
-fn table(known: &Known, step: usize, place: usize) -> Option<&Told> {
+fn table(known: &Known, step: usize, place: usize) -> Option<&Contents> {
     known.lab.steps.get(step)?.tables.get(place)
 }
 

@@ -1,6 +1,6 @@
 //! Something asked of the reader: an action, or a challenge whose goal they have to bring about.
 
-use lightcone_labs::{Task as Asked, TaskKind, Term};
+use lightcone_labs::{Task as Assignment, TaskKind, Term};
 use lightcone_web::icons::{Sign, icon};
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::lab::verdict::Verdict;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     /// What is asked.
-    pub task: Asked,
+    pub task: Assignment,
     /// The terms that its goal is the first to use.
     pub terms: Vec<&'static Term>,
     /// What there is to say about the reader's run.

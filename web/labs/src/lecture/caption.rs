@@ -13,7 +13,7 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::lab::page::tables;
 use crate::lab::prose::marked;
-use crate::lecture::{Asked, Lecturing};
+use crate::lecture::{Command, Lecturing};
 
 /// Properties of [`Caption`].
 #[derive(Properties, PartialEq)]
@@ -74,8 +74,8 @@ fn name(beat: Beat) -> &'static str {
 
 fn said(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
     match (beat, &step.prediction, &step.task) {
-        (Beat::Ask, Some(question), _) => asked(question, None),
-        (Beat::Answer, Some(question), _) => asked(question, Some(right)),
+        (Beat::Ask, Some(question), _) => choices(question, None),
+        (Beat::Answer, Some(question), _) => choices(question, Some(right)),
         (Beat::Goal, _, Some(task)) => goal(task),
         (Beat::Solution, _, Some(task)) => html! {
             <>
@@ -97,7 +97,7 @@ fn goal(task: &Task) -> Html {
 }
 
 /// A question and its choices; once it is answered, which is right and why.
-fn asked(question: &Prediction, right: Option<&[bool]>) -> Html {
+fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
     let is_right = |place: usize| right.and_then(|right| right.get(place).copied());
     let because = question.choices.iter().enumerate().find(|(place, _)| is_right(*place) == Some(true));
     html! {
@@ -127,14 +127,24 @@ fn deeds(known: &Known, step: usize) -> Vec<String> {
     let Ok(run) = Run::whole(&document.scenario) else { return Vec::new() };
     let session = run.session();
     let told = |entry: &lightcone_sim::scenario::Entry| {
-        format!("{}: {}", words::clock(entry.at), words::action(&entry.action, &document.scenario, &*session))
+        let deed = words::action(&entry.action, &document.scenario, &*session);
+        format!("{}: {}", words::clock(entry.at), without_number(&deed))
     };
     task.solution.iter().map(told).collect()
 }
 
+/// A sentence without the number of its message, which nobody in the hall wants: `B → E vote? 2 (B#45) is lost`.
+fn without_number(deed: &str) -> String {
+    let number = deed.split_once(" (").and_then(|(before, rest)| Some((before, rest.split_once(')')?)));
+    match number {
+        Some((before, (number, after))) if number.contains('#') => format!("{before}{after}"),
+        _ => deed.to_owned(),
+    }
+}
+
 /// For a hand without keys.
 fn keys(lecturing: &Lecturing) -> Html {
-    let press = |asked: Asked| {
+    let press = |asked: Command| {
         let obey = lecturing.obey.clone();
         Callback::from(move |_: MouseEvent| obey.emit(asked))
     };
@@ -142,10 +152,10 @@ fn keys(lecturing: &Lecturing) -> Html {
         <div class="caption-buttons">
             <p class="small" role="status">{ lecturing.blocked.then_some(NOT_OPENED) }</p>
             <div class="row" role="group" aria-label="Lecture">
-                <button type="button" class="button quiet" aria-label="Back" title="Back (←, Page Up)" onclick={press(Asked::Go(-1))}>{ icon(Sign::StepBack) }</button>
-                <button type="button" class="button quiet" aria-label="On" title="On (→, Space, Page Down)" onclick={press(Asked::Go(1))}>{ icon(Sign::Step) }</button>
-                <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Asked::Notes)}>{ icon(Sign::Screen) }</button>
-                <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Asked::Present)}>{ icon(Sign::Cross) }</button>
+                <button type="button" class="button quiet" aria-label="Back" title="Back (←, Page Up)" onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
+                <button type="button" class="button quiet" aria-label="On" title="On (→, Space, Page Down)" onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
+                <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Command::Notes)}>{ icon(Sign::Screen) }</button>
+                <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Command::Present)}>{ icon(Sign::Cross) }</button>
             </div>
         </div>
     }

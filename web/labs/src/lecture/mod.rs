@@ -20,7 +20,7 @@ pub use caption::Caption;
 
 /// What keys, buttons and the window with notes ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asked {
+pub enum Command {
     /// So many steps on; before an audience, so many presses.
     Go(isize),
     /// To the lab's beginning.
@@ -45,7 +45,7 @@ pub struct Lecturing {
     /// Whether the browser did not open the window with notes.
     pub blocked: bool,
     /// Obeys.
-    pub obey: Callback<Asked>,
+    pub obey: Callback<Command>,
 }
 
 impl Lecturing {
@@ -78,7 +78,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
     });
     let obey = {
         let (dispatch, set, blocked) = (lecture.dispatcher(), place.setter(), blocked.setter());
-        use_callback((known.clone(), lecture.on), move |asked, (known, on): &(Known, bool)| {
+        use_callback((known.clone(), lecture.on, lecture.black), move |asked, (known, on, dark)| {
             let lab = &known.lab;
             let here = *heading.borrow();
             let go = |to: (usize, usize)| {
@@ -89,8 +89,8 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
                 }
             };
             match asked {
-                Asked::Go(by) if *on => go(lab.beat_after(here, by)),
-                Asked::Go(by) => match here.0.checked_add_signed(by) {
+                Command::Go(by) if *on => go(lab.beat_after(here, by)),
+                Command::Go(by) => match here.0.checked_add_signed(by) {
                     Some(to) if to < lab.steps.len() => go((to, 0)),
                     Some(_) => {
                         let next =
@@ -99,15 +99,17 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
                     }
                     None => {}
                 },
-                Asked::ToStart => go((0, 0)),
-                Asked::Present => {
+                Command::ToStart => go((0, 0)),
+                // One thing at a time: first the light comes back.
+                Command::Present if *dark => dispatch.dispatch(LectureAction::Black),
+                Command::Present => {
                     go((here.0, 0));
                     dispatch.dispatch(LectureAction::Toggle);
                     dom::full_screen(!on);
                 }
-                Asked::Black => dispatch.dispatch(LectureAction::Black),
-                Asked::Laser => dispatch.dispatch(LectureAction::Laser),
-                Asked::Notes => {
+                Command::Black => dispatch.dispatch(LectureAction::Black),
+                Command::Laser => dispatch.dispatch(LectureAction::Laser),
+                Command::Notes => {
                     let is_open = open_window("../", number);
                     blocked.set(!is_open);
                     if is_open {
@@ -122,10 +124,10 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
     use_channel(number, slip, {
         let obey = obey.clone();
         Callback::from(move |order| match order {
-            Order::Step | Order::Highlight(true) => obey.emit(Asked::Go(1)),
-            Order::StepBack | Order::Highlight(false) => obey.emit(Asked::Go(-1)),
-            Order::ToStart => obey.emit(Asked::ToStart),
-            Order::Black => obey.emit(Asked::Black),
+            Order::Step | Order::Highlight(true) => obey.emit(Command::Go(1)),
+            Order::StepBack | Order::Highlight(false) => obey.emit(Command::Go(-1)),
+            Order::ToStart => obey.emit(Command::ToStart),
+            Order::Black => obey.emit(Command::Black),
             // A lab's steps do not play.
             Order::Play | Order::Tell => {}
         })

@@ -15,11 +15,11 @@ pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture) -> Sl
     Slip {
         title: lab.title.clone(),
         place: format!("step {} of {}, {} of {}", step + 1, lab.steps.len(), beat + 1, beats.len()),
-        now: beats.get(beat).map_or(String::new(), |beat| told(of, *beat)),
+        now: beats.get(beat).map_or(String::new(), |beat| line(of, *beat)),
         next: match lab.beat_after((step, beat), 1) {
             same if same == (step, beat) => "The lab is over.".to_owned(),
             (next, beat) => {
-                lab.steps.get(next).and_then(|of| Some(told(of, *of.beats().get(beat)?))).unwrap_or_default()
+                lab.steps.get(next).and_then(|of| Some(line(of, *of.beats().get(beat)?))).unwrap_or_default()
             }
         },
         highlight: String::new(),
@@ -32,7 +32,7 @@ pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture) -> Sl
 }
 
 /// A beat in a line.
-fn told(step: &Step, beat: Beat) -> String {
+fn line(step: &Step, beat: Beat) -> String {
     match (beat, &step.prediction, &step.task) {
         (Beat::Ask, Some(asked), _) => format!("Question: {}", asked.question),
         (Beat::Table, ..) => format!("A table: {}", step.tables.first().map_or("", |table| &table.caption)),

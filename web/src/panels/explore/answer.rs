@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::desk::Desk;
 use crate::icons::Sign;
-use crate::panels::explore::job::{Over, Story, Told, Under};
+use crate::panels::explore::job::{Outcome, Over, Story, Under};
 use crate::parts::button::Button;
 use crate::words::{self, grouped};
 
@@ -56,7 +56,7 @@ pub struct Offers {
 #[derive(Properties, PartialEq)]
 pub struct AnswerProps {
     /// What was found out.
-    pub told: Rc<Told>,
+    pub told: Rc<Outcome>,
     /// Ways to change the stores.
     pub desk: Desk,
     /// The number of the document.
@@ -118,12 +118,12 @@ fn bring_into_sight(answer: &Element) {
 }
 
 /// Whether nothing could happen at all.
-fn is_idle(told: &Told) -> bool {
+fn is_idle(told: &Outcome) -> bool {
     told.story.is_none() && told.under.report.finished && told.under.report.distinct <= 1
 }
 
 /// A question that rather has an answer.
-fn offered(told: &Told, offers: &Offers) -> Html {
+fn offered(told: &Outcome, offers: &Offers) -> Html {
     let offer = match told.over {
         _ if told.story.is_some() => None,
         Over::Ended => Some(&offers.busier).filter(|_| is_idle(told)),
@@ -135,7 +135,7 @@ fn offered(told: &Told, offers: &Offers) -> Html {
 }
 
 /// What is known where nothing was found.
-fn without(told: &Told) -> String {
+fn without(told: &Outcome) -> String {
     let report = &told.under.report;
     if is_idle(told) {
         return "No message is under way, no client calls anything, and no timer may fire.".to_owned();
@@ -160,7 +160,7 @@ fn without(told: &Told) -> String {
 }
 
 /// Why a search finds no end.
-fn growth(told: &Told) -> Html {
+fn growth(told: &Outcome) -> Html {
     html! {
         <div class="explore-growing" hidden={told.growing.is_empty()}>
             <p>{ "The search finds no end, because this keeps growing:" }</p>
@@ -170,13 +170,13 @@ fn growth(told: &Told) -> Html {
 }
 
 /// What is promised to come about, and has.
-fn sometimes(told: &Told) -> Html {
+fn sometimes(told: &Outcome) -> Html {
     let all = told.under.report.sometimes.iter();
     let is_so: Vec<&str> = all.filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
     html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
 }
 
-fn found(story: &Story, told: &Told, desk: &Desk) -> Html {
+fn found(story: &Story, told: &Outcome, desk: &Desk) -> Html {
     let at = told.at;
     let steps = match story.steps.len() {
         0 => "It is so from the beginning.".to_owned(),

@@ -15,7 +15,7 @@ use crate::parts::pick_list::PickList;
 use crate::words;
 
 /// A field that servers show, and what stands in it: of some server, at the playhead.
-type Seen = Vec<(String, String)>;
+type Situation = Vec<(String, String)>;
 
 /// What can be written, as it was written.
 #[derive(Clone, Debug, PartialEq)]
@@ -195,15 +195,15 @@ impl Form {
 }
 
 /// What servers show at the playhead.
-pub fn seen(session: &dyn Session, now: Key) -> Seen {
-    let mut seen = Seen::new();
+pub fn situation(session: &dyn Session, now: Key) -> Situation {
+    let mut seen = Situation::new();
     for node in session.trace().nodes().iter().filter(|node| !node.is_client()) {
         let Some(shows) = session.node(node, now) else { continue };
         seen.extend(shows.status.map(|status| (ROLE.to_owned(), status.role.to_owned())));
         let fields = shows.view.into_iter().flat_map(|view| view.fields);
         seen.extend(fields.map(|field| (field.name.to_owned(), field.value)));
     }
-    let mut once = Seen::new();
+    let mut once = Situation::new();
     seen.into_iter().for_each(|pair| {
         if !once.contains(&pair) {
             once.push(pair)
@@ -216,7 +216,7 @@ pub fn seen(session: &dyn Session, now: Key) -> Seen {
 pub fn fields(
     form: &UseStateHandle<Form>,
     askable: &Askable,
-    seen: &Seen,
+    seen: &Situation,
     scenario: &Scenario,
     now: Key,
 ) -> Html {
@@ -301,7 +301,7 @@ const fn network_words(network: Network) -> &'static str {
 /// What servers are to show.
 fn shown(
     form: &UseStateHandle<Form>,
-    seen: &Seen,
+    seen: &Situation,
     put: &impl Fn(fn(&mut Form, String)) -> Callback<String>,
 ) -> Html {
     let mut names: Vec<&String> = seen.iter().map(|(name, _)| name).collect();

@@ -55,7 +55,7 @@ pub struct Story {
 
 /// An answer.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Told {
+pub struct Outcome {
     /// How far it came.
     pub under: Under,
     /// Why it went no further.
@@ -84,7 +84,7 @@ pub enum Heard {
     /// It is under way.
     Under(Under),
     /// It is answered.
-    Answer(Rc<Told>),
+    Answer(Rc<Outcome>),
 }
 
 /// The question that is under way.
@@ -188,7 +188,7 @@ async fn search(
     let watched = asking.watched_among(&asked.search.properties());
     let assumed = asked.assumed;
     let (at, may_be_long) = (asking.at, asking.strategy.por);
-    Some(Heard::Answer(Rc::new(Told { under, over, growing, assumed, watched, at, may_be_long, story })))
+    Some(Heard::Answer(Rc::new(Outcome { under, over, growing, assumed, watched, at, may_be_long, story })))
 }
 
 /// A part of the state that keeps growing, in words.

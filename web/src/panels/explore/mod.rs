@@ -1,16 +1,10 @@
 //! "Can this ever happen?": every schedule is gone through, from the beginning or from the playhead on, in slices between
-//! which the page answers. It takes much to compile, and the page of the labs, which has no such panel, does without: the
-//! feature `explore`.
+//! which the page answers.
 
-#[cfg(feature = "explore")]
 mod answer;
-#[cfg(feature = "explore")]
 mod form;
-#[cfg(feature = "explore")]
 mod job;
-#[cfg(feature = "explore")]
 mod panel;
-#[cfg(feature = "explore")]
 mod written;
 
 use std::rc::Rc;
@@ -27,26 +21,17 @@ use crate::lazy;
 use crate::store::look::Look;
 use crate::store::run::Run;
 
-/// Whether this page has the panel.
-pub const IS_HERE: bool = cfg!(feature = "explore");
-
 lazy::chunk! {
     /// "Can this ever happen?"
     pub static EXPLORE: explore(ExploreProps) = panel;
 }
 
-#[cfg(feature = "explore")]
 fn panel(props: &ExploreProps) -> Html {
     let key = format!("{} {}", props.number, props.scenario.protocol);
     match &props.written {
         Some(words) => html! { <written::Written key={format!("{key} {words}")} ..props.clone() /> },
         None => html! { <panel::Explore {key} ..props.clone() /> },
     }
-}
-
-#[cfg(not(feature = "explore"))]
-fn panel(_: &ExploreProps) -> Html {
-    Html::default()
 }
 
 /// What sets the panel to begin at the playhead.

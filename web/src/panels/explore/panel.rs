@@ -7,7 +7,7 @@ use crate::desk::use_desk;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, Offer, Offers, progress};
-use crate::panels::explore::form::{self, Form, seen};
+use crate::panels::explore::form::{self, Form, situation};
 use crate::panels::explore::job::{Heard, Job};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
@@ -33,7 +33,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let Some(askable) = askable else {
         return html! { <p class="explore small">{ "This protocol has no model to search. Raft, Paxos, two-phase commit and the small specifications have one." }</p> };
     };
-    let seen = seen(&*props.run.session(), props.now);
+    let seen = situation(&*props.run.session(), props.now);
     let begin = {
         let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), heard.setter());
         let (now, work) = (props.now, desk.work.clone());

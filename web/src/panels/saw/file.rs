@@ -8,7 +8,7 @@ use std::rc::Rc;
 use gloo::file::Blob;
 use lightcone_check::History;
 use lightcone_check::read::{self, Fault, Source};
-use lightcone_check::runs::Told;
+use lightcone_check::runs::RunHistory;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -16,7 +16,7 @@ use crate::desk::{Desk, use_desk};
 use crate::icons::Sign;
 use crate::panels::saw::file::bars::Bars;
 use crate::panels::saw::verdicts::Judged;
-use crate::panels::saw::{CSS, Chosen, Seen};
+use crate::panels::saw::{CSS, Chosen, SharedHistory};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::style;
@@ -37,7 +37,7 @@ pub struct FileProps {
 #[component]
 pub fn File(props: &FileProps) -> Html {
     let desk = use_desk();
-    let seen = use_state_eq(|| None::<(Seen, Rc<Vec<Fault>>)>);
+    let seen = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>)>);
     use_effect_with(props.file.clone(), {
         let (desk, set) = (desk.clone(), seen.setter());
         move |file: &web_sys::File| {
@@ -46,7 +46,7 @@ pub fn File(props: &FileProps) -> Html {
             spawn_local(async move {
                 match opened(&file).await {
                     Ok((history, faults)) => {
-                        let seen = Seen(Rc::new(Told { history, ..Told::default() }));
+                        let seen = SharedHistory(Rc::new(RunHistory { history, ..RunHistory::default() }));
                         set.set(Some((seen, Rc::new(faults))));
                     }
                     Err(why) => {
@@ -92,7 +92,7 @@ async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>), String> {
 #[derive(Clone, Properties, PartialEq)]
 struct ViewProps {
     name: AttrValue,
-    seen: Seen,
+    seen: SharedHistory,
     faults: Rc<Vec<Fault>>,
     text_px: f64,
 }
@@ -112,7 +112,9 @@ fn View(props: &ViewProps) -> Html {
         }
     });
     let history = &props.seen.0.history;
-    let extent = format!("{} operations of {} clients", history.operations.len(), history.processes.len());
+    let counted = |count: usize, word: &str| format!("{count} {word}{}", if count == 1 { "" } else { "s" });
+    let (operations, clients) = (history.operations.len(), history.processes.len());
+    let extent = format!("{} of {}", counted(operations, "operation"), counted(clients, "client"));
     style::adopt(CSS);
     html! {
         <div class="file-view" ref={node} tabindex="-1" role="dialog" aria-modal="true" aria-label={format!("History {}", props.name)} data-sheet="history">

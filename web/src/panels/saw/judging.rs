@@ -9,7 +9,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::dom;
-use crate::panels::saw::Seen;
+use crate::panels::saw::SharedHistory;
 
 /// Steps of a search that take about a tenth of a second.
 pub const FIRST_STEPS: u64 = 100_000;
@@ -24,7 +24,7 @@ const SLICE: f64 = 16.0;
 #[derive(Clone, Debug, Default)]
 pub struct Heard {
     /// The history and what it is about.
-    about: Option<(Seen, Data)>,
+    about: Option<(SharedHistory, Data)>,
     /// The verdicts so far, in the order of the models.
     pub verdicts: Vec<(Model, Rc<Verdict>)>,
     /// Why it cannot be judged.
@@ -40,7 +40,7 @@ impl Heard {
     }
 
     /// The models that are held to or not, whatever may be spent on them.
-    fn settled(&self, about: &(Seen, Data)) -> Vec<(Model, Rc<Verdict>)> {
+    fn settled(&self, about: &(SharedHistory, Data)) -> Vec<(Model, Rc<Verdict>)> {
         let is_same = self.about.as_ref() == Some(about);
         let known = self.verdicts.iter().filter(|(_, verdict)| is_same && verdict.holds().is_some());
         known.cloned().collect()
@@ -49,7 +49,7 @@ impl Heard {
 
 /// Judges a history, and again whenever it is another one or more may be spent. What was known before is shown meanwhile.
 #[hook]
-pub fn use_judging(seen: &Seen, data: Option<Data>, steps: u64) -> Rc<Heard> {
+pub fn use_judging(seen: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
     let heard = use_state(Rc::<Heard>::default);
     let latest = use_mut_ref(Rc::<Heard>::default);
     use_effect_with((seen.clone(), data, steps), {
@@ -75,7 +75,7 @@ pub fn use_judging(seen: &Seen, data: Option<Data>, steps: u64) -> Rc<Heard> {
 }
 
 async fn all(
-    about: (Seen, Data),
+    about: (SharedHistory, Data),
     steps: u64,
     known: Vec<(Model, Rc<Verdict>)>,
     is_wanted: &Cell<bool>,

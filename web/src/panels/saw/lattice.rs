@@ -102,7 +102,7 @@ pub fn Lattice(props: &LatticeProps) -> Html {
                 <svg viewBox={format!("0 0 8 {ROWS}")} preserveAspectRatio="none" aria-hidden="true">{ for lines }</svg>
                 { for known.iter().map(node) }
             </div>
-            <figcaption class="small">{ about.map_or_else(|| html! { <p>{ "Whatever holds above holds below. Point at a model to read what it forbids." }</p> }, told) }</figcaption>
+            <figcaption class="small">{ about.map_or_else(|| html! { <p>{ "Whatever holds above holds below. Point at a model to read what it forbids." }</p> }, description) }</figcaption>
         </figure>
     }
 }
@@ -124,7 +124,7 @@ fn line(from: Model, to: Model) -> Html {
     html! { <line x1={x1.to_string()} y1={row(y1)} x2={x2.to_string()} y2={row(y2)} /> }
 }
 
-fn told(known: &Coloured) -> Html {
+fn description(known: &Coloured) -> Html {
     let node = known.node;
     let during = match node.availability {
         Availability::Total => "Can be had during a partition.",

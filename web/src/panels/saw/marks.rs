@@ -19,7 +19,7 @@ use crate::panels::saw::{Chosen, said};
 use crate::style;
 
 /// What is drawn of a verdict. `along`: how far along a beginning or an end is.
-pub fn told(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
+pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
     let operations = &chosen.seen.0.history.operations;
     let ring = |place: u32| {
         let one = operations.get(place as usize)?;
@@ -150,7 +150,7 @@ pub fn Marks(props: &MarksProps) -> Html {
             last = moment.or(last);
             *moment = last;
         }
-        let witness = told(chosen, &|place| moments.get(place as usize).copied().flatten());
+        let witness = proof(chosen, &|place| moments.get(place as usize).copied().flatten());
         (witness, bars)
     });
     let ids = &props.chosen.seen.0.ids;

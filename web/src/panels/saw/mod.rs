@@ -15,7 +15,7 @@ mod why;
 
 use std::rc::Rc;
 
-use lightcone_check::runs::Told;
+use lightcone_check::runs::RunHistory;
 use lightcone_check::{Model, Verdict};
 use lightcone_sim::order::Key;
 use yew::prelude::*;
@@ -69,10 +69,10 @@ lazy::chunk! {
 
 /// A history, compared by identity.
 #[derive(Clone, Debug)]
-pub struct Seen(pub Rc<Told>);
+pub struct SharedHistory(pub Rc<RunHistory>);
 
-impl PartialEq for Seen {
-    fn eq(&self, other: &Seen) -> bool {
+impl PartialEq for SharedHistory {
+    fn eq(&self, other: &SharedHistory) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
@@ -81,7 +81,7 @@ impl PartialEq for Seen {
 #[derive(Clone, Debug)]
 pub struct Chosen {
     /// The history.
-    pub seen: Seen,
+    pub seen: SharedHistory,
     /// What it was held to.
     pub model: Model,
     /// What came of it.

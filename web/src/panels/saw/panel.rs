@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use lightcone_check::runs::told;
+use lightcone_check::runs::history_of;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
 use crate::desk::use_desk;
 use crate::panels::saw::served::Served;
 use crate::panels::saw::verdicts::Judged;
-use crate::panels::saw::{CSS, Chosen, Seen};
+use crate::panels::saw::{CSS, Chosen, SharedHistory};
 use crate::store::run::Run;
 use crate::style;
 
@@ -47,16 +47,16 @@ pub fn Panel(props: &PanelProps) -> Html {
 
 /// The history up to the playhead; the very same as before while nobody has asked or heard more.
 #[hook]
-fn use_seen(props: &PanelProps) -> Seen {
-    let before = use_mut_ref(|| None::<Seen>);
+fn use_seen(props: &PanelProps) -> SharedHistory {
+    let before = use_mut_ref(|| None::<SharedHistory>);
     let seen = use_memo(props.clone(), |props| {
         let mut before = before.borrow_mut();
         if let Some(seen) = before.as_ref().filter(|seen| props.playing && seen.0.ids.len() > MANY) {
             return seen.clone();
         }
-        let new = told(&*props.run.session(), props.now);
+        let new = history_of(&*props.run.session(), props.now);
         let same = before.take().filter(|seen| *seen.0 == new);
-        let seen = same.unwrap_or_else(|| Seen(Rc::new(new)));
+        let seen = same.unwrap_or_else(|| SharedHistory(Rc::new(new)));
         *before = Some(seen.clone());
         seen
     });

@@ -11,14 +11,14 @@ use crate::icons::{Sign, icon};
 use crate::panels::saw::judging::{FIRST_STEPS, MORE, use_judging};
 use crate::panels::saw::lattice::Lattice;
 use crate::panels::saw::why::why;
-use crate::panels::saw::{Chosen, Seen};
+use crate::panels::saw::{Chosen, SharedHistory};
 use crate::parts::pick_list::PickList;
 
 /// What [`Judged`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct JudgedProps {
     /// The history.
-    pub seen: Seen,
+    pub seen: SharedHistory,
     /// Told which verdict is looked into.
     pub onchoose: Callback<Option<Chosen>>,
 }

@@ -42,6 +42,8 @@ pub struct Work {
     pub quiz: bool,
     /// Whether the reader hides what lies ahead for the time being.
     pub is_veiled: bool,
+    /// Whether a lesson is told: then what lies ahead is hidden, and nothing comes after the run's end.
+    pub is_lesson: bool,
     /// What was done last, in a sentence.
     pub said: Said,
     /// What could not be done.
@@ -227,6 +229,10 @@ pub enum WorkAction {
     Reveal,
     /// Hides it for the time being, or no longer.
     Veil(bool),
+    /// A lesson is told, or no longer.
+    Teach(bool),
+    /// It stands before an audience, which is not to see a crash before it happens; or no longer.
+    Present(bool),
     /// Says what could not be done.
     Complain(String),
     /// Says that the code of a protocol is on its way.
@@ -258,6 +264,7 @@ impl Work {
             playing: false,
             quiz,
             is_veiled: false,
+            is_lesson: false,
             said: Said::default(),
             trouble: None,
             awaited: None,
@@ -335,7 +342,9 @@ impl Reducible for Work {
         match action {
             WorkAction::Continue | WorkAction::Cancel => {}
             WorkAction::GoOn => work.go_on(),
-            WorkAction::Replace(other) => return Rc::new(Work { is_veiled: work.is_veiled, ..*other }),
+            WorkAction::Replace(other) => {
+                return Rc::new(Work { is_veiled: work.is_veiled, is_lesson: work.is_lesson, ..*other });
+            }
             WorkAction::Step => work.step(),
             WorkAction::StepBack => work.step_back(),
             WorkAction::Highlight(true) => work.next_highlight(),
@@ -405,6 +414,8 @@ impl Reducible for Work {
                 work.is_veiled = on;
                 work.say(if on { "Future events are hidden." } else { "Future events are shown." });
             }
+            WorkAction::Teach(on) => (work.is_lesson, work.is_veiled) = (on, on),
+            WorkAction::Present(on) => work.is_veiled = on || work.is_lesson,
             WorkAction::Complain(text) => work.complain(text),
             WorkAction::Await(title) => work.awaited = Some(title),
             WorkAction::Miss(title, opening) => {

@@ -94,7 +94,7 @@ impl Work {
 
     /// What comes soon after the end of the run, by a look at a longer one. The run stays as long as it is.
     fn beyond(&self, find: impl FnOnce(&Trace) -> Option<Key>) -> Option<Key> {
-        if is_recorded(&self.scenario) || !self.run.is_done() {
+        if is_recorded(&self.scenario) || self.is_lesson || !self.run.is_done() {
             return None;
         }
         let until = self.scenario.until.max(self.now.at) + MORE;

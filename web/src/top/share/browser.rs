@@ -29,7 +29,7 @@ pub async fn canvas(svg: &str, density: f64) -> Result<HtmlCanvasElement, JsValu
 }
 
 /// A canvas whose pixels are read stays in the processor's memory: to fetch them from the graphics card takes longer than to draw.
-fn pen(canvas: &HtmlCanvasElement) -> Result<CanvasRenderingContext2d, JsValue> {
+pub fn pen(canvas: &HtmlCanvasElement) -> Result<CanvasRenderingContext2d, JsValue> {
     let options = js_sys::Object::new();
     js_sys::Reflect::set(&options, &"willReadFrequently".into(), &JsValue::TRUE)?;
     let pen = canvas.get_context_with_context_options("2d", &options)?.ok_or("there is no canvas")?;
@@ -47,14 +47,6 @@ pub async fn png(svg: &str, density: f64) -> Result<Blob, JsValue> {
         let _ = canvas.to_blob(taken.unchecked_ref());
     });
     Ok(Blob::from(JsFuture::from(done).await?.dyn_into::<web_sys::Blob>()?))
-}
-
-/// The pixels of SVG, four bytes each, with width and height.
-pub async fn pixels(svg: &str) -> Result<(Vec<u8>, u32, u32), JsValue> {
-    let canvas = canvas(svg, 1.0).await?;
-    let (width, height) = (canvas.width(), canvas.height());
-    let data = pen(&canvas)?.get_image_data(0.0, 0.0, f64::from(width), f64::from(height))?;
-    Ok((data.data().0, width, height))
 }
 
 /// Opens the browser's print dialogue for pictures alone, a page each. It saves PDF with real text, too.

@@ -4,6 +4,7 @@ mod browser;
 mod copy;
 pub mod embed;
 mod file;
+mod frames;
 pub mod link;
 mod page;
 mod picture;

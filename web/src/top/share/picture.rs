@@ -9,12 +9,15 @@ use lightcone_diagram::{Stamps, Theme, tell_ghosts, with_ghosts};
 use lightcone_formats::picture::{FRAMES_PER_S, Laid, Picture as Drawing, Size};
 use lightcone_raster::film::Film;
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 use wasm_bindgen::JsValue;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use super::frames::Frames;
 use super::zip::Archive;
 use super::{ShareProps, browser};
 use crate::diagram::pane::{Plan, Shown as OnPage};
@@ -29,6 +32,8 @@ use crate::store::run::Run;
 const MANY: usize = 3_000;
 /// How many pixels a px gets, so that a picture is sharp on a projector and in print.
 const DENSITY: f64 = 2.0;
+/// So many frames of a film are drawn before the page listens again.
+const AT_ONCE: usize = 4;
 /// What is longer than this fits on no screen and no page, in px.
 const STRIP_PX: f64 = 4_000.0;
 /// Smaller text is hard to read, in px.
@@ -101,12 +106,28 @@ impl Choice {
         let mut drawing = Drawing::of(view, quiz).ok()?;
         (drawing.size, drawing.theme) = (self.size, self.theme);
         (drawing.from, drawing.to) = self.span();
-        drawing.view.overview = run.events() > MANY;
+        drawing.view.overview = events(run, self.span()) > MANY;
         if matches!(drawing.view.stamps, Stamps::Dotted | Stamps::Tree) {
             with_ghosts(tell_ghosts);
         }
         Some(drawing.lay(&*run.session()))
     }
+}
+
+/// How many events there are from one time to another.
+fn events(run: &Run, (from, to): (Option<Ns>, Option<Ns>)) -> usize {
+    let session = run.session();
+    let until =
+        |at: Option<Ns>, none: usize| at.map_or(none, |at| session.trace().count_until(Key::end_of(at)));
+    until(to, run.events()).saturating_sub(until(from, 0))
+}
+
+/// What a picture's file is called: as the log that it shows, or as the protocol.
+fn name(scenario: &Scenario) -> String {
+    let title = scenario.params.get("title").and_then(Value::as_str).filter(|_| is_recorded(scenario));
+    let stem = title.and_then(|title| title.split(['.', ',']).next()).unwrap_or(&scenario.protocol);
+    let plain = |c: char| if c.is_alphanumeric() || matches!(c, '-' | '_') { c } else { '-' };
+    stem.trim().chars().take(60).map(plain).collect()
 }
 
 fn time(written: &str) -> Option<Ns> {
@@ -142,7 +163,8 @@ pub fn Picture(props: &ShareProps) -> Html {
     let saving = Saving {
         laid: laid.clone(),
         run: work.run.clone(),
-        name: work.scenario.protocol.clone(),
+        name: name(&work.scenario),
+        theme: choice.theme,
         told: told.setter(),
         wanted: Rc::downgrade(&open),
     };
@@ -219,6 +241,7 @@ struct Saving {
     laid: Rc<Laid>,
     run: Run,
     name: String,
+    theme: Theme,
     told: UseStateSetter<String>,
     /// Gone once nobody waits for it any more.
     wanted: Weak<()>,
@@ -322,19 +345,23 @@ impl Saving {
     async fn film(&self) -> Result<(), JsValue> {
         let moments = self.laid.film();
         let (Some(&last), half) = (moments.last(), moments[moments.len() / 2]) else { return Ok(()) };
-        let (end, width, height) = browser::pixels(&self.draw(last)).await?;
+        let mut frames = Frames::new(self.theme, self.laid.size())?;
+        let (width, height) = frames.size();
+        let mut draw = |now: Key| frames.draw(&self.laid.shapes(&*self.run.session(), now));
         // Half-way there are faint colours that the end has no longer.
-        let (middle, ..) = browser::pixels(&self.draw(half)).await?;
+        let (end, middle) = (draw(last)?, draw(half)?);
         let text = |error: &dyn std::fmt::Display| JsValue::from(error.to_string());
         let mut film = Film::new(width, height, FRAMES_PER_S, &[&end[..], &middle].concat())
             .map_err(|error| text(&error))?;
         for (place, &now) in moments.iter().enumerate().take(moments.len() - 1) {
-            self.told.set(format!("Frame {} of {}…", place + 1, moments.len()));
+            if place.is_multiple_of(AT_ONCE) {
+                self.told.set(format!("Frame {} of {}…", place + 1, moments.len()));
+                TimeoutFuture::new(0).await;
+            }
             if self.wanted.upgrade().is_none() {
                 return Ok(());
             }
-            let (frame, ..) = browser::pixels(&self.draw(now)).await?;
-            film.add(&frame).map_err(|error| text(&error))?;
+            film.add(&draw(now)?).map_err(|error| text(&error))?;
         }
         let film = film.finish(&end).map_err(|error| text(&error))?;
         self.hand_over("gif", Blob::new_with_options(film.as_slice(), Some("image/gif")));

@@ -103,10 +103,14 @@ fn figure(session: &dyn Session, look: &Look, hides_future: bool, until: Ns) -> 
     // What is not drawn takes no room.
     let to = if hides_future { now } else { to }.max(from + Ns(1));
     let view = view(look, hides_future);
-    let layout = layout(session, &view, (from, to));
-    let length = ALONG_PX - layout.gutter();
-    let start = layout.clear_edge(layout.x_of((from, 0)) - MARGIN_PX.0);
-    let window = (start, start + length);
+    let start = |layout: &Layout| layout.clear_edge(layout.x_of((from, 0)) - MARGIN_PX.0);
+    let mut layout = self::layout(session, &view, (from, to), MARGIN_PX.0);
+    // Words at the left edge are shown whole. Where that takes more room, the span gets less, or its end would be cut off.
+    let lead = layout.x_of((from, 0)) - start(&layout);
+    if lead > MARGIN_PX.0 {
+        layout = self::layout(session, &view, (from, to), lead);
+    }
+    let window = (start(&layout), start(&layout) + ALONG_PX - layout.gutter());
     let frame = Frame {
         selected: look.select.filter(|selection| selection.is_in(session.trace())).map(|selection| {
             match selection {
@@ -128,13 +132,13 @@ fn view(look: &Look, hides_future: bool) -> View {
     View { scale: scale.unwrap_or(usual.scale), stamps: stamps.unwrap_or(usual.stamps), ..usual }
 }
 
-/// The layout in which a span of the run is as long as the figure.
-fn layout(session: &dyn Session, view: &View, (from, to): (Ns, Ns)) -> Layout {
+/// The layout in which a span of the run is as long as the figure, with so much room before it, in px.
+fn layout(session: &dyn Session, view: &View, (from, to): (Ns, Ns), lead: f64) -> Layout {
     let space = |px_per_s| Space { across_px: ACROSS_PX, along_px: ALONG_PX, px_per_s };
     let natural = Layout::natural_zoom(session);
     let known = Layout::new(session, view, space(natural));
     let length = |layout: &Layout| {
-        layout.x_of((to, u32::MAX)) - layout.x_of((from, 0)) + layout.gutter() + MARGIN_PX.0 + MARGIN_PX.1
+        layout.x_of((to, u32::MAX)) - layout.x_of((from, 0)) + layout.gutter() + lead + MARGIN_PX.1
     };
     // Between a thousandth of the natural zoom and four times it, by halves of their ratio.
     let (mut low, mut high) = (natural * 1e-3, natural * 4.0);
@@ -149,7 +153,7 @@ fn layout(session: &dyn Session, view: &View, (from, to): (Ns, Ns)) -> Layout {
     let layout = known.again(session, view, space(low));
     // Where nothing happens, time that is bent takes no room at all.
     if view.scale == TimeScale::Warped && length(&layout) < ALONG_PX * 0.6 {
-        return self::layout(session, &View { scale: TimeScale::True, ..view.clone() }, (from, to));
+        return self::layout(session, &View { scale: TimeScale::True, ..view.clone() }, (from, to), lead);
     }
     layout
 }

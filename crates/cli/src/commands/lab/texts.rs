@@ -55,7 +55,8 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
         _ => String::new(),
     };
     // What follows a question would answer it.
-    let after = if step.prediction.is_none() { blocks(&step.after) } else { String::new() };
+    let after =
+        if step.prediction.is_none() && step.task.is_none() { blocks(&step.after) } else { String::new() };
     let to = |is_there: bool, number: usize, word: &str, class: &str| match is_there {
         true => format!("<a class=\"button{class}\" href=\"#{id}/{number}\">{word}</a>"),
         false => format!("<span class=\"button{class}\" aria-disabled=\"true\">{word}</span>"),

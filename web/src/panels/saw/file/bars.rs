@@ -15,8 +15,8 @@ use crate::diagram::layer::Layer;
 use crate::hooks::measure::use_size;
 use crate::icons::Sign;
 use crate::panels::saw::file::faults::Order;
-use crate::panels::saw::marks::{layer, told};
-use crate::panels::saw::{Chosen, Seen, said};
+use crate::panels::saw::marks::{layer, proof};
+use crate::panels::saw::{Chosen, SharedHistory, said};
 use crate::parts::button::Button;
 use crate::style;
 
@@ -27,7 +27,7 @@ const STEP: f64 = 256.0;
 #[derive(Clone, Properties, PartialEq)]
 pub struct BarsProps {
     /// The history.
-    pub seen: Seen,
+    pub seen: SharedHistory,
     /// What was done to the system meanwhile.
     pub faults: Rc<Vec<Fault>>,
     /// The verdict that is looked into.
@@ -61,7 +61,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     let marks = use_memo((props.chosen.clone(), zoom, props.text_px), |&(ref chosen, zoom, _)| {
         chosen
             .as_ref()
-            .map(|chosen| told(chosen, &|place| calls.along(order.operation(place), zoom)))
+            .map(|chosen| proof(chosen, &|place| calls.along(order.operation(place), zoom)))
             .unwrap_or_default()
     });
     // What was chosen comes into sight.
@@ -164,7 +164,7 @@ fn use_scrolled(node: &NodeRef) -> (f64, f64) {
     *at
 }
 
-fn calls(seen: &Seen, faults: &[Fault], order: &Order, room: (f64, f64)) -> Calls {
+fn calls(seen: &SharedHistory, faults: &[Fault], order: &Order, room: (f64, f64)) -> Calls {
     let history = &seen.0.history;
     let call = |one: &Operation| Call {
         client: one.process,

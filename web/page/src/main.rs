@@ -1,16 +1,31 @@
-//! Starts the page, the page inside another, or the window with its notes.
+//! Starts the page: the sandbox, the same inside another page, the window with a lecturer's notes, or the labs.
 
 use lightcone_protocols::chunk;
 use lightcone_web::app::App;
 use lightcone_web::embed;
 use lightcone_web::failure;
 use lightcone_web::hooks::address;
+use lightcone_web::lab::place;
+use lightcone_web::lazy;
 use lightcone_web::lecture::notes::{self, NotesPage, NotesProps};
 use lightcone_web::style;
 use yew::platform::spawn_local;
 
+lazy::chunk! {
+    /// The labs.
+    static LABS: labs(()) -> () = |()| lightcone_web_labs::begin();
+}
+
 fn main() {
     failure::show_failures(failure::APOLOGY);
+    if place::is_labs() {
+        return spawn_local(async {
+            match LABS.fetch().await {
+                Ok(begin) => begin(&()),
+                Err(_) => failure::show_not_fetched("The labs", ""),
+            }
+        });
+    }
     style::begin();
     if embed::is_asked() {
         return embed::start();
@@ -25,7 +40,7 @@ fn main() {
         Some(wanted) => spawn_local(async move {
             match chunk::fetch(&wanted).await {
                 Ok(()) => start(),
-                Err(_) => failure::show_not_fetched(&wanted.protocol),
+                Err(_) => failure::show_protocol_not_fetched(&wanted.protocol),
             }
         }),
     }

@@ -1,0 +1,33 @@
+//! Quarto, for which there is an extension: the tests of the packages use it where it is, or can be had.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::command;
+use crate::project::Project;
+
+/// What is installed where Quarto is missing.
+const PACKAGE: &str = "quarto=1.9";
+
+/// How Quarto is called, a word a line: the one on PATH, or one that micromamba installs once from conda-forge.
+pub fn called(project: &Project) -> Option<String> {
+    if let Some(quarto) = command::on_path("quarto") {
+        return Some(quarto.display().to_string());
+    }
+    let micromamba = command::on_path("micromamba")?;
+    let folder = project.tools().join(PACKAGE.replace('=', "-"));
+    if !is_there(&folder) {
+        println!("Installing Quarto into {} (once, 500 MB).", folder.display());
+        let mut install = Command::new(&micromamba);
+        install.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]);
+        // Without a network nobody waits for long.
+        install.envs([("MAMBA_REMOTE_MAX_RETRIES", "1"), ("MAMBA_REMOTE_CONNECT_TIMEOUT_SECS", "10")]);
+        command::run(install.arg(&folder).arg(PACKAGE)).ok()?;
+    }
+    let words = [&micromamba.display().to_string(), "run", "-p", &folder.display().to_string(), "quarto"];
+    Some(words.join("\n"))
+}
+
+fn is_there(folder: &Path) -> bool {
+    command::in_folder(&folder.join("bin"), "quarto").is_some()
+}

@@ -1,0 +1,29 @@
+//! The protocols of a lab: their code is fetched when the lab is opened.
+
+use lightcone_protocols::chunk::{self, NotFetched};
+use lightcone_protocols::{all, find};
+use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
+use lightcone_sim::scenario::Scenario;
+use serde_json::Value;
+
+/// All protocols, each with its code as far as that is here.
+pub fn here() -> Vec<ProtocolEntry> {
+    all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect()
+}
+
+/// Fetches the code of the protocols that a lab's text names, in its head and in its steps.
+pub async fn fetch(text: &str) -> Result<(), NotFetched> {
+    let named: Vec<&str> = text.lines().filter(|line| line.contains("protocol")).collect();
+    let is_named = |name: &str| {
+        let quoted = [format!("\"{name}\""), format!("'{name}'")];
+        named.iter().any(|line| quoted.iter().any(|quoted| line.contains(quoted)))
+    };
+    for entry in all().iter().filter(|entry| is_named(entry.name)) {
+        let mut scenario = Scenario::new(entry.name, 1);
+        if text.contains(TRANSPORT) {
+            scenario.params.insert(TRANSPORT.to_owned(), Value::from("connections"));
+        }
+        chunk::fetch(&scenario).await?;
+    }
+    Ok(())
+}
