@@ -14,7 +14,7 @@ const SHEETS: [&str; 18] = [
     "panels/explore/explore",
     "panels/panels",
     "panels/partition",
-    "panels/saw/saw",
+    "panels/consistency/consistency",
     "panels/script",
     "panels/setup/setup",
     "parts/parts",

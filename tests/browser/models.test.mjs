@@ -33,8 +33,8 @@ test("a node's menu sets clocks in every way, slows steps, and makes it lie; eac
     ["believes ±", "10 ms", /Clock of A|A.*clock/],
     ["a step takes", "5 ms", /A becomes slow/],
     ["a write to disk takes", "20 ms", /A's disk becomes slow: a write takes 20 ms/],
-    ["it lies", "equivocates", /A says one thing to some/],
-    ["it lies", "is honest", /A .*honest|truth/],
+    ["byzantine", "tells nodes different things", /A says one thing to some/],
+    ["byzantine", "is honest", /A .*honest|truth/],
   ]) {
     await menu();
     const before = (await script(page)).length;

@@ -282,8 +282,8 @@ impl Random {
     fn model_deed(&mut self, scenario: &Scenario, run: &dyn Session, lies: bool) -> Vec<(Ns, Action)> {
         match self.below(if lies { 4 } else { 2 }) {
             0 => network::entries(scenario, &mut |bound| self.below(bound)),
-            1 => clocks::deed(scenario, &mut |bound| self.below(bound)),
-            _ => byzantine::deed(&mut self.rng, scenario, run),
+            1 => clocks::intervention(scenario, &mut |bound| self.below(bound)),
+            _ => byzantine::intervention(&mut self.rng, scenario, run),
         }
     }
 

@@ -8,8 +8,8 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use crate::actions::{Actions, Goes, Pop};
 use crate::commands::{Open, use_commands};
-use crate::desk::{Desk, Goes, Pop};
 use crate::diagram::beside::{BESIDE, BesideProps, Lit};
 use crate::diagram::menu::{Crash, LaneMenuProps};
 use crate::diagram::menus::{MENUS, Menu};
@@ -28,13 +28,13 @@ use crate::import::{IMPORT, ImportProps};
 use crate::lazy::Lazy;
 use crate::lecture::stage::{STAGE, StageProps};
 use crate::lecture::state::Lecture;
+use crate::panels::consistency::Chosen;
 use crate::panels::explore::use_written;
 use crate::panels::jump::{JUMP, JumpProps};
 use crate::panels::partition::{PARTITION, PartitionProps};
-use crate::panels::saw::Chosen;
 use crate::panels::side::Side;
 use crate::parts::pop::Sheet;
-use crate::store::look::{Habits, Look, Shade, Sight};
+use crate::store::look::{Look, Preferences, Shade, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::store::work::Work;
@@ -88,7 +88,7 @@ struct PageProps {
 fn Page(props: &PageProps) -> Html {
     let work = use_reducer(|| props.work.clone());
     let look = use_reducer(|| props.look.clone());
-    let habits = use_reducer(Habits::recall);
+    let preferences = use_reducer(Preferences::recall);
     let pick = use_state_eq(|| picked(&props.work, &props.look));
     let pop = use_state_eq(|| None::<Pop>);
     let chosen = use_state_eq(|| None::<Chosen>);
@@ -98,26 +98,26 @@ fn Page(props: &PageProps) -> Html {
     let open = use_address(shelf.clone(), &work, &look, pick.setter());
     let lecture = use_reducer(Lecture::default);
     let number = *use_memo((), |()| dom::chance());
-    let desk = Desk {
+    let actions = Actions {
         lecture: lecture.dispatcher(),
         work: work.dispatcher(),
         look: look.dispatcher(),
-        habits: habits.dispatcher(),
+        preferences: preferences.dispatcher(),
         pick: pick.setter(),
         pop: pop.setter(),
         chosen: chosen.setter(),
         open: open.clone(),
     };
     let shown = use_memo((), |()| Shown::default());
-    let notable = use_player(&work, habits.speed, (*shown).clone());
+    let notable = use_player(&work, preferences.speed, (*shown).clone());
     use_computing(&work);
     let taught = look.lesson.clone().filter(|_| !dom::is_framed());
-    let lesson = use_lesson(&desk, &taught);
-    use_pausing(&desk, &pop);
+    let lesson = use_lesson(&actions, &taught);
+    use_pausing(&actions, &pop);
     use_written(&look);
     let picked = use_gone(&work.run, &pick);
     let is_open = Open { pick: picked, pop: (*pop).clone(), is_lit: look.search.request.is_some() };
-    use_commands(&desk, &work, is_open, (*lecture, number), habits.keyless);
+    use_commands(&actions, &work, is_open, (*lecture, number), preferences.keyless);
     // An open menu belongs to the document before, or would cover a run that plays at once.
     use_effect_with((work.number, look.opens.plays.then_some(look.replaced)), {
         let pop = pop.setter();
@@ -135,7 +135,7 @@ fn Page(props: &PageProps) -> Html {
         move |elsewhere, ()| set.set(elsewhere)
     });
     let lanes = order(&look, work.run.nodes().iter());
-    let dark = match habits.shade {
+    let dark = match preferences.shade {
         Shade::Auto => dark_system,
         Shade::Light => false,
         Shade::Dark => true,
@@ -144,8 +144,8 @@ fn Page(props: &PageProps) -> Html {
     let mut class = classes!(
         "page",
         if dark { "dark" } else { "light" },
-        habits.large.then_some("large"),
-        (habits.aside && !narrow).then_some("no-side"),
+        preferences.large.then_some("large"),
+        (preferences.aside && !narrow).then_some("no-side"),
         narrow.then_some("narrow"),
         dom::is_framed().then_some("framed"),
         is_bare.then_some("presenting large"),
@@ -154,11 +154,11 @@ fn Page(props: &PageProps) -> Html {
     );
     // Pinned notes are the speaker's as soon as they have a window of their own.
     class.push((lecture.on && lecture.notes).then_some("noted"));
-    let hall_px = use_hall_px() * if habits.large { LARGER } else { 1.0 };
+    let hall_px = use_hall_px() * if preferences.large { LARGER } else { 1.0 };
     let (text_px, size) = match (lecture.on, is_bare) {
         (true, _) => (hall_px, format!("font-size: {hall_px}px")),
         (false, true) => (hall_px, String::new()),
-        (false, false) => (habits.text_px(), String::new()),
+        (false, false) => (preferences.text_px(), String::new()),
     };
     let computing = work.computing();
     class.push(computing.filter(|computing| computing.is_awaited).map(|_| "awaiting"));
@@ -173,20 +173,20 @@ fn Page(props: &PageProps) -> Html {
         computing,
         playing: work.playing,
         quiz: work.hides(),
-        speed: habits.speed,
+        speed: preferences.speed,
         health: HealthData::at(&*work.run.session(), work.now),
     };
     let options_open = *pop == Some(Pop::Options);
     let sight = offered(look.sight, &*work.run.session());
-    let compared = work.branches.shown().filter(|_| sight == Sight::SpaceTime).cloned();
+    let compared = work.branches.shown().filter(|_| sight == ViewKind::SpaceTime).cloned();
     // Two logs have no time in common on which they could lie over one another.
-    let is_over = habits.over && !is_recorded(&work.scenario);
+    let is_over = preferences.over && !is_recorded(&work.scenario);
     let (compared, over) = if is_over { (None, compared) } else { (compared, None) };
     class.push(compared.as_ref().map(|_| "comparing"));
     class.push(picked.map(|_| "looking"));
     class.push(taught.as_ref().map(|_| "teaching"));
     let sight = match (sight, over) {
-        (Sight::SpaceTime, Some(branch)) => {
+        (ViewKind::SpaceTime, Some(branch)) => {
             let (work, look, shown) = (work.clone(), look.clone(), (*shown).clone());
             let with = OverProps {
                 branch,
@@ -201,7 +201,7 @@ fn Page(props: &PageProps) -> Html {
             };
             html! { <Lazy key="over" part={OVER.with(with)} /> }
         }
-        (Sight::SpaceTime, None) => html! {
+        (ViewKind::SpaceTime, None) => html! {
             <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} {options_open} {dark} chosen={(*chosen).clone()} shown={(*shown).clone()} lit={(*lit).clone()} />
         },
         (sight, _) => {
@@ -227,7 +227,7 @@ fn Page(props: &PageProps) -> Html {
         let prose = prose.map(|(word, note)| format!("{word}: {note}")).collect();
         let ask = lesson.as_ref().filter(|lesson| work.now <= lesson.at());
         let with = StageProps {
-            desk: desk.clone(),
+            actions: actions.clone(),
             work: work.clone(),
             lecture: *lecture,
             number,
@@ -241,23 +241,23 @@ fn Page(props: &PageProps) -> Html {
         html! { <div key="stage" hidden=true /> }
     };
     html! {
-        <ContextProvider<Desk> context={desk.clone()}>
-            <div {class} ~style={size} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} ondrop={dropped(desk.clone())}>
-                <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} habits={Rc::new((*habits).clone())} pop={(*pop).clone()} lesson={taught.clone()} />
-                { teach(&desk, habits.taught, &taught, &lesson, &work) }
-                { banner(&desk, &work, habits.hinted, narrow) }
+        <ContextProvider<Actions> context={actions.clone()}>
+            <div {class} ~style={size} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} ondrop={dropped(actions.clone())}>
+                <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} preferences={Rc::new((*preferences).clone())} pop={(*pop).clone()} lesson={taught.clone()} />
+                { teach(&actions, preferences.taught, &taught, &lesson, &work) }
+                { banner(&actions, &work, preferences.hinted, narrow) }
                 <main class="main">
                     { sight }
                     { beside }
-                    { progress(&desk, computing) }
-                    <Side key="side" work={work.clone()} habits={Rc::new((*habits).clone())} pick={picked} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
+                    { progress(&actions, computing) }
+                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
                 </main>
                 { stage }
-                { transport(&desk, &keys) }
-                <div class="popped">{ popped(&desk, (&pop, picked), &work, &look, &habits, &lanes, (shelf, (*shown).clone())) }</div>
+                { transport(&actions, &keys) }
+                <div class="popped">{ overlay(&actions, (&pop, picked), &work, &look, &preferences, &lanes, (shelf, (*shown).clone())) }</div>
                 <p class="unseen" aria-live="polite" role="log" data-said={work.said.count.to_string()}>{ work.said.text.clone() }</p>
             </div>
-        </ContextProvider<Desk>>
+        </ContextProvider<Actions>>
     }
 }
 
@@ -267,12 +267,12 @@ fn when(work: &Work) -> String {
 }
 
 /// What is open above the page.
-pub fn popped(
-    desk: &Desk,
+pub fn overlay(
+    actions: &Actions,
     (pop, pick): (&Option<Pop>, Option<Pick>),
     work: &UseReducerHandle<Work>,
     look: &UseReducerHandle<Look>,
-    habits: &Habits,
+    preferences: &Preferences,
     lanes: &[NodeId],
     (shelf, shown): (Shelf, Shown),
 ) -> Html {
@@ -299,7 +299,7 @@ pub fn popped(
             html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
         }
         Some(Pop::Crash) => {
-            let crash = Crash { desk: desk.clone(), work: work.clone(), lanes: lanes.to_vec() };
+            let crash = Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
             menus("crash".to_owned(), Menu::Crash(crash))
         }
         Some(Pop::Partition(first, when)) => {
@@ -320,18 +320,18 @@ pub fn popped(
             html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(())} /></Sheet> }
         }
         Some(Pop::Files(files, goes)) => {
-            let with = ImportProps { files, goes, text_px: habits.text_px() };
+            let with = ImportProps { files, goes, text_px: preferences.text_px() };
             html! { <Lazy key="files" part={IMPORT.with(with)} /> }
         }
         Some(Pop::Options) => {
             let options = Options {
-                desk: desk.clone(),
+                actions: actions.clone(),
                 look: look.clone(),
                 work: work.clone(),
                 lanes: lanes.to_vec(),
-                large: habits.large,
-                keyless: habits.keyless,
-                shade: habits.shade,
+                large: preferences.large,
+                keyless: preferences.keyless,
+                shade: preferences.shade,
             };
             menus("options".to_owned(), Menu::Options(options))
         }
@@ -343,10 +343,10 @@ fn menus(key: String, with: Menu) -> Html {
 }
 
 /// Files that were dropped on the page.
-fn dropped(desk: Desk) -> Callback<DragEvent> {
+fn dropped(actions: Actions) -> Callback<DragEvent> {
     Callback::from(move |event: DragEvent| {
         event.prevent_default();
-        desk.take(event.data_transfer().and_then(|data| data.files()), Goes::Here);
+        actions.take(event.data_transfer().and_then(|data| data.files()), Goes::Here);
     })
 }
 

@@ -8,17 +8,17 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::diagram::menu::crash_or_recover;
 use crate::dom;
 use crate::hooks::keys::{Command, use_keys};
 use crate::lecture::stage::{open_notes, toggle as toggle_lecture};
 use crate::lecture::state::{Lecture, LectureAction};
 use crate::panels::jump::jump;
-use crate::store::look::{HabitsAction, LookAction};
+use crate::store::look::{LookAction, PreferencesAction};
 use crate::store::pick::Pick;
 use crate::store::search::SearchAction;
-use crate::store::work::{Deed, Work, WorkAction};
+use crate::store::work::{Intervention, Work, WorkAction};
 use crate::views::sights::offered;
 use crate::words;
 
@@ -36,7 +36,7 @@ pub struct Open {
 /// Hears keys and does what they ask for. `lecture` comes with the number of the window with notes.
 #[hook]
 pub fn use_commands(
-    desk: &Desk,
+    actions: &Actions,
     work: &UseReducerHandle<Work>,
     open: Open,
     lecture: (Lecture, u64),
@@ -45,11 +45,11 @@ pub fn use_commands(
     let sight = (work.clone(), open, lecture);
     let latest = use_mut_ref(|| sight.clone());
     *latest.borrow_mut() = sight;
-    let run = use_callback(desk.clone(), move |command: Command, desk: &Desk| {
+    let run = use_callback(actions.clone(), move |command: Command, actions: &Actions| {
         let (work, open, (lecture, number)) = latest.borrow().clone();
         match command {
-            Command::Notes => open_notes(desk, number),
-            _ => obey(desk, &work, open, (lecture.on, lecture.on && lecture.black), command),
+            Command::Notes => open_notes(actions, number),
+            _ => obey(actions, &work, open, (lecture.on, lecture.on && lecture.black), command),
         }
     });
     use_keys(run, keyless);
@@ -59,14 +59,14 @@ pub fn use_commands(
 const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown)))";
 
 fn obey(
-    desk: &Desk,
+    actions: &Actions,
     work: &Work,
     Open { pick, pop, is_lit }: Open,
     (presenting, dark): (bool, bool),
     command: Command,
 ) {
-    let dispatch = |action| desk.work.dispatch(action);
-    let toggle = |other: Pop| desk.pop.set((pop.as_ref() != Some(&other)).then_some(other));
+    let dispatch = |action| actions.work.dispatch(action);
+    let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
     // What lies beneath a file that is being opened is not seen.
     if matches!(pop, Some(Pop::Files(..))) && !matches!(command, Command::Escape | Command::Large) {
         return;
@@ -79,13 +79,13 @@ fn obey(
         Command::Space | Command::Step | Command::StepBack | Command::Click(_) | Command::Highlight(_)
             if dark =>
         {
-            desk.lecture.dispatch(LectureAction::Black);
+            actions.lecture.dispatch(LectureAction::Black);
         }
         Command::Space if presenting => dispatch(WorkAction::Step),
-        Command::Blank if presenting => desk.lecture.dispatch(LectureAction::Black),
-        Command::Laser if presenting => desk.lecture.dispatch(LectureAction::Laser),
+        Command::Blank if presenting => actions.lecture.dispatch(LectureAction::Black),
+        Command::Laser if presenting => actions.lecture.dispatch(LectureAction::Laser),
         Command::Laser | Command::Notes => {}
-        Command::Present => toggle_lecture(desk, presenting),
+        Command::Present => toggle_lecture(actions, presenting),
         Command::Play | Command::Space | Command::Blank => dispatch(WorkAction::TogglePlay),
         Command::Step => dispatch(WorkAction::Step),
         Command::StepBack => dispatch(WorkAction::StepBack),
@@ -98,69 +98,71 @@ fn obey(
         }
         Command::ToStart => dispatch(WorkAction::ToStart),
         Command::ToEnd => dispatch(WorkAction::ToEnd),
-        Command::Faster => desk.habits.dispatch(HabitsAction::Faster(true)),
-        Command::Slower => desk.habits.dispatch(HabitsAction::Faster(false)),
+        Command::Faster => actions.preferences.dispatch(PreferencesAction::Faster(true)),
+        Command::Slower => actions.preferences.dispatch(PreferencesAction::Faster(false)),
         Command::Undo => dispatch(WorkAction::Undo),
         Command::Redo => dispatch(WorkAction::Redo),
         Command::Branch => dispatch(WorkAction::Branch),
-        Command::Over if work.branches.shown().is_some() => desk.habits.dispatch(HabitsAction::TurnOver),
+        Command::Over if work.branches.shown().is_some() => {
+            actions.preferences.dispatch(PreferencesAction::TurnOver)
+        }
         Command::Over => {}
         Command::Help => toggle(Pop::Help),
         Command::Share => toggle(Pop::Share),
         Command::Partition => toggle(Pop::Partition(None, None)),
-        Command::Crash => crash(desk, work, pick, pop),
+        Command::Crash => crash(actions, work, pick, pop),
         Command::See(sight) => {
             let is_offered = offered(sight, &*work.run.session()) == sight;
             if is_offered {
-                desk.look.dispatch(LookAction::See(sight));
+                actions.look.dispatch(LookAction::See(sight));
             }
         }
-        Command::Large => desk.habits.dispatch(HabitsAction::Enlarge),
-        Command::Aside => desk.habits.dispatch(HabitsAction::Aside),
-        Command::Fit => desk.look.dispatch(LookAction::Fit),
+        Command::Large => actions.preferences.dispatch(PreferencesAction::Enlarge),
+        Command::Aside => actions.preferences.dispatch(PreferencesAction::Aside),
+        Command::Fit => actions.look.dispatch(LookAction::Fit),
         Command::GoToPick => {
             // A session that is being read cannot be computed further, so its reader is gone before anything is done.
             let key = picked_event(work, pick).map(|(_, key)| key);
             if let Some(key) = key {
-                desk.go(key);
+                actions.go(key);
             }
         }
         Command::Escape => {
             // One thing at a time: what is open, then what is looked into, then what is being waited for.
             if pop.is_some() {
-                desk.pop.set(None);
+                actions.pop.set(None);
             } else if pick.is_some() {
-                desk.pick.set(None);
+                actions.pick.set(None);
             } else if dark {
-                desk.lecture.dispatch(LectureAction::Black);
+                actions.lecture.dispatch(LectureAction::Black);
             } else if is_lit {
-                desk.look.dispatch(LookAction::Search(SearchAction::Light(None)));
+                actions.look.dispatch(LookAction::Search(SearchAction::Light(None)));
             } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(WorkAction::Cancel);
             } else if presenting {
-                toggle_lecture(desk, true);
+                toggle_lecture(actions, true);
             }
         }
         Command::Search => dom::focus(".search-field"),
         Command::Found(back) => {
-            desk.look.dispatch(LookAction::Search(SearchAction::Step(back)));
+            actions.look.dispatch(LookAction::Search(SearchAction::Step(back)));
             let difference = if back { "before" } else { "next" };
             dom::press(&format!("{NOTHING_SOUGHT} [data-difference={difference}] button"));
         }
         Command::Trace => dispatch(WorkAction::Trace),
         Command::Before => dispatch(WorkAction::CompareBefore),
         Command::Agree => dom::press("[data-sheet=partition] .strong"),
-        Command::ZoomIn => desk.look.dispatch(LookAction::Nearer(true)),
-        Command::ZoomOut => desk.look.dispatch(LookAction::Nearer(false)),
-        Command::Menu => menu(desk, work, pick),
-        Command::Jump if work.quiz => jump(desk, work, Landmark::Leader),
+        Command::ZoomIn => actions.look.dispatch(LookAction::Nearer(true)),
+        Command::ZoomOut => actions.look.dispatch(LookAction::Nearer(false)),
+        Command::Menu => menu(actions, work, pick),
+        Command::Jump if work.quiz => jump(actions, work, Landmark::Leader),
         Command::Jump => toggle(Pop::Jump),
-        Command::NextLeader => jump(desk, work, Landmark::Leader),
-        Command::NextViolation => jump(desk, work, Landmark::Violation),
+        Command::NextLeader => jump(actions, work, Landmark::Leader),
+        Command::NextViolation => jump(actions, work, Landmark::Violation),
         Command::NextHere => {
             let here = pick.map(Pick::node).or_else(|| work.last_event().map(|id| id.node));
             if let Some(node) = here {
-                jump(desk, work, Landmark::At(node));
+                jump(actions, work, Landmark::At(node));
             }
         }
         Command::PickEffect | Command::PickCause => {
@@ -176,32 +178,32 @@ fn obey(
                 next.filter(|next| !work.hides() || next.happened(trace, work.now))
             };
             if next.is_some() {
-                desk.pick.set(next);
+                actions.pick.set(next);
             }
         }
         Command::PickHere | Command::PickNext | Command::PickBefore | Command::PickUp | Command::PickDown => {
             if let Some(event) = pick_by_key(work, pick, command) {
-                desk.pick.set(Some(Pick::Event(event)));
+                actions.pick.set(Some(Pick::Event(event)));
             }
         }
     }
 }
 
 /// Crashes the node whose menu is open or whose event is picked, or recovers it; else asks which.
-fn crash(desk: &Desk, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
+fn crash(actions: &Actions, work: &Work, pick: Option<Pick>, pop: Option<Pop>) {
     let node = match (pop, pick) {
         (Some(Pop::Lane(node, ..)), _) => node,
         (None, Some(Pick::Event(EventId { node, .. }))) if !node.is_client() => node,
-        (Some(Pop::Crash), _) => return desk.pop.set(None),
-        _ => return desk.pop.set(Some(Pop::Crash)),
+        (Some(Pop::Crash), _) => return actions.pop.set(None),
+        _ => return actions.pop.set(Some(Pop::Crash)),
     };
     let action = crash_or_recover(&*work.run.session(), work.now, node);
-    desk.pop.set(None);
-    desk.act(Deed::Now(action));
+    actions.pop.set(None);
+    actions.act(Intervention::Now(action));
 }
 
 /// The menu of what is picked, or of the node at which something has just happened, beside its mark.
-fn menu(desk: &Desk, work: &Work, pick: Option<Pick>) {
+fn menu(actions: &Actions, work: &Work, pick: Option<Pick>) {
     let session = work.run.session();
     let trace = session.trace();
     let beside =
@@ -214,7 +216,7 @@ fn menu(desk: &Desk, work: &Work, pick: Option<Pick>) {
         None => None,
     };
     drop(session);
-    desk.pop.set(pop);
+    actions.pop.set(pop);
 }
 
 fn picked_event(work: &Work, pick: Option<Pick>) -> Option<(EventId, Key)> {

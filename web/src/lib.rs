@@ -5,9 +5,9 @@
 
 #![deny(clippy::unwrap_used)]
 
+pub mod actions;
 pub mod app;
 pub mod commands;
-pub mod desk;
 pub mod diagram;
 pub mod dom;
 pub mod embed;

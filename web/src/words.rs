@@ -7,7 +7,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, Trace};
 
-use crate::store::work::{Deed, Fault};
+use crate::store::work::{Fault, Intervention};
 
 /// What a node is called on the screen.
 pub fn name(scenario: &Scenario, node: NodeId) -> String {
@@ -135,7 +135,7 @@ pub fn groups(groups: &[Vec<NodeId>], scenario: &Scenario) -> String {
 /// A message: what it says, who sent it to whom, and its id.
 pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String {
     match (session.message(id), session.trace().message(id)) {
-        (Some(told), Some(record)) => format!("{} {} ({id})", way(scenario, id, record.to), told.label),
+        (Some(told), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), told.label),
         _ => id.to_string(),
     }
 }
@@ -184,16 +184,20 @@ impl Words for Named<'_> {
 }
 
 /// What was just done, as a sentence.
-pub fn deed(deed: &Deed, scenario: &Scenario, session: &dyn Session) -> String {
+pub fn intervention(intervention: &Intervention, scenario: &Scenario, session: &dyn Session) -> String {
     let action = |done: &Action| action(done, scenario, session);
-    match deed {
-        Deed::Now(done) => format!("{}.", action(done)),
-        Deed::At(at, done) => format!("{}: {}.", clock(*at), action(done)),
-        Deed::Deliver(id) => format!("{} arrives.", message(*id, scenario, session)),
-        Deed::Fire(id) => format!("{} fires.", timer(*id, scenario, session)),
-        Deed::Delay(id, by) => format!("{} arrives {} later.", message(*id, scenario, session), span(*by)),
-        Deed::Arrive(id, at) => format!("{} arrives at {}.", message(*id, scenario, session), clock(*at)),
-        Deed::Span(node, fault, from, to) => {
+    match intervention {
+        Intervention::Now(done) => format!("{}.", action(done)),
+        Intervention::At(at, done) => format!("{}: {}.", clock(*at), action(done)),
+        Intervention::Deliver(id) => format!("{} arrives.", message(*id, scenario, session)),
+        Intervention::Fire(id) => format!("{} fires.", timer(*id, scenario, session)),
+        Intervention::Delay(id, by) => {
+            format!("{} arrives {} later.", message(*id, scenario, session), span(*by))
+        }
+        Intervention::Arrive(id, at) => {
+            format!("{} arrives at {}.", message(*id, scenario, session), clock(*at))
+        }
+        Intervention::Span(node, fault, from, to) => {
             let what = match fault {
                 Fault::Crash => "is down",
                 Fault::Amnesia => "is down and loses its disk",
@@ -202,12 +206,12 @@ pub fn deed(deed: &Deed, scenario: &Scenario, session: &dyn Session) -> String {
             };
             format!("{} {what} from {} to {}.", name(scenario, *node), clock(*from), clock(*to))
         }
-        Deed::Change(entry) => format!("Changed: {}.", action(&entry.action)),
-        Deed::Remove(id) => match entry_of(*id, scenario) {
+        Intervention::Change(entry) => format!("Changed: {}.", action(&entry.action)),
+        Intervention::Remove(id) => match entry_of(*id, scenario) {
             Some(entry) => format!("Taken out: {}.", action(&entry.action)),
             None => "Taken out.".to_owned(),
         },
-        Deed::Rename(node, name) => format!("{node} is now called {name}."),
+        Intervention::Rename(node, name) => format!("{node} is now called {name}."),
     }
 }
 
@@ -232,7 +236,7 @@ pub fn grouped(number: u64) -> String {
 }
 
 /// Who sends what to whom: `A → B`.
-pub fn way(scenario: &Scenario, id: MsgId, to: NodeId) -> String {
+pub fn route(scenario: &Scenario, id: MsgId, to: NodeId) -> String {
     format!("{} → {}", name(scenario, id.node), name(scenario, to))
 }
 

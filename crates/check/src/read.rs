@@ -14,7 +14,7 @@
 //! not: what it did to the system is among the [`Source::faults`]. Lines of a log that hold no operation are passed over, and
 //! [`Source::notes`] says how many there were.
 
-mod alone;
+mod completions;
 mod edn;
 mod etcd;
 mod event;

@@ -6,10 +6,10 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::session::{PendingWhat, Session};
 use lightcone_sim::trace::{Cause, EventKind};
 
+use crate::annotations::{Depth, Present};
 use crate::layout::{Drawn, Layout};
 use crate::moment::{Moment, Related};
 use crate::pen::{Pen, TIMER, at};
-use crate::said::{Depth, Present};
 use crate::scene::{Layer, Scene, Shape, Target};
 use crate::view::{Flow, Frame, Selected, TimeScale};
 use crate::{
@@ -122,7 +122,7 @@ impl Painter<'_> {
         let (lanes, weave, unit) = (&layout.lanes, &layout.weave, layout.view.text_px / 12.0);
         let hides = moment.hides_future;
         let now = weave.axis.x_of(self.frame.now.instant());
-        let sight = ops::Sight { known, now, text: layout.view.text_px };
+        let viewport = ops::Viewport { known, now, text: layout.view.text_px };
         self.still("breaks", chunk, hides, false, &|pen| axis::breaks(pen, layout, (chunk, known)));
         let open = hides || self.has_open_op(chunk);
         if !layout.strips.is_empty() {
@@ -132,11 +132,11 @@ impl Painter<'_> {
         }
         if is_first {
             self.still("ops-before", chunk, open, false, &|pen| {
-                ops::reaching(pen, moment, &layout.bars, chunk, sight);
+                ops::reaching(pen, moment, &layout.bars, chunk, viewport);
             });
         }
         self.still("ops", chunk, open, false, &|pen| {
-            ops::chunk(pen, moment, &layout.bars, chunk, sight);
+            ops::chunk(pen, moment, &layout.bars, chunk, viewport);
         });
         self.still("marks", chunk, hides, true, &|pen| {
             marks::chunk(pen, moment, (lanes, weave, &layout.folds), &layout.pulses, chunk, unit);

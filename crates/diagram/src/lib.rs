@@ -3,6 +3,7 @@
 //! [`Layout`] gives everything its place once for a run, a view and a room; [`Layout::scene`] turns what is visible
 //! at a moment into shapes; [`svg`](svg::svg) writes them as a file that stands alone.
 
+mod annotations;
 mod arrows;
 mod axis;
 mod bands;
@@ -37,7 +38,6 @@ mod overview;
 pub mod palette;
 mod pen;
 mod proposals;
-mod said;
 mod scale;
 pub mod scene;
 pub mod search;

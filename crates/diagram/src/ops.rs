@@ -108,7 +108,7 @@ impl Bars {
 
 /// How bars are seen.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Sight {
+pub(crate) struct Viewport {
     /// How far along anything is known.
     pub known: f64,
     /// Where the line of the present is.
@@ -117,47 +117,47 @@ pub(crate) struct Sight {
 }
 
 /// Draws the bars that begin in a chunk, and the words that stand in it.
-pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, sight: Sight) {
+pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
-    let near = bars.within(from - sight.text, to);
+    let near = bars.within(from - viewport.text, to);
     let here = &near[near.partition_point(|bar| bar.from < from)..];
     if here.len() > CROWDED {
-        return together(pen, moment, here, sight);
+        return together(pen, moment, here, viewport);
     }
     for bar in here.iter().filter(|bar| moment.shows(bar.called)) {
-        draw(pen, moment, bar, sight);
+        draw(pen, moment, bar, viewport);
     }
-    for bar in near.iter().filter(|bar| moment.shows(bar.called) && end(bar, sight) > from) {
-        label(pen, moment, bar, (from, to), sight);
+    for bar in near.iter().filter(|bar| moment.shows(bar.called) && end(bar, viewport) > from) {
+        label(pen, moment, bar, (from, to), viewport);
     }
 }
 
 /// Draws the bars that begin before a chunk and reach into it: where it is the first in sight, nobody else does.
-pub(crate) fn reaching(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, sight: Sight) {
+pub(crate) fn reaching(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
     let from = chunk as f64 * CHUNK;
     for bar in bars
-        .within(from - sight.text, from)
+        .within(from - viewport.text, from)
         .iter()
-        .filter(|bar| moment.shows(bar.called) && end(bar, sight) > from)
+        .filter(|bar| moment.shows(bar.called) && end(bar, viewport) > from)
     {
-        draw(pen, moment, bar, sight);
+        draw(pen, moment, bar, viewport);
     }
 }
 
 /// Where a bar ends on the picture, as far as it is known.
-fn end(bar: &Bar, sight: Sight) -> f64 {
-    bar.to.min(sight.known).max(bar.from + sight.text)
+fn end(bar: &Bar, viewport: Viewport) -> f64 {
+    bar.to.min(viewport.known).max(bar.from + viewport.text)
 }
 
 /// More operations than this in a chunk are drawn together.
 const CROWDED: usize = 160;
 
 /// Draws many bars as one shape.
-fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], sight: Sight) {
+fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport) {
     let mut way = pen.way();
     let mut count = 0;
     for bar in bars.iter().filter(|bar| moment.shows(bar.called)) {
-        let to = bar.to.min(sight.known).max(bar.from + sight.text * 0.1);
+        let to = bar.to.min(viewport.known).max(bar.from + viewport.text * 0.1);
         let (near, far) = (bar.near, bar.far);
         way = way.to(at(bar.from, near)).line(at(to, near)).line(at(to, far)).line(at(bar.from, far)).close();
         count += 1;
@@ -177,23 +177,23 @@ pub(crate) fn is_open(moment: &Moment<'_>, bar: &Bar) -> bool {
 }
 
 /// Draws one bar: closed if its return is known, open to the right if not.
-fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, sight: Sight) {
+fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
     let open = is_open(moment, bar);
     let class = if open || bar.returned.is_none() { "op open" } else { "op" };
     let words = words(moment.session.op(bar.id).as_ref(), open);
-    let (from, to) = (at(bar.from, bar.near), at(end(bar, sight), bar.far));
-    pen.rect(bar.id.to_string(), class, from, to, sight.text * 0.45)
+    let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), bar.far));
+    pen.rect(bar.id.to_string(), class, from, to, viewport.text * 0.45)
         .target(Target::Op(bar.id))
         .title(title(moment, bar, &words));
 }
 
 /// Writes on a bar what it is, at its beginning and again along it, as far as that is in a chunk.
-fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), sight: Sight) {
-    let text = sight.text;
+fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), viewport: Viewport) {
+    let text = viewport.text;
     let lead = text * 0.45;
     let told = moment.session.op(bar.id);
     let open = is_open(moment, bar);
-    let end = end(bar, sight);
+    let end = end(bar, viewport);
     let first = ((from - bar.from) / AGAIN).ceil().max(0.0) as usize;
     for count in first.. {
         let start = bar.from + count as f64 * AGAIN;
@@ -212,7 +212,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
         // Said again it goes on: it is no second operation.
         let fits = format!("{before}{fits}");
         // Nor what the line of the present would cut through.
-        if count > 0 && sight.now > start && sight.now < start + lead + width(&fits, text) {
+        if count > 0 && viewport.now > start && viewport.now < start + lead + width(&fits, text) {
             continue;
         }
         let (x, y) = pen.flow.xy(at(start + lead, (bar.near + bar.far) / 2.0));

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use lightcone_sim::causality::ghost::Ghosts;
+use lightcone_sim::causality::logical::Ghosts;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;

@@ -3,9 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 /// What the network does with messages. None of them loses any: that is counted in [`Budgets::drops`].

@@ -7,7 +7,7 @@
 //!
 //! # States
 //!
-//! A state is all that shapes the future and nothing else (see [`lightcone_sim::alone::Local`]). What a node can be, what a
+//! A state is all that shapes the future and nothing else (see [`lightcone_sim::single_step::Local`]). What a node can be, what a
 //! message can say and what a step can do is each kept once and named by a number ([`Space`]): so a state is a short list of
 //! numbers, and a step that has been taken from one state is looked up in all others. Of a state that has been gone on from
 //! only a fingerprint of 64 bits is kept, its parent and which of that one's choices led to it. So two states could be taken

@@ -90,7 +90,7 @@ impl Orders {
 
 /// What happens at a client, as it can be told of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Seen<P: Protocol> {
+pub enum ClientEvent<P: Protocol> {
     /// The client of this number calls.
     Called(u16, P::Op),
     /// Its call is answered.
@@ -98,7 +98,7 @@ pub enum Seen<P: Protocol> {
 }
 
 /// What clients saw in a run, in its order.
-pub fn history<P: Protocol>(run: &Run<P>) -> Vec<Seen<P>> {
+pub fn history<P: Protocol>(run: &Run<P>) -> Vec<ClientEvent<P>> {
     let trace = run.trace();
     let (mut seen, mut order) = (Vec::new(), Vec::new());
     for record in trace.ops() {
@@ -107,11 +107,11 @@ pub fn history<P: Protocol>(run: &Run<P>) -> Vec<Seen<P>> {
         let Some((op, told)) = run.asked(record.id) else { continue };
         if let Some(key) = when(record.invoked) {
             order.push((key, 0, seen.len()));
-            seen.push(Some(Seen::Called(client.number(), op.clone())));
+            seen.push(Some(ClientEvent::Called(client.number(), op.clone())));
         }
         if let Some((key, told)) = record.returned.and_then(when).zip(told) {
             order.push((key, 1, seen.len()));
-            seen.push(Some(Seen::Answered(client.number(), told.clone())));
+            seen.push(Some(ClientEvent::Answered(client.number(), told.clone())));
         }
     }
     // Sorted apart from what it orders: sorting is long to compile for each protocol.
@@ -120,7 +120,7 @@ pub fn history<P: Protocol>(run: &Run<P>) -> Vec<Seen<P>> {
 }
 
 /// The number of the first answer that no order of the calls explains, if there is one.
-pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[Seen<P>]) -> Option<usize> {
+pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<P>]) -> Option<usize> {
     let mut rets: Vec<P::Ret> = Vec::new();
     let mut number = |ret: P::Ret| {
         let known = rets.iter().position(|other| *other == ret);
@@ -131,16 +131,19 @@ pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[Seen<P>]) ->
     };
     let mut orders = Orders::default();
     history.iter().zip(0..).position(|(seen, place)| match seen {
-        Seen::Called(client, _) => {
+        ClientEvent::Called(client, _) => {
             orders.called(*client, (*client, place));
             false
         }
-        Seen::Answered(client, ret) => {
+        ClientEvent::Answered(client, ret) => {
             let ret = number(ret.clone());
             !orders.answered(*client, ret, &mut |contents, (_, place)| match &history[place as usize] {
-                Seen::Called(_, op) => number(object(contents, op)),
-                Seen::Answered(..) => ret,
+                ClientEvent::Called(_, op) => number(object(contents, op)),
+                ClientEvent::Answered(..) => ret,
             })
         }
     })
 }
+
+#[doc(hidden)]
+pub use self::ClientEvent as Seen;

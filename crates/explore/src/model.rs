@@ -3,11 +3,11 @@
 //! A model keeps nodes' states, messages, timers and answers, and names each by a number. What it works out is kept in
 //! [`Tables`], so that it is asked once for each new thing, and not once for each state of the whole system.
 
-use lightcone_sim::alone::Answers;
 use lightcone_sim::explored::{Broken, Contents, Milestone, Names};
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Pending;
+use lightcone_sim::single_step::Answers;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 

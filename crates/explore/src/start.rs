@@ -1,7 +1,7 @@
 //! Beginning where a run has come to.
 
+use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Explored, Milestone};
-use lightcone_sim::here::Here;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Progress;

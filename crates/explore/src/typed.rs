@@ -3,15 +3,15 @@
 
 use std::fmt::Debug;
 
-use lightcone_sim::alone::{Answers, Local, Told, step};
+use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, World};
-use lightcone_sim::here::Here;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId, OpSource, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Effect;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, Session};
+use lightcone_sim::single_step::{Answers, Local, Trigger, step};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
@@ -165,13 +165,13 @@ impl<P: Explored> Model for Typed<P> {
         let mut local = self.local(wanted.local).clone();
         let told = match wanted.input {
             // What befalls a node is no step of its own.
-            Input::Boot | Input::Crash | Input::Amnesia | Input::Tick => Told::Boot,
+            Input::Boot | Input::Crash | Input::Amnesia | Input::Tick => Trigger::Boot,
             Input::Message(number) | Input::AtOnce(number) => {
                 let letter = &self.letters[number as usize];
-                Told::Message { from: letter.from, msg: &letter.msg }
+                Trigger::Message { from: letter.from, msg: &letter.msg }
             }
-            Input::Timer(number) => Told::Timer(&self.timers[number as usize]),
-            Input::Op(number) => Told::Op {
+            Input::Timer(number) => Trigger::Timer(&self.timers[number as usize]),
+            Input::Op(number) => Trigger::Op {
                 id: OpId { client: me, source: OpSource::Entry(tables.entry_of(me, number)) },
                 op: &self.ops[usize::from(me.number())][number as usize],
             },

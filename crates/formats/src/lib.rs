@@ -1,5 +1,6 @@
 //! How scenarios and runs enter and leave: permalinks, saved files, JSON lines and their schemas, other tools' formats.
 
+pub mod checksum;
 pub mod export;
 mod hosts;
 pub mod import;
@@ -8,5 +9,7 @@ pub mod link;
 pub mod page;
 pub mod picture;
 pub mod schema;
-pub mod seal;
 mod text;
+
+#[doc(hidden)]
+pub use self::checksum as seal;

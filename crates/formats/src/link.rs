@@ -32,7 +32,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::{Map, Value};
 
-pub use crate::seal::{Seal, SealVerdict, ShortHash};
+pub use crate::checksum::{Seal, SealVerdict, ShortHash};
 use crate::text::excerpt;
 
 /// The version of links and saved files that this release writes. A newer one is refused.

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{DEEDS, Scenario};
+use lightcone_sim::scenario::{KINDS, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
@@ -286,8 +286,8 @@ impl<'a> Reader<'a> {
                     );
                     return Err(Trouble::new(text).near(source, &format!("\"{name}\"")));
                 }
-                Name::Deed(name) if !DEEDS.contains(&name) => {
-                    let text = format!("no script entry does `{name}`: {}", instead(name, DEEDS));
+                Name::Deed(name) if !KINDS.contains(&name) => {
+                    let text = format!("no script entry does `{name}`: {}", instead(name, KINDS));
                     return Err(Trouble::new(text).near(source, name));
                 }
                 _ => {}

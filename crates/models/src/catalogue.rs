@@ -12,9 +12,9 @@ use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
 
-use crate::asked::Asked;
 use crate::narrowed;
 use crate::own;
+use crate::query::Query;
 use crate::settings::{FAULTS, Question, Setting, Settings, UNIT};
 
 /// A system that can be explored by name.
@@ -30,7 +30,7 @@ pub struct Model {
     pub settings: &'static [Setting],
     /// Settings that break a property, and the property, where the model says so.
     pub broken_by: &'static [(&'static [(&'static str, u64)], &'static str)],
-    ask: fn(Context<'_>) -> Result<Asked, String>,
+    ask: fn(Context<'_>) -> Result<Query, String>,
 }
 
 impl Model {
@@ -59,7 +59,7 @@ impl Model {
     }
 
     /// Puts a question to it, or says in a sentence what is wrong with the question.
-    pub fn ask(&self, question: &Question) -> Result<Asked, String> {
+    pub fn ask(&self, question: &Question) -> Result<Query, String> {
         let settings = Settings::new(&question.set, self.settings)?;
         (self.ask)(Context { settings, network: question.network.unwrap_or(self.network), question })
     }
@@ -85,7 +85,7 @@ impl Context<'_> {
     }
 
     /// The search, for so many servers and no clients.
-    fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Asked, String> {
+    fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Query, String> {
         self.with_clients::<P>(params, servers, &[])
     }
 
@@ -95,7 +95,7 @@ impl Context<'_> {
         params: P::Params,
         servers: u16,
         ops: &[Vec<String>],
-    ) -> Result<Asked, String> {
+    ) -> Result<Query, String> {
         self.narrowed::<P>(params, servers, ops, false, None)
     }
 
@@ -107,7 +107,7 @@ impl Context<'_> {
         ops: &[Vec<String>],
         clocks_of_clients: bool,
         narrowed: Option<Narrowed<P>>,
-    ) -> Result<Asked, String> {
+    ) -> Result<Query, String> {
         let nodes = Nodes { servers, clients: ops.len() as u16 };
         let budgets = self.settings.budgets()?;
         let read = |text: &String| text.parse::<P::Op>().map_err(|error| error.to_string());
@@ -117,7 +117,7 @@ impl Context<'_> {
         let ticks = self.settings.ticks(clocks_of_clients)?;
         let assumptions = Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed };
         let is_synchronous = self.number::<u64>("synchronous")? != 0;
-        Asked::new::<P>(params, assumptions, is_synchronous, self.question.limits, self.question.strategy)
+        Query::new::<P>(params, assumptions, is_synchronous, self.question.limits, self.question.strategy)
     }
 }
 

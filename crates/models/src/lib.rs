@@ -4,16 +4,18 @@
 //! own (`rms=3`) and the others say what may go wrong (`crashes=1`). A new one is a line in `own.rs`, where the protocol brings a
 //! small system of its own, or else an entry of the list in `catalogue.rs`.
 
-mod asked;
 mod catalogue;
-mod here;
+mod from_run;
 mod narrowed;
 mod own;
+mod query;
 mod settings;
 mod written;
 
-pub use self::asked::{Asked, Exploring};
 pub use self::catalogue::{Model, all, find};
-pub use self::here::{Askable, Asking, ask, askable, few};
+pub use self::from_run::{Askable, RunQuestion, ask, askable, few};
+pub use self::query::{Exploring, Query};
 pub use self::settings::{FAULTS, Question, Setting, Settings};
 pub use self::written::ask_written;
+#[doc(hidden)]
+pub use self::{Query as Asked, RunQuestion as Asking};

@@ -2,8 +2,8 @@
 
 use lightcone_explore::Narrowed;
 use lightcone_protocols::raft::{Appended, Msg, Raft, Role, Server, State, Timer};
-use lightcone_sim::alone::Local;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 /// Elections to the point, and no news of what is over. Whoever is to hear of a newer term does so by the vote that it is
 /// asked for, in one step; a refusal would take two.

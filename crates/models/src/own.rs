@@ -1,7 +1,7 @@
 //! Protocols that bring a small system of their own ([`lightcone_sim::explored::Modelled`]): one line each.
 
 use crate::catalogue::Model;
-use crate::here::Entry;
+use crate::from_run::Entry;
 
 macro_rules! systems {
     ($($protocol:ty,)*) => {

@@ -2,14 +2,14 @@
 
 use lightcone_explore::Limits;
 
-use crate::asked::Asked;
 use crate::catalogue::{all, find};
+use crate::query::Query;
 use crate::settings::Question;
 
 /// Puts a question such as `raft --set amnesias=1`, or says in a sentence what is wrong with it. Labs quote questions with
 /// `--set` and `--network`; the other options are the command line's alone.
 #[inline(never)]
-pub fn ask_written(words: &str, limits: Limits) -> Result<Asked, String> {
+pub fn ask_written(words: &str, limits: Limits) -> Result<Query, String> {
     let mut words = words.split_whitespace();
     let name = words.next().unwrap_or_default();
     let model = find(name).ok_or_else(|| {

@@ -21,12 +21,14 @@ pub mod trace;
 // The modules that other crates name most are also found without their folder.
 pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
 pub use causality::{cone, stamp, vectors};
-pub use exploration::{alone, explored, here};
+pub use exploration::{current, explored, single_step};
+#[doc(hidden)]
+pub use exploration::{current as here, single_step as alone};
 pub use network::latency;
 pub use protocol::{layer, monitor, registry};
 pub use run::Cursor;
 pub use scenario::{faults, validate};
 pub use trace::{compare, landmarks, order};
 
-use network::forge;
+use network::rewrite;
 use scenario::{entry, plan, workload};

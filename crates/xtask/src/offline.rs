@@ -141,7 +141,7 @@ mod tests {
         build(files).unwrap().version
     }
 
-    fn said(result: Result<impl Sized, Failure>) -> String {
+    fn error_text(result: Result<impl Sized, Failure>) -> String {
         result.err().unwrap().to_string()
     }
 
@@ -166,7 +166,7 @@ mod tests {
     fn a_page_is_told_its_build() {
         let page = "<html lang=\"en\" data-build=\"unbuilt\">\n  <p>\n";
         assert_eq!(stamped("", page, "17").unwrap(), "<html lang=\"en\" data-build=\"17\">\n  <p>\n");
-        assert!(said(stamped("labs/", "<html>", "17")).contains("dist/labs/index.html"));
+        assert!(error_text(stamped("labs/", "<html>", "17")).contains("dist/labs/index.html"));
     }
 
     #[test]
@@ -181,7 +181,7 @@ mod tests {
     #[test]
     fn a_part_whose_path_outlives_its_content_is_refused() {
         for name in ["chunk_1_paxos.wasm", "parts/app.js", "defaced-main.css"] {
-            assert!(said(build(&[(name, 1)])).contains(name), "{name}");
+            assert!(error_text(build(&[(name, 1)])).contains(name), "{name}");
         }
         for name in ["chunk_paxos-b751b34bd51279.wasm", "parts-72e4247a766b35b8/app.js"] {
             assert!(build(&[(name, 1)]).is_ok(), "{name}");

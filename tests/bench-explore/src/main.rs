@@ -1,6 +1,6 @@
 //! The explorer beside [Stateright](https://www.stateright.rs), over the same protocols, on one thread each.
 //!
-//! Both go through the same states: a node's step is one function for both (`lightcone_sim::alone::step`), the networks are
+//! Both go through the same states: a node's step is one function for both (`lightcone_sim::single_step::step`), the networks are
 //! equivalent, and nothing is watched. Each measurement is a process of its own, in turn, so that memory can be told apart.
 //! It prints states per second of processor time and bytes per state, and the ratios of both.
 

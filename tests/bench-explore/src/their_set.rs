@@ -4,7 +4,7 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use lightcone_sim::alone::{Answers, Done, Local, Told, step};
+use lightcone_sim::single_step::{Answers, Done, Local, Trigger, step};
 use lightcone_sim::explored::Explored;
 use lightcone_sim::protocol::Effect;
 use stateright::util::HashableHashSet;
@@ -87,7 +87,7 @@ impl<P: Explored> std::fmt::Debug for Action<P> {
 struct System<P: Explored>(Case<P>);
 
 impl<P: Explored> System<P> {
-    fn step(&self, whole: &mut Whole<P>, place: usize, told: Told<'_, P>) {
+    fn step(&self, whole: &mut Whole<P>, place: usize, told: Trigger<'_, P>) {
         let mut local = whole.nodes[place].0.clone();
         self.take(&mut local, place, told, &mut whole.sent);
         whole.nodes[place] = Arc::new(State(local));
@@ -97,7 +97,7 @@ impl<P: Explored> System<P> {
         &self,
         local: &mut Local<P>,
         place: usize,
-        told: Told<'_, P>,
+        told: Trigger<'_, P>,
         sent: &mut HashableHashSet<Letter<P>>,
     ) {
         let nodes = self.0.nodes;
@@ -121,7 +121,7 @@ impl<P: Explored> Model for System<P> {
         let mut sent = HashableHashSet::new();
         let nodes = (0..self.0.nodes.len()).map(|place| {
             let mut local = Local::new(&self.0.protocol, self.0.nodes.at(place));
-            self.take(&mut local, place, Told::Boot, &mut sent);
+            self.take(&mut local, place, Trigger::Boot, &mut sent);
             Arc::new(State(local))
         });
         let nodes = nodes.collect();
@@ -139,9 +139,9 @@ impl<P: Explored> Model for System<P> {
         let mut next = whole.clone();
         match &action {
             Action::Deliver((from, to, msg)) => {
-                self.step(&mut next, *to, Told::Message { from: self.0.nodes.at(*from), msg: &msg.1 });
+                self.step(&mut next, *to, Trigger::Message { from: self.0.nodes.at(*from), msg: &msg.1 });
             }
-            Action::Fire(place, timer) => self.step(&mut next, *place, Told::Timer(timer)),
+            Action::Fire(place, timer) => self.step(&mut next, *place, Trigger::Timer(timer)),
         }
         Some(next)
     }

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use lightcone_explore::Network;
-use lightcone_sim::alone::{Answers, Done, Local, Told, step};
+use lightcone_sim::single_step::{Answers, Done, Local, Trigger, step};
 use lightcone_sim::explored::Explored;
 use lightcone_sim::ids::{EntryId, NodeId, Nodes, OpId, OpSource};
 use lightcone_sim::protocol::Effect;
@@ -114,7 +114,7 @@ impl<P: Explored> Node<P> {
     }
 
     /// Takes a step, and tells Stateright what came of it. `set` are the timers that it knows to be set.
-    fn step(&self, id: Id, local: &mut Local<P>, told: Told<'_, P>, set: &[P::Timer], out: &mut Out<Self>) {
+    fn step(&self, id: Id, local: &mut Local<P>, told: Trigger<'_, P>, set: &[P::Timer], out: &mut Out<Self>) {
         let Done { effects, .. } =
             step(&*self.protocol, self.nodes, self.me(id), local, told, Answers::default(), None);
         for effect in effects {
@@ -145,7 +145,7 @@ impl<P: Explored> Actor for Node<P> {
 
     fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> State<P> {
         let mut local = Local::new(&*self.protocol, self.me(id));
-        self.step(id, &mut local, Told::Boot, &[], out);
+        self.step(id, &mut local, Trigger::Boot, &[], out);
         if self.op.is_some() {
             out.set_timer(Wait::Call(usize::from(id)), model_timeout());
         }
@@ -162,7 +162,7 @@ impl<P: Explored> Actor for Node<P> {
     ) {
         let mut local = state.0.clone();
         let set = local.timers.clone();
-        self.step(id, &mut local, Told::Message { from: self.me(src), msg: &msg.1 }, &set, out);
+        self.step(id, &mut local, Trigger::Message { from: self.me(src), msg: &msg.1 }, &set, out);
         if local != state.0 {
             *state = Cow::Owned(State(local));
         }
@@ -175,12 +175,12 @@ impl<P: Explored> Actor for Node<P> {
             Wait::Call(_) => {
                 let Some(op) = &self.op else { return };
                 let id_of_op = OpId { client: self.me(id), source: OpSource::Entry(EntryId(1)) };
-                self.step(id, &mut local, Told::Op { id: id_of_op, op }, &set, out);
+                self.step(id, &mut local, Trigger::Op { id: id_of_op, op }, &set, out);
             }
             Wait::Timer(Hashed(_, timer)) => {
                 // Stateright has taken it out; the step may set it again.
                 set.retain(|other| other != timer);
-                self.step(id, &mut local, Told::Timer(timer), &set, out);
+                self.step(id, &mut local, Trigger::Timer(timer), &set, out);
             }
         }
         if local != state.0 {

@@ -48,7 +48,7 @@ pub fn add_settings(rng: &mut SplitMix64, scenario: &mut Scenario) {
 /// What a person might do of this model to a run.
 pub fn add_deeds(rng: &mut SplitMix64, scenario: &mut Scenario, run: &dyn Session) {
     for _ in 0..1 + below(rng, 5) {
-        for (at, action) in deed(rng, scenario, run) {
+        for (at, action) in intervention(rng, scenario, run) {
             scenario.push(at, action);
         }
     }
@@ -60,7 +60,7 @@ pub fn add_deeds(rng: &mut SplitMix64, scenario: &mut Scenario, run: &dyn Sessio
 }
 
 /// One deed, with what undoes it if it has such a thing.
-pub fn deed(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Vec<(Ns, Action)> {
+pub fn intervention(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Vec<(Ns, Action)> {
     if one_in(rng, 2) { rewrite(rng, run) } else { byzantine(rng, scenario, run) }
 }
 
@@ -114,7 +114,7 @@ pub fn edit(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Sce
             unbound(entry);
         }
         _ => {
-            for (at, action) in deed(rng, scenario, run) {
+            for (at, action) in intervention(rng, scenario, run) {
                 edited.push(at, action);
             }
         }

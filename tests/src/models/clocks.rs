@@ -33,7 +33,7 @@ pub fn add_settings(scenario: &mut Scenario, below: Below<'_>) {
 }
 
 /// What a person might do to a clock, or to the machine of a node, with what undoes it.
-pub fn deed(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
+pub fn intervention(scenario: &Scenario, below: Below<'_>) -> Vec<(Ns, Action)> {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let node = nodes[below(nodes.len() as u64) as usize];
     let at = Ns(below(scenario.until.0));
@@ -62,7 +62,7 @@ fn set(node: NodeId, below: Below<'_>) -> Action {
 /// Adds so many deeds to the script.
 pub fn add_deeds(scenario: &mut Scenario, count: u64, below: Below<'_>) {
     for _ in 0..count {
-        for (at, action) in deed(scenario, below) {
+        for (at, action) in intervention(scenario, below) {
             scenario.push(at, action);
         }
     }

@@ -2,7 +2,7 @@
 //! events, with an edge along each line and one for each message that was handled.
 
 use lightcone_protocols::all;
-use lightcone_sim::causality::ghost::Ghosts;
+use lightcone_sim::causality::logical::Ghosts;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::{Progress, Session};

@@ -8,7 +8,7 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_tests::law::{Share, law_of, share};
-use lightcone_tests::models::clocks::{add_deeds, add_settings, deed};
+use lightcone_tests::models::clocks::{add_deeds, add_settings, intervention};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::in_turn;
 use rand::{RngExt, SeedableRng};
@@ -49,7 +49,7 @@ fn edit(scenario: &Scenario, below: &mut impl FnMut(u64) -> u64) -> Scenario {
             }
         }
         _ => {
-            for (at, action) in deed(scenario, below) {
+            for (at, action) in intervention(scenario, below) {
                 edited.push(at, action);
             }
         }

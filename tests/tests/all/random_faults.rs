@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use lightcone_protocols::find;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::DEEDS;
+use lightcone_sim::scenario::KINDS;
 use lightcone_sim::session::{Progress, Session};
 use lightcone_tests::law::{Share, broken, share};
 use lightcone_tests::models::offered;
@@ -130,7 +130,7 @@ fn judge(census: &Census) {
     assert_eq!(census.runs, SCENARIOS);
     assert!(census.answered * 2 >= census.runs, "half or more must get an operation done");
     // No protocol here claims to survive lies.
-    for kind in DEEDS.iter().filter(|kind| !["rewrite", "byzantine"].contains(kind)) {
+    for kind in KINDS.iter().filter(|kind| !["rewrite", "byzantine"].contains(kind)) {
         let acted = census.acted.get(*kind).copied().unwrap_or(0);
         assert!(acted >= ACTED, "{kind} acted {acted} times only");
         assert!(census.edits.contains_key(*kind), "no edit touched an entry of kind {kind}");

@@ -10,7 +10,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::planted::Slip;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::run::Run;
-use lightcone_sim::scenario::{Action, DEEDS, Scenario};
+use lightcone_sim::scenario::{Action, KINDS, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
@@ -226,7 +226,7 @@ fn what_is_taken_over_is_what_would_be_computed() {
         all.violated
     );
     assert!(all.reused * 4 >= all.edits && all.violated >= 10);
-    for kind in DEEDS {
+    for kind in KINDS {
         assert!(all.kinds.contains(kind), "no edit with an entry of kind {kind} took anything over");
     }
 }

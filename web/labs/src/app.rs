@@ -81,11 +81,11 @@ fn alert(refused: &Refused, dismiss: Callback<MouseEvent>) -> Html {
 /// Where the address is.
 #[hook]
 fn use_place() -> UseStateHandle<Place> {
-    let place = use_state_eq(Place::here);
+    let place = use_state_eq(Place::current);
     use_effect_with((), {
         let place = place.setter();
         move |()| {
-            let listener = EventListener::new(&window(), "hashchange", move |_| place.set(Place::here()));
+            let listener = EventListener::new(&window(), "hashchange", move |_| place.set(Place::current()));
             move || drop(listener)
         }
     });
@@ -111,7 +111,7 @@ fn use_opening(
         move |()| {
             // Who comes back to a step of it finds it open; else it is fetched.
             if let Some(path) = source::lab_of_address()
-                && Place::here() == Place::Home
+                && Place::current() == Place::Home
             {
                 source::fetch(path, open);
             }

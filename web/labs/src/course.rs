@@ -67,7 +67,7 @@ thread_local! {
 
 /// Fetches the lab that the address asks for, before anything is drawn.
 pub async fn ahead() {
-    let Place::Lab { id, .. } = Place::here() else { return };
+    let Place::Lab { id, .. } = Place::current() else { return };
     let Some(lab) = summary_of(&id) else { return };
     let id = Rc::from(lab.id.as_str());
     if let Err(why) = fetch(&id).await {
@@ -75,7 +75,7 @@ pub async fn ahead() {
     }
 }
 
-fn here(id: &str) -> Option<Known> {
+fn loaded(id: &str) -> Option<Known> {
     HERE.with_borrow(|here| here.get(id).cloned())
 }
 
@@ -94,12 +94,12 @@ pub enum Fetched {
 #[hook]
 pub fn use_lab(id: &str, wanted: bool) -> (Fetched, Callback<()>) {
     let missing = use_mut_ref(|| MISSING.take().filter(|(missing, _)| **missing == *id).map(|(_, why)| why));
-    let fetched = use_state_eq(|| here(id).map_or(Fetched::Coming, Fetched::Here));
+    let fetched = use_state_eq(|| loaded(id).map_or(Fetched::Coming, Fetched::Here));
     // How often it was tried; it only has to differ from before.
     let tries = use_state_eq(|| 0_u32);
     use_effect_with((Rc::<str>::from(id), wanted, *tries), {
         let set = fetched.setter();
-        move |(id, wanted, _)| match here(id) {
+        move |(id, wanted, _)| match loaded(id) {
             Some(known) => set.set(Fetched::Here(known)),
             None if *wanted => {
                 if let Some(why) = missing.take() {
@@ -132,5 +132,5 @@ async fn fetch(id: &Rc<str>) -> Result<Known, Refused> {
 /// Reads a lab's text, with the code of the protocols that it names.
 pub async fn lab(name: &str, text: &str) -> Result<Lab, Refused> {
     code::fetch(text).await.map_err(|why| Refused::Missing(why.to_string()))?;
-    read(name, text, &code::here()).map_err(Refused::Bad)
+    read(name, text, &code::loaded()).map_err(Refused::Bad)
 }

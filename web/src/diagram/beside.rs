@@ -9,7 +9,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop, use_desk};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::diagram::other::{Compared, Elsewhere, use_other, use_theirs, use_together};
 use crate::diagram::pane::{LanesOf, Pane, Shown};
 use crate::icons::Sign;
@@ -62,10 +62,10 @@ lazy::chunk! {
 
 #[component]
 fn Beside(props: &BesideProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let (branch, work) = (&props.branch, &props.work);
     let other = use_other(branch, work);
-    let theirs = use_theirs(props.pick, &branch.name, &desk, &other, &props.onelsewhere);
+    let theirs = use_theirs(props.pick, &branch.name, &actions, &other, &props.onelsewhere);
     let pop = use_state_eq(|| None::<Pop>);
     let shown = use_memo((), |()| Shown::default());
     let texts = use_state_eq(|| None::<Texts>);
@@ -105,8 +105,8 @@ fn Beside(props: &BesideProps) -> Html {
         move |_| place.set(None)
     });
     let onstep = {
-        let (desk, differences, place, theirs) =
-            (desk.clone(), differences.clone(), place.setter(), theirs.setter());
+        let (actions, differences, place, theirs) =
+            (actions.clone(), differences.clone(), place.setter(), theirs.setter());
         let narrow = props.narrow;
         Callback::from(move |to: usize| {
             let Some(difference) = differences.list().get(to) else { return };
@@ -117,7 +117,7 @@ fn Beside(props: &BesideProps) -> Html {
                 return;
             }
             let event = |run: usize| difference.only[run].map(|only| Pick::Event(only.begin()));
-            desk.pick.set(event(0));
+            actions.pick.set(event(0));
             theirs.set(event(1).filter(|_| event(0).is_none()));
         })
     };
@@ -128,7 +128,8 @@ fn Beside(props: &BesideProps) -> Html {
     };
     let is_log = is_recorded(&work.scenario);
     let numbers = Button::new(Sign::Eye, "Ignore numbers in what happened", ontexts).text("Ignore numbers");
-    let own = Desk { work: other.dispatcher(), pick: theirs.setter(), pop: pop.setter(), ..desk.clone() };
+    let own =
+        Actions { work: other.dispatcher(), pick: theirs.setter(), pop: pop.setter(), ..actions.clone() };
     let lanes = is_log.then(|| lanes(&props.look, work, differences));
     let said = if work.hides() {
         String::new()
@@ -148,11 +149,11 @@ fn Beside(props: &BesideProps) -> Html {
                     { steps(&onstep, *place, differences.list().len()) }
                     if is_log { { numbers.class("quiet").pressed(used == Texts::WithoutNumbers).html() } }
                 </span>
-                { compared(&desk, (!is_log).then_some(false), branch.id, &branch.name) }
+                { compared(&actions, (!is_log).then_some(false), branch.id, &branch.name) }
             </div>
-            <ContextProvider<Desk> context={own}>
+            <ContextProvider<Actions> context={own}>
                 <Pane work={other.clone()} look={props.look.clone()} text_px={props.text_px} pick={*theirs} narrow={props.narrow} dark={props.dark} options_open=false shown={(*shown).clone()} lit={lit[1].clone()} {lanes} fixed=true />
-            </ContextProvider<Desk>>
+            </ContextProvider<Actions>>
         </div>
     }
 }

@@ -9,7 +9,7 @@ use lightcone_sim::trace::{Cause, Trace};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::diagram::grasp::snapped;
 use crate::diagram::target;
 use crate::store::pick::Pick;
@@ -39,21 +39,23 @@ pub enum Click {
 }
 
 /// Does what a click means.
-pub fn clicked(desk: &Desk, click: Click, event: &MouseEvent) {
+pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     match click {
-        Click::Pick(pick) => desk.pick.set(pick),
+        Click::Pick(pick) => actions.pick.set(pick),
         Click::Menu(node, when) => {
-            desk.pop.set(Some(Pop::Lane(
+            actions.pop.set(Some(Pop::Lane(
                 node,
                 (f64::from(event.client_x()), f64::from(event.client_y())),
                 when,
             )));
         }
         Click::Message(id) => {
-            desk.pick.set(Some(Pick::Message(id)));
-            desk.pop.set(Some(Pop::Message(id, (f64::from(event.client_x()), f64::from(event.client_y())))));
+            actions.pick.set(Some(Pick::Message(id)));
+            actions
+                .pop
+                .set(Some(Pop::Message(id, (f64::from(event.client_x()), f64::from(event.client_y())))));
         }
-        Click::Go(now) => desk.go(now),
+        Click::Go(now) => actions.go(now),
         Click::Nothing => {}
     }
 }
@@ -78,7 +80,7 @@ pub fn meaning(session: &dyn Session, layout: &Layout, node: &NodeRef, event: &M
         return near.and_then(|near| click_on(trace, near)).unwrap_or(Click::Nothing);
     }
     let click = target.and_then(|target| click_on(trace, target));
-    click.or_else(|| Some(beside(session, layout, place?))).unwrap_or(Click::Nothing)
+    click.or_else(|| Some(near_miss(session, layout, place?))).unwrap_or(Click::Nothing)
 }
 
 /// What a click on a mark means, wherever it stands.
@@ -104,7 +106,7 @@ pub fn click_on(trace: &Trace, target: Target) -> Option<Click> {
 }
 
 /// A click on no mark: what is nearest, or the axis of time.
-fn beside(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
+fn near_miss(session: &dyn Session, layout: &Layout, (x, y): (f64, f64)) -> Click {
     let (along, across) = match layout.view().flow {
         Flow::LeftToRight => (x, y),
         Flow::TopToBottom => (y, x),

@@ -14,7 +14,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::diagram::click::place;
 use crate::diagram::grasp::{Ghost, Handle, Outcome, Place, Proposal, Pull, handle, propose};
 use crate::diagram::pane::Plan;
@@ -52,7 +52,7 @@ impl Drag {
     }
 
     /// How what letting go would do looks in the diagram.
-    pub fn ghost(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
+    pub fn preview(&self, layout: &Layout, session: &dyn Session, scenario: &Scenario, now: Key) -> Html {
         let proposal = self.pull().and_then(|pull| propose(&pull, layout, session, scenario, now));
         match proposal.map(|proposal| proposal.ghost) {
             None | Some(Ghost::Words) => html! { <g key="still" /> },
@@ -109,14 +109,14 @@ pub struct Ground {
     /// The playhead.
     pub now: Key,
     /// Ways to change the stores.
-    pub desk: Desk,
+    pub actions: Actions,
 }
 
 impl Ground {
     /// The document at work, as it is laid out.
-    pub fn of(work: &Work, plan: Option<Plan>, desk: &Desk) -> Ground {
+    pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> Ground {
         let (run, scenario) = (work.run.clone(), work.scenario.clone());
-        Ground { plan, run, scenario, now: work.now, desk: desk.clone() }
+        Ground { plan, run, scenario, now: work.now, actions: actions.clone() }
     }
 
     fn propose(&self, pull: &Pull) -> Option<Proposal> {
@@ -135,8 +135,8 @@ impl Ground {
 
     fn let_go(&self, pull: &Pull, at: (f64, f64)) {
         match self.propose(pull).map(|proposal| proposal.outcome) {
-            Some(Outcome::Do(deed)) => self.desk.act(deed),
-            Some(Outcome::Ask(node, from, to)) => self.desk.pop.set(Some(Pop::Span(node, from, to, at))),
+            Some(Outcome::Do(intervention)) => self.actions.act(intervention),
+            Some(Outcome::Ask(node, from, to)) => self.actions.pop.set(Some(Pop::Span(node, from, to, at))),
             Some(Outcome::Go(_)) | None => {}
         }
     }
@@ -188,7 +188,7 @@ pub fn use_drag(node: &NodeRef, ground: Ground) -> Drag {
                 if held.handle == Handle::Now
                     && let Some(Outcome::Go(now)) = ground.propose(&held).map(|proposal| proposal.outcome)
                 {
-                    ground.desk.go(now);
+                    ground.actions.go(now);
                 }
             }
         })

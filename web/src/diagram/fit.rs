@@ -3,7 +3,7 @@
 use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::diagram::pane::{Plan, space};
 use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;
@@ -40,8 +40,15 @@ pub fn is_far(look: &Look, natural: f64, run: &Run) -> bool {
 /// Keeps all so far in sight while the person wants it so: it is measured when that is asked for, and again in a window
 /// of another size, but not at every step.
 #[hook]
-pub fn use_fit(work: &Work, fits: bool, size: Option<(f64, f64)>, view: &View, natural: f64, desk: &Desk) {
-    let look = desk.look.clone();
+pub fn use_fit(
+    work: &Work,
+    fits: bool,
+    size: Option<(f64, f64)>,
+    view: &View,
+    natural: f64,
+    actions: &Actions,
+) {
+    let look = actions.look.clone();
     let (run, now, until) = (work.run.clone(), work.now, work.scenario.until);
     // Whether it is seen from afar follows from this, and not this from that.
     let view = View { overview: false, ..view.clone() };
@@ -77,12 +84,12 @@ pub fn use_fit(work: &Work, fits: bool, size: Option<(f64, f64)>, view: &View, n
 
 /// Comes so near that a stretch of time is in sight which was asked for. Where time is not true, marks have room at any zoom.
 #[hook]
-pub fn use_shown(look: &Look, plan: Option<&Plan>, space: Option<Space>, natural: f64, desk: &Desk) {
+pub fn use_shown(look: &Look, plan: Option<&Plan>, space: Option<Space>, natural: f64, actions: &Actions) {
     let gutter = plan.map(|plan| plan.0.gutter());
     let span = look.opens.from.zip(look.opens.to).zip(gutter).zip(space);
     let (is_true, zoom) = (look.view.scale == TimeScale::True, look.zoom);
     use_effect_with((look.replaced, span), {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         move |(_, span)| {
             let Some((((from, to), gutter), space)) = *span else { return };
             let room = (space.along_px - gutter).max(100.0) * SHOWN;

@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Cause;
 
 use crate::diagram::edges::{begin, end, find, moved};
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::words;
 
 /// How near to a lane a press is meant for it, in px.
@@ -42,7 +42,7 @@ pub enum Handle {
     /// Where it ends.
     End(EntryId),
     /// An event that the script causes, on its lane.
-    Deed(EntryId, NodeId),
+    Intervention(EntryId, NodeId),
     /// A span of a lane.
     Lane(NodeId),
     /// A node's clock, by its name at the lane's head.
@@ -68,7 +68,7 @@ pub enum Outcome {
     /// The playhead goes there.
     Go(Key),
     /// This is done.
-    Do(Deed),
+    Do(Intervention),
     /// What befalls a node in this span is asked.
     Ask(NodeId, Ns, Ns),
 }
@@ -117,7 +117,7 @@ pub fn handle(
         Some(Target::Begin(id)) => return Some(Handle::Begin(id)),
         Some(Target::End(id)) => return Some(Handle::End(id)),
         Some(Target::Event(id)) => match session.trace().event(id).map(|event| event.cause) {
-            Some(Cause::Entry(entry)) => return Some(Handle::Deed(entry, id.node)),
+            Some(Cause::Entry(entry)) => return Some(Handle::Intervention(entry, id.node)),
             _ => lane(id.node),
         },
         Some(Target::Lane(node)) => lane(node),
@@ -144,7 +144,7 @@ pub fn propose(
     let change = |entry: Entry, place: f64| Proposal {
         ghost: Ghost::Line(place),
         words: format!("{}: {}", words::clock(entry.at), words::action(&entry.action, scenario, session)),
-        outcome: Outcome::Do(Deed::Change(entry)),
+        outcome: Outcome::Do(Intervention::Change(entry)),
     };
     Some(match pull.handle {
         Handle::Now => Proposal {
@@ -155,7 +155,7 @@ pub fn propose(
         Handle::Head(message) => arrival(message, there, layout, session, scenario)?,
         Handle::Begin(id) => change(begin(find(scenario, id)?, there), pull.to.along),
         Handle::End(id) => change(end(find(scenario, id)?, there), pull.to.along),
-        Handle::Deed(id, _) => change(moved(find(scenario, id)?, there), pull.to.along),
+        Handle::Intervention(id, _) => change(moved(find(scenario, id)?, there), pull.to.along),
         Handle::Lane(node) => {
             let (from, to) = ordered(at(pull.from.along), there);
             let across = layout.lane_y(node)?;
@@ -202,7 +202,7 @@ fn arrival(
         format!("after {}", words::span(late))
     };
     Some(Proposal {
-        outcome: Outcome::Do(Deed::Arrive(message, at)),
+        outcome: Outcome::Do(Intervention::Arrive(message, at)),
         ghost: Ghost::Arrow(from, Place { along: layout.x_on(record.to, (at, 0)), ..to }),
         words: format!(
             "{} arrives at {}, {first}",
@@ -226,7 +226,7 @@ fn clock(node: NodeId, pull: &Pull, session: &dyn Session, scenario: &Scenario, 
     let action = Action::clock(node, offset, drift_ppm);
     Proposal {
         words: format!("{}, from {} on", words::action(&action, scenario, session), words::clock(now.at)),
-        outcome: Outcome::Do(Deed::Now(action)),
+        outcome: Outcome::Do(Intervention::Now(action)),
         ghost: Ghost::Words,
     }
 }
@@ -258,7 +258,7 @@ fn partition(pull: &Pull, layout: &Layout, scenario: &Scenario, (a, b): (Ns, Ns)
             words::list(&outside, scenario),
             words::clock(from)
         ),
-        outcome: Outcome::Do(Deed::At(
+        outcome: Outcome::Do(Intervention::At(
             from,
             Action::Partition { groups: vec![inside, outside], until, one_way: false },
         )),

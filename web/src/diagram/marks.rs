@@ -11,7 +11,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
-use crate::desk::{Pop, use_desk};
+use crate::actions::{Pop, use_actions};
 use crate::diagram::pane::{Plan, selected};
 use crate::lazy;
 use crate::store::pick::Pick;
@@ -165,7 +165,7 @@ pub fn pick_of(mark: Selected) -> Pick {
 
 #[component]
 fn Marks(props: &MarksProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let until = told_until(&props.work);
     let layout: &Layout = &props.plan.0;
     let (words, at) = {
@@ -175,7 +175,8 @@ fn Marks(props: &MarksProps) -> Html {
         (words, mark.and_then(|mark| layout.mark_at(session.trace(), mark)))
     };
     let onstep = {
-        let (desk, plan, work, pick) = (desk.clone(), props.plan.clone(), props.work.clone(), props.pick);
+        let (actions, plan, work, pick) =
+            (actions.clone(), props.plan.clone(), props.work.clone(), props.pick);
         Callback::from(move |step: Step| {
             let session = work.run.session();
             let trace = session.trace();
@@ -184,13 +185,13 @@ fn Marks(props: &MarksProps) -> Html {
                 (Step::Menu, _) => {
                     let pop = pick.or(here).and_then(|pick| menu_of(&plan.0, trace, pick, work.now));
                     drop(session);
-                    desk.pop.set(pop);
+                    actions.pop.set(pop);
                 }
                 // The first key begins where the run stands.
-                (Step::Go(_), None) => desk.pick.set(here),
+                (Step::Go(_), None) => actions.pick.set(here),
                 (Step::Go(way), Some(pick)) => {
                     if let Some(mark) = plan.0.walk(trace, selected(pick), way, until) {
-                        desk.pick.set(Some(pick_of(mark)));
+                        actions.pick.set(Some(pick_of(mark)));
                     }
                 }
             }

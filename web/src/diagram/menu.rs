@@ -10,7 +10,7 @@ use lightcone_sim::session::{Condition, Session};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop, use_desk};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::diagram::model_menu::models;
 use crate::dom;
 use crate::icons::Sign;
@@ -21,7 +21,7 @@ use crate::parts::pop::Sheet;
 use crate::store::gesture;
 use crate::store::look::LookAction;
 use crate::store::run::{Run, protocol};
-use crate::store::work::{Deed, Work, WorkAction};
+use crate::store::work::{Intervention, Work, WorkAction};
 use crate::top::options::moved;
 use crate::words;
 
@@ -50,16 +50,16 @@ pub struct LaneMenuProps {
 /// A node's menu. All of it happens at the time of its title.
 #[component]
 pub fn LaneMenu(props: &LaneMenuProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = props.node;
     let name = words::name(&props.scenario, node);
     let at_now = use_state_eq(|| false);
     let when = props.when.filter(|_| !*at_now);
     let now = when.map_or(props.now, Key::end_of);
-    let request = use_request(&desk, node, &props.scenario, when);
+    let request = use_request(&actions, node, &props.scenario, when);
     let condition = condition(&*props.run.session(), now, node);
     let act = |sign: Sign, word: &'static str, action: Action| {
-        html! { <key={word}>{ Button::new(sign, word, desk.at_and_close(when, action)).worded().html() }</> }
+        html! { <key={word}>{ Button::new(sign, word, actions.at_and_close(when, action)).worded().html() }</> }
     };
     let life = match condition {
         Condition::Up => vec![
@@ -79,7 +79,7 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
         return html! {
             <Sheet key={node.to_string()} title={name.clone()} name="lane" at={props.at}>
                 <p class="small">{ words::RECORDED }</p>
-                { lane_form(&desk, node, &name, &props.lanes) }
+                { lane_form(&actions, node, &name, &props.lanes) }
             </Sheet>
         };
     }
@@ -95,28 +95,28 @@ pub fn LaneMenu(props: &LaneMenuProps) -> Html {
             <div hidden={when.is_none()}>{ Button::new(Sign::Go, playhead, to_now).worded().class("quiet").html() }</div>
             <div class="menu-life" role="group" aria-label="Crash and recover">
                 { for life }
-                { Button::new(Sign::Later, "For a while…", desk.popping(Some(Pop::Span(node, now.at, while_to, props.at)))).worded().html() }
+                { Button::new(Sign::Later, "For a while…", actions.popping(Some(Pop::Span(node, now.at, while_to, props.at)))).worded().html() }
             </div>
             <div class="menu-life" role="group" aria-label="Links">
-                { isolate(&desk, node, &props.scenario, when) }
-                { Button::new(Sign::Split, "Partition…", desk.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
+                { isolate(&actions, node, &props.scenario, when) }
+                { Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(Some(node), when)))).worded().html() }
             </div>
             { request }
-            { clock_form(&desk, node, (&props.run, now.at), when) }
-            { models(&desk, node, (&props.run, now), when) }
-            <div class="menu-life">{ explore_from(&desk, when) }</div>
-            { lane_form(&desk, node, &name, &props.lanes) }
+            { clock_form(&actions, node, (&props.run, now.at), when) }
+            { models(&actions, node, (&props.run, now), when) }
+            <div class="menu-life">{ explore_from(&actions, when) }</div>
+            { lane_form(&actions, node, &name, &props.lanes) }
         </Sheet>
     }
 }
 
 /// Asks what may ever happen from the time of the title on.
-fn explore_from(desk: &Desk, when: Option<Ns>) -> Html {
+fn explore_from(actions: &Actions, when: Option<Ns>) -> Html {
     let onclick = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |_: MouseEvent| {
-            when.into_iter().for_each(|when| desk.go(Key::end_of(when)));
-            explore_here(&desk);
+            when.into_iter().for_each(|when| actions.go(Key::end_of(when)));
+            explore_here(&actions);
         })
     };
     Button::new(Sign::Eye, "Explore from here…", onclick).worded().hint("can this ever happen?").html()
@@ -140,7 +140,7 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
 #[derive(Clone, PartialEq)]
 pub struct Crash {
     /// Ways to change the stores.
-    pub desk: Desk,
+    pub actions: Actions,
     /// The document at work.
     pub work: UseReducerHandle<Work>,
     /// Lanes in order.
@@ -148,7 +148,7 @@ pub struct Crash {
 }
 
 /// Asks which server to crash, or to recover.
-pub fn crash_list(Crash { desk, work, lanes }: &Crash) -> Html {
+pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
     let session = work.run.session();
     let one = |&node: &NodeId| {
         let action = crash_or_recover(&*session, work.now, node);
@@ -157,7 +157,7 @@ pub fn crash_list(Crash { desk, work, lanes }: &Crash) -> Html {
             _ => (Sign::Cross, "Crash"),
         };
         let label = format!("{word} {}", words::name(&work.scenario, node));
-        html! { <key={node.to_string()}>{ Button::new(sign, label, desk.at_and_close(None, action)).worded().html() }</> }
+        html! { <key={node.to_string()}>{ Button::new(sign, label, actions.at_and_close(None, action)).worded().html() }</> }
     };
     html! {
         <Sheet key="crash" title={format!("Crash at {}", words::clock(work.now.at))} name="crash">
@@ -167,12 +167,12 @@ pub fn crash_list(Crash { desk, work, lanes }: &Crash) -> Html {
 }
 
 /// Cuts one node off from all others, or heals all links.
-fn isolate(desk: &Desk, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
-    let heal = desk.at_and_close(when, Action::Heal { from: None, to: None });
+fn isolate(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
+    let heal = actions.at_and_close(when, Action::Heal { from: None, to: None });
     let cut = gesture::cut_off(scenario, node, None);
     html! {
         <>
-            { Button::new(Sign::Split, "Cut it off", desk.at_and_close(when, cut)).worded().hint("from all other servers").html() }
+            { Button::new(Sign::Split, "Cut it off", actions.at_and_close(when, cut)).worded().hint("from all other servers").html() }
             { Button::new(Sign::Link, "Heal all links", heal).text("Heal all").html() }
         </>
     }
@@ -180,7 +180,7 @@ fn isolate(desk: &Desk, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> 
 
 /// A client's operation, at this server or by this client.
 #[hook]
-fn use_request(desk: &Desk, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
+fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Option<Ns>) -> Html {
     let ops = protocol(&scenario.protocol).map_or(&[][..], |entry| entry.ops);
     let op = use_state_eq(|| ops.first().map(ToString::to_string).unwrap_or_default());
     let clients: Vec<NodeId> = scenario.node_set().iter().filter(|node| node.is_client()).collect();
@@ -193,17 +193,20 @@ fn use_request(desk: &Desk, node: NodeId, scenario: &Scenario, when: Option<Ns>)
         Callback::from(move |event: InputEvent| op.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (desk, op, client, server, name) =
-            (desk.clone(), op.clone(), *client, *server, scenario.protocol.clone());
+        let (actions, op, client, server, name) =
+            (actions.clone(), op.clone(), *client, *server, scenario.protocol.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let (Some(client), Some(entry)) = (client, protocol(&name)) else { return };
             match (entry.check_op)(op.trim()) {
                 Ok(()) => {
-                    desk.pop.set(None);
-                    desk.act(Deed::at(when, Action::Op { client, op: op.trim().to_owned(), node: server }));
+                    actions.pop.set(None);
+                    actions.act(Intervention::at(
+                        when,
+                        Action::Op { client, op: op.trim().to_owned(), node: server },
+                    ));
                 }
-                Err(why) => desk
+                Err(why) => actions
                     .work
                     .dispatch(WorkAction::Complain(format!("“{}” is no operation: {why}.", op.trim()))),
             }
@@ -230,7 +233,7 @@ fn use_request(desk: &Desk, node: NodeId, scenario: &Scenario, when: Option<Ns>)
 }
 
 /// A node's clock: set ahead or back, or running fast or slow.
-fn clock_form(desk: &Desk, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
+fn clock_form(actions: &Actions, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns>) -> Html {
     let session = run.session();
     let offset = |ms: i64| {
         let ahead = ms * 1_000_000;
@@ -241,7 +244,7 @@ fn clock_form(desk: &Desk, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns
     let offsets = [(-500, "−0.5 s"), (0, "true"), (200, "+0.2 s"), (1_000, "+1 s")];
     let drifts = [(-90, "−90 %"), (-30, "−30 %"), (0, "true"), (10, "+10 %"), (40, "+40 %")];
     let button = |(word, action): (&'static str, Action)| {
-        html! { <button key={word} type="button" class="button small-button" onclick={desk.acting(Deed::at(when, action))}>{ word }</button> }
+        html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
     };
     html! {
         <div class="menu-clock">
@@ -254,18 +257,18 @@ fn clock_form(desk: &Desk, node: NodeId, (run, now): (&Run, Ns), when: Option<Ns
 }
 
 /// How a lane is called, and where it stands.
-fn lane_form(desk: &Desk, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {
+fn lane_form(actions: &Actions, node: NodeId, name: &str, lanes: &[NodeId]) -> Html {
     let onchange = {
-        let desk = desk.clone();
-        Callback::from(move |event: Event| desk.act(Deed::Rename(node, dom::value(&event))))
+        let actions = actions.clone();
+        Callback::from(move |event: Event| actions.act(Intervention::Rename(node, dom::value(&event))))
     };
     let place = lanes.iter().position(|&other| other == node).unwrap_or(0);
-    let order = |by: isize| desk.looking(LookAction::Order(moved(lanes, place, by)));
+    let order = |by: isize| actions.looking(LookAction::Order(moved(lanes, place, by)));
     let onhide = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |_| {
-            desk.look.dispatch(LookAction::Lane(node, true));
-            desk.pop.set(None);
+            actions.look.dispatch(LookAction::Lane(node, true));
+            actions.pop.set(None);
         })
     };
     html! {

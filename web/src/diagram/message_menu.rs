@@ -6,13 +6,13 @@ use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
-use crate::diagram::model_menu::forge;
+use crate::actions::use_actions;
+use crate::diagram::model_menu::rewrite_rows;
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pop::Sheet;
-use crate::store::work::{Deed, Work};
+use crate::store::work::{Intervention, Work};
 use crate::words;
 
 /// Properties of [`MessageMenu`].
@@ -30,17 +30,21 @@ pub struct MessageMenuProps {
 /// happens just behind its sending.
 #[component]
 pub fn MessageMenu(props: &MessageMenuProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let (id, work) = (props.id, &props.work);
     let session = work.run.session();
     let Some(record) = session.trace().message(id).copied() else { return html! { <span /> } };
     let wrong = use_state_eq(String::new);
     let under_way = record.is_under_way(work.now.instant());
     let does = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         move |action: Action| {
-            desk.pop.set(None);
-            desk.act(if under_way { Deed::Now(action) } else { Deed::At(record.sent.0 + Ns(1), action) });
+            actions.pop.set(None);
+            actions.act(if under_way {
+                Intervention::Now(action)
+            } else {
+                Intervention::At(record.sent.0 + Ns(1), action)
+            });
         }
     };
     let act = |sign: Sign, word: &'static str, action: Action| {
@@ -49,11 +53,11 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
         html! { <key={word}>{ Button::new(sign, word, onclick).worded().html() }</> }
     };
     let onchange = {
-        let (desk, wrong, sent) = (desk.clone(), wrong.setter(), record.sent.0);
+        let (actions, wrong, sent) = (actions.clone(), wrong.setter(), record.sent.0);
         Callback::from(move |event: Event| match words::time(&dom::value(&event)) {
             Ok(at) if at > sent => {
-                desk.pop.set(None);
-                desk.act(Deed::Arrive(id, at));
+                actions.pop.set(None);
+                actions.act(Intervention::Arrive(id, at));
             }
             Ok(_) => wrong.set(format!("It is sent at {sent} and cannot arrive before.")),
             Err(why) => wrong.set(why),
@@ -80,7 +84,7 @@ pub fn MessageMenu(props: &MessageMenuProps) -> Html {
                 { act(Sign::Copy, "Duplicate", Action::Duplicate { message: id }) }
                 { hold }
             </div>
-            { for forge(&*session, id, does.clone()) }
+            { for rewrite_rows(&*session, id, does.clone()) }
         </Sheet>
     }
 }

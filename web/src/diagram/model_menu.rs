@@ -9,19 +9,19 @@ use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::store::run::Run;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 
 /// So many messages tell which numbers a node could lie about.
 const LOOKED_AT: usize = 400;
 
 /// A row of buttons with a name, each of which does one thing at a time or at the playhead.
-fn row(desk: &Desk, when: Option<Ns>, name: &'static str, deeds: Vec<(&'static str, Action)>) -> Html {
+fn row(actions: &Actions, when: Option<Ns>, name: &'static str, deeds: Vec<(&'static str, Action)>) -> Html {
     let id = name.replace(' ', "-");
     let button = |(word, action): (&'static str, Action)| {
-        html! { <button key={word} type="button" class="button small-button" onclick={desk.acting(Deed::at(when, action))}>{ word }</button> }
+        html! { <button key={word} type="button" class="button small-button" onclick={actions.acting(Intervention::at(when, action))}>{ word }</button> }
     };
     html! {
         <>
@@ -48,7 +48,7 @@ struct Change {
 }
 
 /// The rest of a node's menu.
-pub fn models(desk: &Desk, node: NodeId, (run, now): (&Run, Key), when: Option<Ns>) -> Html {
+pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Option<Ns>) -> Html {
     let session = run.session();
     let shown = session.trace().lane(node).map_or(0, |lane| {
         let segment = lane.clock.segment(now.at, now.rank);
@@ -80,12 +80,12 @@ pub fn models(desk: &Desk, node: NodeId, (run, now): (&Run, Key), when: Option<N
         <details class="menu-more" {ontoggle}>
             <summary ~style="padding: 4px 0">{ "Clocks, slowness and lies" }</summary>
             <div class="menu-clock">
-                { row(desk, when, "wall clock", clocks) }
-                { row(desk, when, "it is", rates) }
-                { row(desk, when, "believes ±", bounds) }
-                { for offers(node).into_iter().map(|offer| row(desk, when, offer.name, offer.choices)) }
+                { row(actions, when, "wall clock", clocks) }
+                { row(actions, when, "it is", rates) }
+                { row(actions, when, "believes ±", bounds) }
+                { for offers(node).into_iter().map(|offer| row(actions, when, offer.name, offer.choices)) }
             </div>
-            { for numbers(&*session, node).into_iter().map(|(field, value)| lie(desk, node, when, field, value)) }
+            { for numbers(&*session, node).into_iter().map(|(field, value)| lie(actions, node, when, field, value)) }
         </details>
     }
 }
@@ -115,19 +115,19 @@ fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html 
 }
 
 /// A node says another number from here on, whatever is true.
-fn lie(desk: &Desk, node: NodeId, when: Option<Ns>, field: &'static str, value: i64) -> Html {
-    let desk = desk.clone();
+fn lie(actions: &Actions, node: NodeId, when: Option<Ns>, field: &'static str, value: i64) -> Html {
+    let actions = actions.clone();
     let label = format!("says {field} is");
     number(label, value, move |value| {
         let field = Some(field.to_owned());
         let action =
             Action::Byzantine { node, how: How::Lie, to: None, field, value: Some(value), until: None };
-        desk.act(Deed::at(when, action));
+        actions.act(Intervention::at(when, action));
     })
 }
 
 /// The numbers in a message, each of which can be altered on its way.
-pub fn forge(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clone + 'static) -> Vec<Html> {
+pub fn rewrite_rows(session: &dyn Session, id: MsgId, act: impl Fn(Action) + Clone + 'static) -> Vec<Html> {
     let field = |(name, value): (&'static str, i64)| {
         let act = act.clone();
         number(format!("alter {name}"), value, move |value| {

@@ -6,7 +6,7 @@ use lightcone_diagram::differences::Differences;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::hooks::computing::use_computing;
 use crate::store::pick::Pick;
 use crate::store::work::branches::Branch;
@@ -16,11 +16,11 @@ use crate::store::work::{Work, WorkAction};
 /// long log after a reload, is shown no longer.
 #[hook]
 pub fn use_other(branch: &Branch, work: &UseReducerHandle<Work>) -> UseReducerHandle<Work> {
-    let desk = use_desk();
+    let actions = use_actions();
     let other = use_reducer(|| opened(branch, work).unwrap_or_else(|_| (**work).clone()));
     use_computing(&other);
     use_effect_with((branch.id, branch.scenario.clone(), work.hides()), {
-        let (other, branch, work, desk) = (other.clone(), branch.clone(), work.clone(), desk.clone());
+        let (other, branch, work, actions) = (other.clone(), branch.clone(), work.clone(), actions.clone());
         move |_| {
             if Rc::ptr_eq(&other.scenario, &branch.scenario) && other.quiz == work.hides() {
                 return;
@@ -28,18 +28,19 @@ pub fn use_other(branch: &Branch, work: &UseReducerHandle<Work>) -> UseReducerHa
             match opened(&branch, &work) {
                 Ok(opened) => other.dispatch(WorkAction::Replace(Box::new(opened))),
                 Err(bad) => {
-                    desk.work.dispatch(WorkAction::Beside(None));
-                    desk.work
+                    actions.work.dispatch(WorkAction::Beside(None));
+                    actions
+                        .work
                         .dispatch(WorkAction::Complain(format!("{} cannot be shown: {bad}", branch.name)));
                 }
             }
         }
     });
     use_effect_with(other.scenario.clone(), {
-        let (desk, kept, id) = (desk.clone(), branch.scenario.clone(), branch.id);
+        let (actions, kept, id) = (actions.clone(), branch.scenario.clone(), branch.id);
         move |scenario| {
             if !Rc::ptr_eq(scenario, &kept) {
-                desk.work.dispatch(WorkAction::EditBranch(id, scenario.clone()));
+                actions.work.dispatch(WorkAction::EditBranch(id, scenario.clone()));
             }
         }
     });
@@ -64,7 +65,7 @@ pub fn use_together(
     other: &UseReducerHandle<Work>,
     compared: Option<Compared>,
 ) -> Callback<[Key; 2]> {
-    let desk = use_desk();
+    let actions = use_actions();
     // Where both stand, and by what that was found.
     let both = use_mut_ref(|| ([work.now, other.now], None::<Compared>));
     let across = {
@@ -91,13 +92,13 @@ pub fn use_together(
     });
     let before = use_mut_ref(|| other.now);
     use_effect_with(other.now, {
-        let (desk, both) = (desk.clone(), both.clone());
+        let (actions, both) = (actions.clone(), both.clone());
         move |&now| {
             let has_moved = before.replace(now) != now;
             if has_moved && both.borrow().0[1] != now {
                 let here = across(1, now);
                 both.borrow_mut().0 = [here, now];
-                desk.go(here);
+                actions.go(here);
             }
         }
     });
@@ -105,7 +106,7 @@ pub fn use_together(
     Callback::from(move |at: [Key; 2]| {
         both.borrow_mut().0 = at;
         other.dispatch(WorkAction::Go(at[1]));
-        desk.go(at[0]);
+        actions.go(at[0]);
     })
 }
 
@@ -125,7 +126,7 @@ pub struct Elsewhere {
     /// The branch, as a document of its own.
     pub work: UseReducerHandle<Work>,
     /// Ways to change that document, and what is picked in it.
-    pub desk: Desk,
+    pub actions: Actions,
     /// What is looked into.
     pub pick: Pick,
 }
@@ -135,7 +136,7 @@ pub struct Elsewhere {
 pub fn use_theirs(
     pick: Option<Pick>,
     name: &str,
-    desk: &Desk,
+    actions: &Actions,
     other: &UseReducerHandle<Work>,
     tell: &Callback<Option<Elsewhere>>,
 ) -> UseStateHandle<Option<Pick>> {
@@ -151,7 +152,7 @@ pub fn use_theirs(
     let elsewhere = theirs.filter(|pick| pick.exists(other.run.session().trace())).map(|pick| Elsewhere {
         name: name.to_owned().into(),
         work: other.clone(),
-        desk: Desk { work: other.dispatcher(), pick: theirs.setter(), ..desk.clone() },
+        actions: Actions { work: other.dispatcher(), pick: theirs.setter(), ..actions.clone() },
         pick,
     });
     use_effect_with(elsewhere, {

@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::diagram::click::{Click, NEAR, click_on, clicked, place};
 use crate::diagram::drag::{Ground, use_drag};
 use crate::diagram::fit::fitting;
@@ -23,7 +23,7 @@ use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::hooks::measure::use_size;
 use crate::lazy;
 use crate::panels::branches::compared;
-use crate::store::look::{Look, LookAction, Sight};
+use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::store::work::Work;
@@ -88,13 +88,13 @@ impl Runs {
 
 #[component]
 fn Over(props: &OverProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
     let (work, look) = (&props.work, &props.look);
     let other = use_other(&props.branch, work);
     use_together(work, &other, None);
-    let theirs = use_theirs(props.pick, &props.branch.name, &desk, &other, &props.onelsewhere);
+    let theirs = use_theirs(props.pick, &props.branch.name, &actions, &other, &props.onelsewhere);
     let runs = Runs { work: work.run.clone(), other: other.run.clone(), names: names(props) };
     let view = view(props);
     let flow = view.flow;
@@ -107,9 +107,9 @@ fn Over(props: &OverProps) -> Html {
     let opens = (look.opens.from, look.replaced);
     let playing =
         Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady: false };
-    let window = use_scroll(&node, plan.clone(), flow, playing, desk.look.clone());
-    use_fit(props, &runs, size.zip(Some(*natural)), &view, &desk);
-    let drag = use_drag(&node, Ground::of(work, plan.clone(), &desk));
+    let window = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    use_fit(props, &runs, size.zip(Some(*natural)), &view, &actions);
+    let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
     let onpointerdown = {
         let (drag, run) = (drag.onpointerdown.clone(), work.run.clone());
         // Of two runs at once nothing is pulled but the playhead.
@@ -120,19 +120,19 @@ fn Over(props: &OverProps) -> Html {
         })
     };
     let onclick = {
-        let (desk, both, runs) = (desk.clone(), both.clone(), runs.clone());
+        let (actions, both, runs) = (actions.clone(), both.clone(), runs.clone());
         let (node, theirs, drag) = (node.clone(), theirs.setter(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(both) = both.as_ref().filter(|_| !drag.has_moved()) else { return };
             let (side, click) = runs.read(|two| meaning(two, &both.0, &node, &event));
             match (side, click) {
                 (Side::Second, Click::Pick(pick)) => {
-                    desk.pick.set(None);
+                    actions.pick.set(None);
                     theirs.set(pick);
                 }
                 (_, click) => {
                     theirs.set(None);
-                    clicked(&desk, click, &event);
+                    clicked(&actions, click, &event);
                 }
             }
         })
@@ -142,7 +142,7 @@ fn Over(props: &OverProps) -> Html {
     let frame = Frame { selected: pick.map(selected), window, ..Frame::at(work.now) };
     let tools = Toolbar {
         search: Html::default(),
-        sights: sights(&desk, Sight::SpaceTime, &*work.run.session()),
+        sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
         scale: look.view.scale,
         labels: look.view.labels,
         options_open: props.options_open,
@@ -163,7 +163,7 @@ fn Over(props: &OverProps) -> Html {
                 let words = mark.map(|mark| both.0.tell(two, side, mark, until)).unwrap_or_default();
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
-            let onstep = steps(&desk, (&runs, both), (side, pick), work, theirs.setter());
+            let onstep = steps(&actions, (&runs, both), (side, pick), work, theirs.setter());
             html! { <Spoken {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
         }
         None => html! { <span /> },
@@ -172,8 +172,8 @@ fn Over(props: &OverProps) -> Html {
     style::adopt(CSS);
     html! {
         <section class="pane over-pane" aria-label="Two branches over one another" data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
-            { toolbar(&desk, tools) }
-            <header class="over-head">{ legend }{ compared(&desk, Some(true), props.branch.id, &props.branch.name) }</header>
+            { toolbar(&actions, tools) }
+            <header class="over-head">{ legend }{ compared(&actions, Some(true), props.branch.id, &props.branch.name) }</header>
             <div ref={scroller} tabindex="0" role="application" aria-label="Marks of both branches" aria-description={HOW} class={classes!("scroll", if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {onpointerdown}
                 onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ told }</div>
@@ -185,13 +185,13 @@ fn Over(props: &OverProps) -> Html {
 
 /// What keys do: from mark to mark, in the branch that one is in, and from lane to lane and side to side.
 fn steps(
-    desk: &Desk,
+    actions: &Actions,
     (runs, both): (&Runs, &Both),
     (side, pick): (Side, Option<Pick>),
     work: &Work,
     theirs: UseStateSetter<Option<Pick>>,
 ) -> Callback<Step> {
-    let (desk, runs, both) = (desk.clone(), runs.clone(), both.clone());
+    let (actions, runs, both) = (actions.clone(), runs.clone(), both.clone());
     let (now, until) = (work.now, told_until(work));
     Callback::from(move |step: Step| {
         let went = runs.read(|two| {
@@ -212,15 +212,15 @@ fn steps(
                 let pop = pick
                     .filter(|_| side != Side::Second)
                     .and_then(|pick| menu_of(&both.0.plan(), runs.work.session().trace(), pick, now));
-                desk.pop.set(pop);
+                actions.pop.set(pop);
             }
             (_, Some((Side::Second, pick))) => {
-                desk.pick.set(None);
+                actions.pick.set(None);
                 theirs.set(Some(pick));
             }
             (_, Some((_, pick))) => {
                 theirs.set(None);
-                desk.pick.set(Some(pick));
+                actions.pick.set(Some(pick));
             }
             _ => {}
         }
@@ -253,10 +253,10 @@ fn use_both(runs: &Runs, view: &View, space: Option<Space>) -> Option<Both> {
 
 /// Keeps all so far in sight while the person wants it so, as the diagram of one run does.
 #[hook]
-fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view: &View, desk: &Desk) {
+fn use_fit(props: &OverProps, runs: &Runs, room: Option<((f64, f64), f64)>, view: &View, actions: &Actions) {
     let fits = props.look.fitted.is_some();
     let runs = runs.clone();
-    let (now, look) = (props.work.now, desk.look.clone());
+    let (now, look) = (props.work.now, actions.look.clone());
     use_effect_with((fits, room, view.clone(), props.work.number), move |(fits, room, view, _)| {
         let (true, Some((size, natural))) = (*fits, *room) else { return };
         let (zoom, fits) = fitting(|factor| {

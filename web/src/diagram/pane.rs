@@ -16,7 +16,7 @@ use lightcone_sim::time::Ns;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::diagram::beside::Lit;
 use crate::diagram::click::{Click, clicked, meaning};
 use crate::diagram::drag::{Drag, Ground, use_drag};
@@ -30,8 +30,8 @@ use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
 use crate::lazy::{self, Lazy};
-use crate::panels::saw::{Chosen, SAW, Saw};
-use crate::store::look::{Look, LookAction, Sight};
+use crate::panels::consistency::{CONSISTENCY, Chosen, Consistency};
+use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::store::work::{Touch, Work, WorkAction};
@@ -144,7 +144,7 @@ impl PartialEq for Plan {
 /// The diagram and its toolbar.
 #[component]
 pub fn Pane(props: &PaneProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
     let work = &props.work;
@@ -158,43 +158,43 @@ pub fn Pane(props: &PaneProps) -> Html {
     let view = if tight { View { lane_gap_px: view.text_px * TIGHT, ..view } } else { view };
     let stretch = use_stretch(work, &view, size, *natural);
     let view = View { stretch, ..view };
-    let told = use_ghosts(view.stamps, &desk);
+    let told = use_ghosts(view.stamps, &actions);
     let plan = use_plan(&work.run, view.clone(), space, told);
     props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
     let fits = props.look.fitted.is_some();
     let opens = (props.look.opens.from, props.look.replaced);
     let steady = props.steady;
     let playing = Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady };
-    let scroll = use_scroll(&node, plan.clone(), flow, playing, desk.look.clone());
-    use_fit(work, fits, size, &view, *natural, &desk);
-    use_shown(&props.look, plan.as_ref(), space, *natural * stretch, &desk);
-    let drag = use_drag(&node, Ground::of(work, plan.clone(), &desk));
+    let scroll = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    use_fit(work, fits, size, &view, *natural, &actions);
+    use_shown(&props.look, plan.as_ref(), space, *natural * stretch, &actions);
+    let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
     let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
     let onclick = {
-        let (desk, run, plan, node, drag) =
-            (desk.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
+        let (actions, run, plan, node, drag) =
+            (actions.clone(), work.run.clone(), plan.clone(), node.clone(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             if let Some(plan) = plan.as_ref().filter(|_| !drag.has_moved()) {
                 // A session that is being read cannot be computed further, so its reader is gone before anything is done.
                 let click = meaning(&*run.session(), &plan.0, &node, &event);
                 match unfolds(&plan.0, &click) {
-                    Some(action) => desk.look.dispatch(action),
-                    None => clicked(&desk, click, &event),
+                    Some(action) => actions.look.dispatch(action),
+                    None => clicked(&actions, click, &event),
                 }
             }
         })
     };
     // Whoever comes near by a double click wants no menu of what was clicked first.
     let ondblclick = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |_: MouseEvent| {
             if overview {
-                desk.pop.set(None);
+                actions.pop.set(None);
             }
         })
     };
     let oncontextmenu = {
-        let (desk, run, plan, node) = (desk.clone(), work.run.clone(), plan.clone(), node.clone());
+        let (actions, run, plan, node) = (actions.clone(), work.run.clone(), plan.clone(), node.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(plan) = plan.as_ref() else { return };
             let click = meaning(&*run.session(), &plan.0, &node, &event);
@@ -204,7 +204,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 _ => return,
             };
             event.prevent_default();
-            clicked(&desk, click, &event);
+            clicked(&actions, click, &event);
         })
     };
     let frame = Frame {
@@ -239,10 +239,10 @@ pub fn Pane(props: &PaneProps) -> Html {
         }
         _ => html! { <span /> },
     };
-    let search = (!props.steady).then(|| field(&desk, work, &props.look.search, props.pick));
+    let search = (!props.steady).then(|| field(&actions, work, &props.look.search, props.pick));
     let tools = Toolbar {
         search: search.unwrap_or_default(),
-        sights: sights(&desk, Sight::SpaceTime, &*work.run.session()),
+        sights: sights(&actions, ViewKind::SpaceTime, &*work.run.session()),
         scale: props.look.view.scale,
         labels: props.look.view.labels,
         options_open: props.options_open,
@@ -257,7 +257,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let stage = match &plan {
         None => html! { <div class="stage" /> },
         Some(plan) if overview => {
-            let ghost = drag.ghost(&plan.0, &*work.run.session(), &work.scenario, work.now);
+            let ghost = drag.preview(&plan.0, &*work.run.session(), &work.scenario, work.now);
             let ghost = html! { <>{ found }{ ghost }</> };
             let with = OverviewProps {
                 plan: plan.clone(),
@@ -271,8 +271,8 @@ pub fn Pane(props: &PaneProps) -> Html {
         }
         Some(plan) => {
             let marks = props.chosen.clone().map(|chosen| {
-                let with = Saw::marks(chosen, plan.clone(), work.now, scroll);
-                html! { <Lazy part={SAW.with(with)} /> }
+                let with = Consistency::marks(chosen, plan.clone(), work.now, scroll);
+                html! { <Lazy part={CONSISTENCY.with(with)} /> }
             });
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
             stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks))
@@ -287,7 +287,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     });
     html! {
         <section class="pane" aria-label={if props.fixed { "Space-time diagram of the other branch" } else { "Space-time diagram" }} data-flow={if flow == Flow::LeftToRight { "across" } else { "down" }}>
-            if !props.fixed { { toolbar(&desk, tools) } }
+            if !props.fixed { { toolbar(&actions, tools) } }
             { plan.as_ref().map(|plan| drag.words(&plan.0, &*work.run.session(), &work.scenario, work.now)).unwrap_or_default() }
             <div ref={node} tabindex="0" role="application" aria-label="Marks of the diagram" aria-description={HOW} {onfocus} {onkeydown} class={classes!("scroll", drag.pull().map(|_| "pulling"), if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {oncontextmenu} {ondblclick}
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
@@ -372,10 +372,10 @@ lazy::chunk! {
 
 /// Whether the clocks that are to stand at events can be told. What is heavy for that is fetched.
 #[hook]
-fn use_ghosts(stamps: Stamps, desk: &Desk) -> bool {
+fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
     let fetched = use_state_eq(|| false);
     use_effect_with(stamps, {
-        let (fetched, work) = (fetched.setter(), desk.work.clone());
+        let (fetched, work) = (fetched.setter(), actions.work.clone());
         move |&stamps| {
             if can_tell(stamps) {
                 return;
@@ -454,7 +454,7 @@ fn stage(
                 <desc>{ &scene.desc }</desc>
                 { for scene.layers.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
                 <g key="chosen">{ marks }</g>
-                <g key="drag" class="layer-drag">{ drag.ghost(layout, session, session.scenario(), frame.now) }</g>
+                <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), frame.now) }</g>
             </svg>
         </div>
     }

@@ -7,12 +7,12 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pop::Sheet;
-use crate::store::work::{Deed, Fault};
+use crate::store::work::{Fault, Intervention};
 use crate::words;
 
 /// Properties of [`SpanMenu`].
@@ -33,7 +33,7 @@ pub struct SpanMenuProps {
 /// Two times that can be written more exactly than a hand draws them, and what may happen between them.
 #[component]
 pub fn SpanMenu(props: &SpanMenuProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let (from, to) = (use_state_eq(|| props.from.to_string()), use_state_eq(|| props.to.to_string()));
     let span = read(&from, &to);
     let field = |name: &'static str, text: &UseStateHandle<String>| {
@@ -44,11 +44,11 @@ pub fn SpanMenu(props: &SpanMenuProps) -> Html {
         }
     };
     let choice = |sign: Sign, word: &'static str, fault: Fault| {
-        let (desk, node, span) = (desk.clone(), props.node, span.clone());
+        let (actions, node, span) = (actions.clone(), props.node, span.clone());
         let onclick = Callback::from(move |_| {
             if let Ok((from, to)) = span {
-                desk.pop.set(None);
-                desk.act(Deed::Span(node, fault, from, to));
+                actions.pop.set(None);
+                actions.act(Intervention::Span(node, fault, from, to));
             }
         });
         html! { <key={word}>{ Button::new(sign, word, onclick).worded().disabled(read(&from, &to).is_err()).html() }</> }

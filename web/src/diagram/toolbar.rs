@@ -3,7 +3,7 @@
 use lightcone_diagram::{Labels, TimeScale};
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
@@ -33,14 +33,14 @@ pub struct Toolbar {
 }
 
 /// The toolbar of the diagram.
-pub fn toolbar(desk: &Desk, shown: Toolbar) -> Html {
+pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
     let scale = match shown.scale {
         TimeScale::True => "true",
         TimeScale::Warped => "warped",
         TimeScale::Logical => "logical",
     };
     let onscale = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |value: String| {
             look.dispatch(LookAction::Scale(match value.as_str() {
                 "true" => TimeScale::True,
@@ -54,16 +54,16 @@ pub fn toolbar(desk: &Desk, shown: Toolbar) -> Html {
         <div class="toolbar" role="toolbar" aria-label="Diagram">
             { shown.sights }
             <PickList label="Time" choices={same(["true", "warped", "logical"])} value={scale} onpick={onscale} name="scale" />
-            { labels(desk, shown.labels) }
-            { more(desk, shown.options_open) }
+            { labels(actions, shown.labels) }
+            { more(actions, shown.options_open) }
             { shown.search }
-            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit can have changed", desk.working(WorkAction::Trace))
+            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit can have changed", actions.working(WorkAction::Trace))
                 .text("What changed").hint("w").class("quiet").pressed(shown.changed == Some(true)).html() }</span>
             <span class={classes!("small", if shown.overview { "unseen" } else { "cramped" })} role="status" hidden={!shown.cramped && !shown.overview}>{ far }</span>
             <span class="zoom" role="group" aria-label="Zoom">
-                { Button::new(Sign::Minus, "Zoom out", desk.looking(LookAction::Nearer(false))).hint("[").class("quiet").html() }
-                { Button::new(Sign::Plus, "Zoom in", desk.looking(LookAction::Nearer(true))).hint("]").class("quiet").html() }
-                { Button::new(Sign::Fit, if shown.fits { "Fit no longer: back to the size before" } else { "Fit all so far into the window" }, desk.looking(LookAction::Fit))
+                { Button::new(Sign::Minus, "Zoom out", actions.looking(LookAction::Nearer(false))).hint("[").class("quiet").html() }
+                { Button::new(Sign::Plus, "Zoom in", actions.looking(LookAction::Nearer(true))).hint("]").class("quiet").html() }
+                { Button::new(Sign::Fit, if shown.fits { "Fit no longer: back to the size before" } else { "Fit all so far into the window" }, actions.looking(LookAction::Fit))
                     .text("Fit").hint("f").class("quiet").pressed(shown.fits).html() }
             </span>
         </div>
@@ -83,14 +83,14 @@ fn same(words: [&'static str; 3]) -> Vec<(AttrValue, AttrValue)> {
 }
 
 /// What stands on messages.
-pub fn labels(desk: &Desk, shown: Labels) -> Html {
+pub fn labels(actions: &Actions, shown: Labels) -> Html {
     let value = match shown {
         Labels::None => "none",
         Labels::Kinds => "kinds",
         Labels::Full => "full",
     };
     let onpick = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |value: String| {
             look.dispatch(LookAction::Labels(match value.as_str() {
                 "none" => Labels::None,
@@ -103,7 +103,8 @@ pub fn labels(desk: &Desk, shown: Labels) -> Html {
 }
 
 /// More options of a diagram.
-pub fn more(desk: &Desk, open: bool) -> Html {
-    let button = Button::new(Sign::Sliders, "Diagram options", desk.popping((!open).then_some(Pop::Options)));
+pub fn more(actions: &Actions, open: bool) -> Html {
+    let button =
+        Button::new(Sign::Sliders, "Diagram options", actions.popping((!open).then_some(Pop::Options)));
     html! { <span data-pops="">{ button.text("More").class("quiet").expanded(open).html() }</span> }
 }

@@ -13,7 +13,7 @@ use crate::lab::fit::Window;
 use crate::lab::place::Place;
 use crate::lab::text;
 use crate::link;
-use crate::store::look::{Look, Sight};
+use crate::store::look::{Look, ViewKind};
 use crate::store::work::Work;
 
 /// How labs begin among addresses.
@@ -71,7 +71,7 @@ impl Content {
     }
 
     /// How a step is looked at in a frame of this size.
-    pub fn look(&self, step: usize, size: (f64, f64), view: Option<Sight>) -> Look {
+    pub fn look(&self, step: usize, size: (f64, f64), view: Option<ViewKind>) -> Look {
         shaped(Look::from_map(&self.document(step, window(size)).view), view)
     }
 
@@ -81,7 +81,7 @@ impl Content {
         number: u32,
         step: usize,
         size: (f64, f64),
-        view: Option<Sight>,
+        view: Option<ViewKind>,
     ) -> Result<(Work, Look), String> {
         let (mut work, look) = ready(number, &self.document(step, window(size)))?;
         (work.playing, work.gone) = (false, number);
@@ -90,7 +90,7 @@ impl Content {
 }
 
 /// The diagram alone, and as what the address wants it.
-fn shaped(look: Look, view: Option<Sight>) -> Look {
+fn shaped(look: Look, view: Option<ViewKind>) -> Look {
     Look { bare: true, sight: view.unwrap_or(look.sight), ..look }
 }
 

@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use crate::dom;
 use crate::embed::content::Content;
-use crate::embed::message::{Letter, Request, Said};
+use crate::embed::message::{Letter, Notice, Request};
 use crate::embed::options::{Options, Theme};
 use crate::embed::stage::{Ask, Stage};
 use crate::embed::wire::{Wire, use_wire};
@@ -88,7 +88,7 @@ pub fn Frame() -> Html {
         let (wire, ear) = (wire.clone(), ear.clone());
         move |letter: Letter, ()| {
             let Letter { id, of, asked } = letter;
-            let fail = |text: String| wire.say(&Said::Error { text, of: of.clone() }, id.as_ref());
+            let fail = |text: String| wire.say(&Notice::Error { text, of: of.clone() }, id.as_ref());
             // What comes to be shown has these from the beginning.
             let is_kept = matches!(asked, Ok(Request::Theme(..) | Request::Keys(_)));
             let ask = match asked {
@@ -177,7 +177,7 @@ fn use_opening(
             TimeoutFuture::new(0).await;
             let superseded = || last.get() != number;
             let fail = |text: String| {
-                wire.say(&Said::Error { text: text.clone(), of: "load".to_owned() }, id.as_ref());
+                wire.say(&Notice::Error { text: text.clone(), of: "load".to_owned() }, id.as_ref());
                 if !is_here.get() && !superseded() {
                     set.set(Shown::Bad(text));
                 }

@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::TouchEvent;
 use yew::prelude::*;
 
-use crate::embed::message::Said;
+use crate::embed::message::Notice;
 use crate::embed::options::Keys;
 use crate::embed::wire::Wire;
 
@@ -59,9 +59,9 @@ pub fn use_swipes(keys: Keys, wire: &Wire, held: bool) {
 }
 
 /// The arrow key that does the same as a finger that moved so far, if that was a swipe.
-fn swiped(x: f64, y: f64) -> Option<Said> {
+fn swiped(x: f64, y: f64) -> Option<Notice> {
     let key = if x < 0.0 { "ArrowRight" } else { "ArrowLeft" };
-    (x.abs() >= SWIPE_PX && x.abs() > 2.0 * y.abs()).then(|| Said::Key {
+    (x.abs() >= SWIPE_PX && x.abs() > 2.0 * y.abs()).then(|| Notice::Key {
         key: key.to_owned(),
         code: key.to_owned(),
         shift_key: false,

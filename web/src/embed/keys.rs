@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use crate::embed::message::Said;
+use crate::embed::message::Notice;
 use crate::embed::options::Keys;
 use crate::embed::stage::Ask;
 use crate::embed::wire::Wire;
@@ -56,15 +56,15 @@ pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Optio
                 event.prevent_default();
                 obey.emit(ask);
             } else {
-                wire.say(&said(event), None);
+                wire.say(&notice_of(event), None);
             }
         });
         move || drop(down)
     });
 }
 
-fn said(event: &KeyboardEvent) -> Said {
-    Said::Key {
+fn notice_of(event: &KeyboardEvent) -> Notice {
+    Notice::Key {
         key: event.key(),
         code: event.code(),
         shift_key: event.shift_key(),

@@ -28,7 +28,7 @@ pub trait Lesson {
 lazy::chunk! {
     /// Reads a lab, by its id and its text, or says what is wrong with it. The code of the protocols that it names is here.
     pub static LESSON: lesson((String, String)) -> Result<Rc<dyn Lesson>, String> = |(id, text)| {
-        let lab = read(&format!("{id}.md"), text, &code::here()).map_err(|bad| bad.to_string())?;
+        let lab = read(&format!("{id}.md"), text, &code::loaded()).map_err(|bad| bad.to_string())?;
         Ok(Rc::new(lab))
     };
 }

@@ -116,7 +116,7 @@ fn short(text: &str) -> String {
 /// What the frame tells the embedding window.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
-pub enum Said {
+pub enum Notice {
     /// It shows its first picture.
     Ready { step: usize, steps: usize, title: String, version: &'static str },
     /// It has gone to another step, or was asked to go to one.
@@ -142,7 +142,7 @@ pub enum Said {
     Error { text: String, of: String },
 }
 
-impl Said {
+impl Notice {
     /// The message, in answer to what bears this id.
     pub fn message(&self, id: Option<&Value>) -> Value {
         let mut message = json!(self);
@@ -216,7 +216,7 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn an_answer_bears_the_id_of_its_question() {
-        let said = Said::StepChanged { step: 2, steps: 5 };
+        let said = Notice::StepChanged { step: 2, steps: 5 };
         let message = json!({ "lightcone": 1, "type": "stepchanged", "step": 2, "steps": 5 });
         assert_eq!(said.message(None), message);
         assert_eq!(said.message(Some(&json!(7)))["id"], 7);

@@ -1,6 +1,6 @@
 //! What an embedding address asks for beside what is shown.
 
-use crate::store::look::Sight;
+use crate::store::look::ViewKind;
 
 /// The ground that the picture stands on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -85,7 +85,7 @@ pub struct Options {
     /// Its colour, if it is not that of the theme.
     pub ground: Option<String>,
     /// As what the run is shown, whatever its link says.
-    pub view: Option<Sight>,
+    pub view: Option<ViewKind>,
     /// Which keys the frame uses.
     pub keys: Keys,
     /// Whether words stand below the diagram.
@@ -106,7 +106,7 @@ impl Options {
         Options {
             theme: named(&Theme::ALL, &word("theme")).unwrap_or_default(),
             ground: colour(&word("ground")),
-            view: Sight::ALL.into_iter().find(|known| known.name() == sight),
+            view: ViewKind::ALL.into_iter().find(|known| known.name() == sight),
             keys: named(&Keys::ALL, &word("keys")).unwrap_or_default(),
             caption: word("caption") != "0",
             controls: word("controls") != "0",
@@ -145,7 +145,7 @@ mod tests {
     fn what_is_asked_for_is_had() {
         let asked =
             read(&[("theme", "transparent"), ("view", "cluster"), ("keys", "none"), ("controls", "0")]);
-        assert_eq!((asked.theme, asked.view), (Theme::Transparent, Some(Sight::Cluster)));
+        assert_eq!((asked.theme, asked.view), (Theme::Transparent, Some(ViewKind::Cluster)));
         assert_eq!((asked.keys, asked.controls, asked.caption), (Keys::None, false, true));
     }
 

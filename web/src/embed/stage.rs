@@ -10,8 +10,8 @@ use lightcone_sim::time::Ns;
 use serde_json::Value;
 use yew::prelude::*;
 
-use crate::app::popped;
-use crate::desk::{Desk, Opening, Pop};
+use crate::actions::{Actions, Pop};
+use crate::app::overlay;
 use crate::diagram::pane::{Pane, Shown};
 use crate::dom;
 use crate::embed::content::{Content, is_narrow, text_px};
@@ -19,7 +19,7 @@ use crate::embed::figure::figure;
 use crate::embed::frame::{Ear, Opened, window_size};
 use crate::embed::hold::{use_hold, use_swipes};
 use crate::embed::keys::use_frame_keys;
-use crate::embed::message::Said;
+use crate::embed::message::Notice;
 use crate::embed::options::{Keys, Options};
 use crate::embed::row::{Row, row, whole};
 use crate::embed::steps::Steps;
@@ -31,8 +31,9 @@ use crate::hooks::pausing::use_pausing;
 use crate::hooks::player::use_player;
 use crate::lazy::Lazy;
 use crate::lecture::state::Lecture;
-use crate::panels::saw::Chosen;
-use crate::store::look::{Habits, LookAction, Sight};
+use crate::panels::consistency::Chosen;
+use crate::store::look::{LookAction, Preferences, ViewKind};
+use crate::store::opening::Opening;
 use crate::store::work::{Work, WorkAction};
 use crate::top::options::order;
 use crate::views::sights::offered;
@@ -100,17 +101,17 @@ pub fn Stage(props: &Props) -> Html {
     let content = &opened.content;
     let work = use_reducer(|| opened.first.0.clone());
     let look = use_reducer(|| opened.first.1.clone());
-    let habits = use_reducer(Habits::default);
+    let preferences = use_reducer(Preferences::default);
     let lecture = use_reducer(Lecture::default);
     let pick = use_state_eq(|| picked(&opened.first.0, &opened.first.1));
     let pop = use_state_eq(|| None::<Pop>);
     let chosen = use_state_eq(|| None::<Chosen>);
     // Nothing else is opened from within.
     let open = use_callback((), |_: Opening, ()| {});
-    let desk = Desk {
+    let actions = Actions {
         work: work.dispatcher(),
         look: look.dispatcher(),
-        habits: habits.dispatcher(),
+        preferences: preferences.dispatcher(),
         lecture: lecture.dispatcher(),
         pick: pick.setter(),
         pop: pop.setter(),
@@ -120,14 +121,14 @@ pub fn Stage(props: &Props) -> Html {
     // A lab's step; a run's follows from its playhead.
     let told = use_state_eq(|| opened.step);
     let shown = (*use_memo((), |()| Shown::default())).clone();
-    use_player(&work, habits.speed, shown.clone());
+    use_player(&work, preferences.speed, shown.clone());
     use_computing(&work);
-    use_pausing(&desk, &pop);
+    use_pausing(&actions, &pop);
 
     let page = use_node_ref();
     let measured = use_size(&page);
     let size = measured.unwrap_or_else(window_size);
-    use_resized(opened, *told, measured, &desk, options.view);
+    use_resized(opened, *told, measured, &actions, options.view);
 
     let first = opened.first.0.now;
     let until = work.origin.until.max(first.at);
@@ -147,18 +148,18 @@ pub fn Stage(props: &Props) -> Html {
 
     let answers = use_mut_ref(Vec::<Answer>::new);
     let asked = use_state_eq(|| 0_u32);
-    let obey = use_obeying(&desk, opened, (step, &steps), told.setter(), options.view);
+    let obey = use_obeying(&actions, opened, (step, &steps), told.setter(), options.view);
     {
         let (obey, answers, count) = (obey.clone(), answers.clone(), asked.setter());
         let heard = Rc::new(std::cell::Cell::new(*asked));
         let (work, look, wire, words) =
-            (work.clone(), look.clone(), wire.clone(), said(content, *told, &work));
+            (work.clone(), look.clone(), wire.clone(), caption_of(content, *told, &work));
         *props.ear.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
             if ask == Ask::Figure {
                 let caption = Caption { heading: &words.0, text: &words.1 };
-                let too_large = || Said::Error { text: TOO_LARGE.to_owned(), of: "figure".to_owned() };
+                let too_large = || Notice::Error { text: TOO_LARGE.to_owned(), of: "figure".to_owned() };
                 let svg = figure(&work, &look, caption);
-                return wire.say(&svg.map_or_else(too_large, |svg| Said::Figure { svg }), id.as_ref());
+                return wire.say(&svg.map_or_else(too_large, |svg| Notice::Figure { svg }), id.as_ref());
             }
             obey.emit(ask);
             answers.borrow_mut().push((ask, id));
@@ -185,7 +186,7 @@ pub fn Stage(props: &Props) -> Html {
     let (text_px, narrow) = (text_px(size), is_narrow(size));
     let lanes = order(&look, work.run.nodes().iter());
     let sight = offered(look.sight, &*work.run.session());
-    let picture = if sight == Sight::SpaceTime {
+    let picture = if sight == ViewKind::SpaceTime {
         html! {
             <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} options_open={false} dark={props.dark} chosen={(*chosen).clone()} shown={shown.clone()} steady=true />
         }
@@ -209,7 +210,7 @@ pub fn Stage(props: &Props) -> Html {
         place: (step, count),
         playing: work.playing,
         can_undo: work.can_undo(),
-        words: said(content, *told, &work),
+        words: caption_of(content, *told, &work),
         trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options,
     };
@@ -221,18 +222,18 @@ pub fn Stage(props: &Props) -> Html {
     let height = wanted_height(size.0, work.run.nodes().len());
     use_wanting(wire, size.0, height);
     html! {
-        <ContextProvider<Desk> context={desk.clone()}>
+        <ContextProvider<Actions> context={actions.clone()}>
             <div ref={page} {class} ~style={format!("font-size: {text_px}px")} data-step={step.to_string()} data-now={work.now.to_string()}>
                 <main class="main">{ picture }</main>
                 { row(below, &obey, whole) }
-                <div class="popped">{ popped(&desk, (&pop, picked), &work, &look, &habits, &lanes, (Shelf::default(), shown)) }</div>
+                <div class="popped">{ overlay(&actions, (&pop, picked), &work, &look, &preferences, &lanes, (Shelf::default(), shown)) }</div>
             </div>
-        </ContextProvider<Desk>>
+        </ContextProvider<Actions>>
     }
 }
 
 /// A heading and a sentence: what a lab tells, or what has just happened.
-fn said(content: &Content, step: usize, work: &Work) -> (String, AttrValue) {
+fn caption_of(content: &Content, step: usize, work: &Work) -> (String, AttrValue) {
     match content {
         Content::Lab(_, lesson) => {
             let (heading, text) = lesson.words(step);
@@ -256,15 +257,21 @@ fn wanted_height(width: f64, lanes: usize) -> u32 {
 #[hook]
 fn use_wanting(wire: &Wire, width: f64, height: u32) {
     use_effect_with((wire.clone(), width.round() as u32, height), |(wire, width, height)| {
-        wire.say(&Said::Resize { width: *width, height: *height }, None);
+        wire.say(&Notice::Resize { width: *width, height: *height }, None);
     });
 }
 
 /// In a frame of another size a step is looked at anew.
 #[hook]
-fn use_resized(opened: &Rc<Opened>, step: usize, size: Option<(f64, f64)>, desk: &Desk, view: Option<Sight>) {
+fn use_resized(
+    opened: &Rc<Opened>,
+    step: usize,
+    size: Option<(f64, f64)>,
+    actions: &Actions,
+    view: Option<ViewKind>,
+) {
     let before = use_mut_ref(window_size);
-    let (opened, look) = (opened.clone(), desk.look.clone());
+    let (opened, look) = (opened.clone(), actions.look.clone());
     use_effect_with(size, move |size| {
         if let Some(size) = size.filter(|&size| before.replace(size) != size) {
             look.dispatch(LookAction::Replace(Box::new(opened.content.look(step, size, view))));
@@ -297,11 +304,11 @@ const NO_FULL_SCREEN: &str =
 /// Does what keys, buttons and messages ask for.
 #[hook]
 fn use_obeying(
-    desk: &Desk,
+    actions: &Actions,
     opened: &Rc<Opened>,
     stands: (usize, &Rc<Option<Steps>>),
     told: UseStateSetter<usize>,
-    view: Option<Sight>,
+    view: Option<ViewKind>,
 ) -> Callback<Ask> {
     let (step, steps) = stands;
     // Whoever is quick asks for the next step before this one is drawn.
@@ -310,62 +317,65 @@ fn use_obeying(
     let latest = use_mut_ref(|| steps.clone());
     latest.borrow_mut().clone_from(steps);
     let sent = use_mut_ref(|| opened.number);
-    use_callback((desk.clone(), opened.clone()), move |ask: Ask, (desk, opened): &(Desk, Rc<Opened>)| {
-        let here = *heading.borrow();
-        if !matches!(ask, Ask::Tell | Ask::Figure) {
-            desk.work.dispatch(WorkAction::Dismiss);
-        }
-        let to = match ask {
-            Ask::GoTo(step) => step,
-            Ask::Next => here + 1,
-            Ask::Previous => here.saturating_sub(1).max(1),
-            Ask::Play(None) => return desk.work.dispatch(WorkAction::TogglePlay),
-            Ask::Play(Some(true)) => {
-                desk.work.dispatch(WorkAction::Pause);
-                return desk.work.dispatch(WorkAction::TogglePlay);
+    use_callback(
+        (actions.clone(), opened.clone()),
+        move |ask: Ask, (actions, opened): &(Actions, Rc<Opened>)| {
+            let here = *heading.borrow();
+            if !matches!(ask, Ask::Tell | Ask::Figure) {
+                actions.work.dispatch(WorkAction::Dismiss);
             }
-            Ask::Play(Some(false)) => return desk.work.dispatch(WorkAction::Pause),
-            Ask::Undo => return desk.work.dispatch(WorkAction::Undo),
-            Ask::Redo => return desk.work.dispatch(WorkAction::Redo),
-            Ask::FillScreen => {
-                if !dom::full_screen(!dom::fills_screen()) {
-                    desk.work.dispatch(WorkAction::Complain(NO_FULL_SCREEN.to_owned()));
+            let to = match ask {
+                Ask::GoTo(step) => step,
+                Ask::Next => here + 1,
+                Ask::Previous => here.saturating_sub(1).max(1),
+                Ask::Play(None) => return actions.work.dispatch(WorkAction::TogglePlay),
+                Ask::Play(Some(true)) => {
+                    actions.work.dispatch(WorkAction::Pause);
+                    return actions.work.dispatch(WorkAction::TogglePlay);
                 }
-                return;
-            }
-            Ask::Tell | Ask::Figure => return,
-        };
-        desk.pop.set(None);
-        desk.pick.set(None);
-        let steps = latest.borrow().clone();
-        match (&*steps, &opened.content) {
-            (Some(steps), _) => {
-                let (now, more) = steps.stop(to);
-                desk.go(now);
-                (0..more).for_each(|_| desk.work.dispatch(WorkAction::Step));
-                *heading.borrow_mut() = to.min(steps.count());
-            }
-            (None, content @ Content::Lab(_, lesson)) => {
-                let to = to.min(lesson.steps());
-                if ask != Ask::GoTo(to) && to == here {
+                Ask::Play(Some(false)) => return actions.work.dispatch(WorkAction::Pause),
+                Ask::Undo => return actions.work.dispatch(WorkAction::Undo),
+                Ask::Redo => return actions.work.dispatch(WorkAction::Redo),
+                Ask::FillScreen => {
+                    if !dom::full_screen(!dom::fills_screen()) {
+                        actions.work.dispatch(WorkAction::Complain(NO_FULL_SCREEN.to_owned()));
+                    }
                     return;
                 }
-                *heading.borrow_mut() = to;
-                *sent.borrow_mut() += 1;
-                // The lab's own run, whatever was done to it before: that is what its words tell of.
-                match content.open(*sent.borrow(), to - 1, window_size(), view) {
-                    Ok((work, look)) => {
-                        desk.pick.set(picked(&work, &look));
-                        desk.look.dispatch(LookAction::Replace(Box::new(look)));
-                        desk.work.dispatch(WorkAction::Replace(Box::new(work)));
-                        told.set(to - 1);
-                    }
-                    Err(why) => desk.work.dispatch(WorkAction::Complain(why)),
+                Ask::Tell | Ask::Figure => return,
+            };
+            actions.pop.set(None);
+            actions.pick.set(None);
+            let steps = latest.borrow().clone();
+            match (&*steps, &opened.content) {
+                (Some(steps), _) => {
+                    let (now, more) = steps.stop(to);
+                    actions.go(now);
+                    (0..more).for_each(|_| actions.work.dispatch(WorkAction::Step));
+                    *heading.borrow_mut() = to.min(steps.count());
                 }
+                (None, content @ Content::Lab(_, lesson)) => {
+                    let to = to.min(lesson.steps());
+                    if ask != Ask::GoTo(to) && to == here {
+                        return;
+                    }
+                    *heading.borrow_mut() = to;
+                    *sent.borrow_mut() += 1;
+                    // The lab's own run, whatever was done to it before: that is what its words tell of.
+                    match content.open(*sent.borrow(), to - 1, window_size(), view) {
+                        Ok((work, look)) => {
+                            actions.pick.set(picked(&work, &look));
+                            actions.look.dispatch(LookAction::Replace(Box::new(look)));
+                            actions.work.dispatch(WorkAction::Replace(Box::new(work)));
+                            told.set(to - 1);
+                        }
+                        Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
+                    }
+                }
+                (None, Content::Run(_)) => {}
             }
-            (None, Content::Run(_)) => {}
-        }
-    })
+        },
+    )
 }
 
 /// Tells the embedding window that the first picture stands, each change of the step, and what it asked for.
@@ -393,17 +403,17 @@ fn use_telling(
                 match ask {
                     Ask::GoTo(_) | Ask::Next | Ask::Previous => {
                         is_told = true;
-                        wire.say(&Said::StepChanged { step, steps }, id.as_ref());
+                        wire.say(&Notice::StepChanged { step, steps }, id.as_ref());
                     }
                     _ => {
                         let Now { playing, at, .. } = now;
                         let (title, at) = (title.clone(), at.0.to_string());
-                        wire.say(&Said::State { step, steps, title, playing, at }, id.as_ref());
+                        wire.say(&Notice::State { step, steps, title, playing, at }, id.as_ref());
                     }
                 }
             }
             if before.replace((step, steps)) != (step, steps) && !is_told {
-                wire.say(&Said::StepChanged { step, steps }, None);
+                wire.say(&Notice::StepChanged { step, steps }, None);
             }
         }
     });
@@ -413,7 +423,7 @@ fn use_telling(
             let timer = Timeout::new(if stands { 0 } else { HIDDEN_MS }, move || {
                 if !is_ready.replace(true) {
                     let Now { step, steps, .. } = *latest.borrow();
-                    let ready = Said::Ready { step, steps, title, version: env!("CARGO_PKG_VERSION") };
+                    let ready = Notice::Ready { step, steps, title, version: env!("CARGO_PKG_VERSION") };
                     wire.say(&ready, opened.id.as_ref());
                 }
             });

@@ -12,7 +12,7 @@ use web_sys::{MessageEvent, Window};
 use yew::prelude::*;
 
 use crate::dom;
-use crate::embed::message::{FIELDS, LONGEST, Letter, Said, read};
+use crate::embed::message::{FIELDS, LONGEST, Letter, Notice, read};
 
 /// The way to the embedding window, if there is one.
 #[derive(Clone, Debug)]
@@ -49,7 +49,7 @@ impl Wire {
     }
 
     /// Tells the embedding window something, in answer to the message of this id.
-    pub fn say(&self, said: &Said, id: Option<&Value>) {
+    pub fn say(&self, said: &Notice, id: Option<&Value>) {
         let to = self.0.to.borrow();
         if let Some(around) = self.0.around.as_ref().filter(|_| !to.is_empty())
             && let Ok(message) = JSON::parse(&said.message(id).to_string())

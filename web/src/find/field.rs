@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::{FIND, Find};
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::icons::Sign;
 use crate::lazy::Lazy;
@@ -17,9 +17,9 @@ use crate::store::work::Work;
 const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, -word. Enter goes to the next, Shift+Enter to the one before. Key: /";
 
 /// The field, what came of it, and a way to the slowest request.
-pub fn field(desk: &Desk, work: &UseReducerHandle<Work>, search: &Search, pick: Option<Pick>) -> Html {
+pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         move |action| look.dispatch(LookAction::Search(action))
     };
     let oninput = {

@@ -15,7 +15,7 @@ use yew::prelude::*;
 use self::marks::{Marks, MarksProps};
 use self::request::{Request, RequestProps};
 use self::results::{Results, ResultsProps};
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::diagram::pane::Plan;
 use crate::lazy;
 use crate::store::look::LookAction;
@@ -74,16 +74,16 @@ lazy::chunk! {
 }
 
 /// Lights the critical path of a request and comes so near that all of it is in sight.
-pub fn light(desk: &Desk, run: &Run, request: EventId) {
+pub fn light(actions: &Actions, run: &Run, request: EventId) {
     let extent = {
         let session = run.session();
         let path = lightcone_diagram::critical::critical_path(&*session, request);
         path.map(|path| (path.request, path.from, path.to))
     };
     if let Some((request, from, to)) = extent {
-        desk.look.dispatch(LookAction::Search(SearchAction::Light(Some(request))));
-        desk.look.dispatch(LookAction::Show(from, to));
-        desk.go(Key::end_of(to));
+        actions.look.dispatch(LookAction::Search(SearchAction::Light(Some(request))));
+        actions.look.dispatch(LookAction::Show(from, to));
+        actions.go(Key::end_of(to));
     }
 }
 

@@ -7,7 +7,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::store::pick::Pick;
 use crate::store::run::Run;
 use crate::words;
@@ -26,7 +26,7 @@ pub struct RequestProps {
 /// The list.
 #[component]
 pub fn Request(props: &RequestProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let path = use_memo((props.run.clone(), props.request), |(run, request)| {
         critical_path(&*run.session(), *request)
     });
@@ -47,7 +47,7 @@ pub fn Request(props: &RequestProps) -> Html {
         let whose = words::name(session.scenario(), share.event.node);
         let key = format!("{} {:?} {}", share.event, share.message, share.what);
         html! {
-            <li {key}><button type="button" {class} onclick={desk.picking(Some(pick))}>
+            <li {key}><button type="button" {class} onclick={actions.picking(Some(pick))}>
                 <span class="share-what"><b>{ whose }</b>{ " " }{ &share.what }if failed { <em class="violated">{ " failed" }</em> }</span>
                 <span class="share-took">{ brief(share.took) }</span>
                 <span class="share-part">{ percent(share.took, path) }</span>

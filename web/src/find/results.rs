@@ -10,7 +10,7 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use super::light;
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::store::look::LookAction;
@@ -40,13 +40,13 @@ type Outcome = Result<Found, BadQuery>;
 /// How many were found.
 #[component]
 pub fn Results(props: &ResultsProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let (run, text) = (&props.work.run, &props.search.text);
     // A quiz tells nothing of what is to come.
     let until = if props.work.hides() { props.work.now } else { Key::end_of(Ns::NEVER) };
     let outcome = use_outcome(run, until, text);
     use_effect_with(outcome.clone(), {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         move |outcome| {
             let found = (**outcome).clone().ok();
             look.dispatch(LookAction::Search(SearchAction::Find(found)));
@@ -56,10 +56,10 @@ pub fn Results(props: &ResultsProps) -> Html {
         Ok(found) => found.0.clone(),
         Err(_) => Rc::default(),
     };
-    use_steps(&desk, run, &props.search, &found, props.pick);
+    use_steps(&actions, run, &props.search, &found, props.pick);
     let place = place(&*run.session(), &found, props.pick).ok();
     let step = |back| {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |_: MouseEvent| look.dispatch(LookAction::Search(SearchAction::Step(back))))
     };
     match &*outcome {
@@ -109,16 +109,16 @@ fn place(session: &dyn Session, found: &[EventId], pick: Option<Pick>) -> Result
 
 /// Goes to the next event found, or to the one before, each time that is asked for; from the last to the first.
 #[hook]
-fn use_steps(desk: &Desk, run: &Run, search: &Search, found: &Rc<Vec<EventId>>, pick: Option<Pick>) {
+fn use_steps(actions: &Actions, run: &Run, search: &Search, found: &Rc<Vec<EventId>>, pick: Option<Pick>) {
     let ((steps, back), gone) = (search.steps, search.gone);
     use_effect_with((steps, found.clone()), {
-        let (desk, run, lights) =
-            (desk.clone(), run.clone(), ASK_FOR_REQUESTS.iter().any(|ask| search.text.contains(ask)));
+        let (actions, run, lights) =
+            (actions.clone(), run.clone(), ASK_FOR_REQUESTS.iter().any(|ask| search.text.contains(ask)));
         move |(steps, found): &(u32, Rc<Vec<EventId>>)| {
             if *steps == gone || found.is_empty() {
                 return;
             }
-            desk.look.dispatch(LookAction::Search(SearchAction::Gone(*steps)));
+            actions.look.dispatch(LookAction::Search(SearchAction::Gone(*steps)));
             let place = place(&*run.session(), found, pick);
             let next = match (place, back) {
                 (Ok(place), false) => place + 1,
@@ -126,10 +126,10 @@ fn use_steps(desk: &Desk, run: &Run, search: &Search, found: &Rc<Vec<EventId>>, 
                 (Ok(place) | Err(place), true) => place + found.len() - 1,
             };
             let next = found[next % found.len()];
-            desk.pick.set(Some(Pick::Event(next)));
+            actions.pick.set(Some(Pick::Event(next)));
             // Who looks for requests wants to see what they waited for.
             if lights {
-                light(&desk, &run, next);
+                light(&actions, &run, next);
             }
         }
     });

@@ -19,13 +19,13 @@ use wasm_bindgen::JsValue;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::Opening;
 use crate::dom;
 use crate::failure;
 use crate::hooks::media::{STILL, matches};
 use crate::keep;
 use crate::link;
 use crate::store::look::{Look, LookAction};
+use crate::store::opening::Opening;
 use crate::store::pick::Pick;
 use crate::store::run::protocol;
 use crate::store::work::branches::Branches;

@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
-use crate::store::look::Sight;
+use crate::store::look::ViewKind;
 
 /// What a key asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,7 +104,7 @@ pub enum Command {
     /// Crash a node, or recover it.
     Crash,
     /// The run is shown as this.
-    See(Sight),
+    See(ViewKind),
     /// Text before an audience, or not.
     Large,
     /// Link and file.
@@ -184,10 +184,10 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
         ("f", _) => Command::Fit,
         ("B", _) => Command::Branch,
         ("O", _) => Command::Over,
-        ("1", _) => Command::See(Sight::SpaceTime),
-        ("2", _) => Command::See(Sight::Cluster),
-        ("3", _) => Command::See(Sight::Logs),
-        ("4", _) => Command::See(Sight::Table),
+        ("1", _) => Command::See(ViewKind::SpaceTime),
+        ("2", _) => Command::See(ViewKind::Cluster),
+        ("3", _) => Command::See(ViewKind::Logs),
+        ("4", _) => Command::See(ViewKind::Table),
         ("p", _) => Command::Partition,
         ("c", _) => Command::Crash,
         ("t", _) => Command::Large,

@@ -2,18 +2,18 @@
 
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::store::work::WorkAction;
 
 /// Pauses the run when a menu opens that changes it.
 #[hook]
-pub fn use_pausing(desk: &Desk, pop: &Option<Pop>) {
+pub fn use_pausing(actions: &Actions, pop: &Option<Pop>) {
     let changes = matches!(
         pop,
         Some(Pop::Lane(..) | Pop::Span(..) | Pop::Message(..) | Pop::Crash | Pop::Partition(..))
     );
     use_effect_with(changes, {
-        let work = desk.work.clone();
+        let work = actions.work.clone();
         move |&changes| {
             if changes {
                 work.dispatch(WorkAction::Pause);

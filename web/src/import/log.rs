@@ -8,7 +8,7 @@ use lightcone_formats::import::{BadTrace, Recorded};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::{Goes, use_desk};
+use crate::actions::{Goes, use_actions};
 use crate::dom;
 use crate::icons::Sign;
 use crate::import::job::{Heard, How, use_reading};
@@ -43,7 +43,7 @@ pub struct LogProps {
 /// A log that is being opened.
 #[component]
 pub fn Log(props: &LogProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let event = use_state_eq(|| props.how.0.clone());
     let delimiter = use_state_eq(|| props.how.1.clone());
     let chosen = use_state_eq(|| 0_usize);
@@ -96,7 +96,7 @@ pub fn Log(props: &LogProps) -> Html {
                 <span class="small">{ size(&props.files) }</span>
                 <div class="row">
                     { opening.disabled(executions.is_empty() || is_opening).html() }
-                    { Button::new(Sign::Cross, "Back to the run", desk.popping(None)).worded().hint("Esc").html() }
+                    { Button::new(Sign::Cross, "Back to the run", actions.popping(None)).worded().hint("Esc").html() }
                 </div>
             </header>
             <div class="log-form">

@@ -21,13 +21,14 @@ use web_sys::File;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Goes, Opening, use_desk};
+use crate::actions::{Actions, Goes, use_actions};
 use crate::import::kind::{Kind, kind};
 use crate::import::log::{Log, SHOWN};
 use crate::import::pieces::{Excerpt, Pieces, excerpt};
 use crate::import::trace::Trace;
 use crate::lazy::{self, Lazy};
-use crate::panels::saw::{SAW, Saw};
+use crate::panels::consistency::{CONSISTENCY, Consistency};
+use crate::store::opening::Opening;
 use crate::store::work::WorkAction;
 use crate::style;
 
@@ -56,13 +57,13 @@ lazy::chunk! {
 /// Files that are being opened. What cannot be is refused in a sentence, and the page is as it was.
 #[component]
 fn Import(props: &ImportProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let found = use_state_eq(|| None::<(Kind, Excerpt)>);
     use_effect_with(props.files.clone(), {
-        let (desk, set) = (desk.clone(), found.setter());
+        let (actions, set) = (actions.clone(), found.setter());
         let goes = props.goes;
         move |files: &Vec<File>| {
-            desk.work.dispatch(WorkAction::Pause);
+            actions.work.dispatch(WorkAction::Pause);
             set.set(None);
             let is_wanted = Rc::new(Cell::new(true));
             let (files, wanted) = (files.clone(), is_wanted.clone());
@@ -73,14 +74,14 @@ fn Import(props: &ImportProps) -> Html {
                 }
                 match looked {
                     Ok((Kind::Ours | Kind::History, _)) if goes == Goes::Beside => {
-                        desk.pop.set(None);
-                        desk.work.dispatch(WorkAction::Complain(NO_LOG.to_owned()));
+                        actions.pop.set(None);
+                        actions.work.dispatch(WorkAction::Complain(NO_LOG.to_owned()));
                     }
-                    Ok((Kind::Ours, _)) => ours(&desk, &files).await,
+                    Ok((Kind::Ours, _)) => ours(&actions, &files).await,
                     Ok(found) => set.set(Some(found)),
                     Err(why) => {
-                        desk.pop.set(None);
-                        desk.open.emit(Opening::Unreadable(why));
+                        actions.pop.set(None);
+                        actions.open.emit(Opening::Unreadable(why));
                     }
                 }
             });
@@ -94,7 +95,7 @@ fn Import(props: &ImportProps) -> Html {
         }
         Some((Kind::History | Kind::Ours, _)) => match files.first() {
             Some(file) => {
-                html! { <Lazy key="history" part={SAW.with(Saw::file(file.clone(), props.text_px))} /> }
+                html! { <Lazy key="history" part={CONSISTENCY.with(Consistency::file(file.clone(), props.text_px))} /> }
             }
             None => Html::default(),
         },
@@ -121,7 +122,7 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
 }
 
 /// Opens a document of this page. What is far too large is not read.
-async fn ours(desk: &Desk, files: &[File]) {
+async fn ours(actions: &Actions, files: &[File]) {
     let opening = match files.first() {
         Some(file) if file.size() > MAX_FILE as f64 => {
             Opening::Unreadable("it is larger than any scenario".to_owned())
@@ -131,8 +132,8 @@ async fn ours(desk: &Desk, files: &[File]) {
             Err(why) => Opening::Unreadable(why),
         },
     };
-    desk.pop.set(None);
-    desk.open.emit(opening);
+    actions.pop.set(None);
+    actions.open.emit(opening);
 }
 
 async fn all(files: &[File]) -> Result<String, String> {

@@ -9,9 +9,10 @@ use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Goes, Opening, use_desk};
+use crate::actions::{Actions, Goes, use_actions};
 use crate::dom;
 use crate::import::job::{Job, breathe};
+use crate::store::opening::Opening;
 use crate::store::work::WorkAction;
 use crate::words::grouped;
 
@@ -35,7 +36,7 @@ pub fn name_of(execution: &Recorded, place: usize) -> String {
 /// while where it is long. It ends with the component.
 #[hook]
 pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
-    let desk = use_desk();
+    let actions = use_actions();
     let asked = use_state(|| None::<Wanted>);
     let is_opening = asked.is_some();
     use_effect_with(is_opening, {
@@ -43,7 +44,7 @@ pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
         move |_| {
             let job = (*asked)
                 .clone()
-                .map(|wanted| Job::begin(async move { open(&desk, &wanted, &name, goes).await }));
+                .map(|wanted| Job::begin(async move { open(&actions, &wanted, &name, goes).await }));
             move || drop(job)
         }
     });
@@ -55,7 +56,7 @@ pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
 }
 
 /// Opens what was recorded, under the name of its file.
-async fn open(desk: &Desk, wanted: &Wanted, file: &str, goes: Goes) {
+async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
     let Wanted { executions, chosen, second } = wanted;
     let Some(execution) = executions.get(*chosen).or(executions.first()) else { return };
     let opened = read(execution, file).await;
@@ -67,14 +68,14 @@ async fn open(desk: &Desk, wanted: &Wanted, file: &str, goes: Goes) {
     if let Ok(opened) = &opened {
         let _ = chunk::fetch(&opened.scenario).await;
     }
-    desk.pop.set(None);
+    actions.pop.set(None);
     let Opened { scenario, mut notes, view, notable, .. } = match opened {
         Ok(opened) => opened,
-        Err(bad) => return desk.open.emit(Opening::Unreadable(bad.to_string())),
+        Err(bad) => return actions.open.emit(Opening::Unreadable(bad.to_string())),
     };
     if goes == Goes::Beside {
         let name = execution.name.clone().unwrap_or_else(|| file.to_owned());
-        desk.work.dispatch(WorkAction::CompareWith([String::new(), name], Box::new(scenario)));
+        actions.work.dispatch(WorkAction::CompareWith([String::new(), name], Box::new(scenario)));
     } else {
         // All of it has happened, so the playhead stands at its end, or where something happened that is worth seeing first.
         let playhead = Some(Key::end_of(notable.map_or(scenario.until, |(_, to)| to)));
@@ -85,7 +86,7 @@ async fn open(desk: &Desk, wanted: &Wanted, file: &str, goes: Goes) {
         }
         // One reads a log first by who talked to whom.
         document.view.insert("fold_local".to_owned(), true.into());
-        desk.open.emit(match second {
+        actions.open.emit(match second {
             Some((Ok(other), name)) => {
                 notes.extend(other.notes);
                 Opening::Compared(document, Box::new(other.scenario), [name_of(execution, *chosen), name])
@@ -98,7 +99,7 @@ async fn open(desk: &Desk, wanted: &Wanted, file: &str, goes: Goes) {
         });
     }
     if !notes.is_empty() {
-        desk.work.dispatch(WorkAction::Complain(format!("{file}: {}.", notes.join("; "))));
+        actions.work.dispatch(WorkAction::Complain(format!("{file}: {}.", notes.join("; "))));
     }
 }
 

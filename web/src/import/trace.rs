@@ -3,7 +3,7 @@
 use lightcone_formats::import::Kind;
 use yew::prelude::*;
 
-use crate::desk::{Goes, use_desk};
+use crate::actions::{Goes, use_actions};
 use crate::icons::Sign;
 use crate::import::job::{Heard, How, use_reading};
 use crate::import::log::name;
@@ -25,12 +25,12 @@ pub struct TraceProps {
 /// A trace on its way to a run.
 #[component]
 pub fn Trace(props: &TraceProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let heard = use_reading(&props.files, &How::Trace(props.kind), 0);
     let name = name(&props.files);
     let (_, onopen) = use_open(&name, props.goes);
     use_effect_with(heard.clone(), {
-        let (desk, name) = (desk.clone(), name.clone());
+        let (actions, name) = (actions.clone(), name.clone());
         move |heard| match &**heard {
             Heard::Under(_) => {}
             Heard::Read(read) => onopen.emit(Wanted { executions: read.clone(), chosen: 0, second: None }),
@@ -40,8 +40,8 @@ pub fn Trace(props: &TraceProps) -> Html {
                     "{name} could not be opened: {}. Nothing else has changed.",
                     bad.trim_end_matches('.')
                 );
-                desk.pop.set(None);
-                desk.work.dispatch(WorkAction::Complain(text));
+                actions.pop.set(None);
+                actions.work.dispatch(WorkAction::Complain(text));
             }
         }
     });
@@ -53,7 +53,7 @@ pub fn Trace(props: &TraceProps) -> Html {
         <div class="sheet reading" role="dialog" aria-label={format!("Reading {name}")} data-sheet="trace">
             <p role="status">{ if percent < 100 { format!("Reading {name}: {percent} %") } else { format!("Putting {name} in order…") } }</p>
             <progress max="100" value={percent.to_string()} aria-label="Reading" />
-            { Button::new(Sign::Cross, "Cancel", desk.popping(None)).worded().hint("Esc").html() }
+            { Button::new(Sign::Cross, "Cancel", actions.popping(None)).worded().hint("Esc").html() }
         </div>
     }
 }

@@ -7,7 +7,7 @@ use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
 /// All protocols, each with its code as far as that is here.
-pub fn here() -> Vec<ProtocolEntry> {
+pub fn loaded() -> Vec<ProtocolEntry> {
     all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect()
 }
 

@@ -48,7 +48,7 @@ impl Place {
     }
 
     /// Where the address is at this moment.
-    pub fn here() -> Place {
+    pub fn current() -> Place {
         Place::parse(&window().location().hash().unwrap_or_default())
     }
 

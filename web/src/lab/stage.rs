@@ -249,7 +249,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use crate::store::look::{Look, Sight};
+    use crate::store::look::{Look, ViewKind};
 
     fn election() -> Lab {
         read("raft/election", find("raft/election").unwrap(), all()).unwrap()
@@ -268,7 +268,7 @@ mod tests {
     fn a_step_opens_in_the_view_that_it_names() {
         let lab = read("raft/replication", find("raft/replication").unwrap(), all()).unwrap();
         let shown = |step| Look::from_map(&document(&lab, step, None, false, None).view).sight;
-        assert_eq!((shown(0), shown(1)), (Sight::Logs, Sight::SpaceTime));
+        assert_eq!((shown(0), shown(1)), (ViewKind::Logs, ViewKind::SpaceTime));
     }
 
     #[wasm_bindgen_test(unsupported = test)]

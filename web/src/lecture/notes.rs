@@ -13,7 +13,7 @@ use crate::icons::Sign;
 use crate::lazy::{self, Lazy};
 use crate::lecture::channel::{Channel, Order, Slip};
 use crate::parts::button::Button;
-use crate::store::look::{Habits, Shade};
+use crate::store::look::{Preferences, Shade};
 
 /// The number of the page whose notes this window is for, if it is one: `?notes=17`.
 pub fn number() -> Option<u64> {
@@ -60,7 +60,7 @@ fn Notes(props: &NotesProps) -> Html {
     use_ticking(&seconds, &order, slip.is_none());
     use_orders(&order);
     let dark = use_media(DARK);
-    let dark = match Habits::recall().shade {
+    let dark = match Preferences::recall().shade {
         Shade::Auto => dark,
         shade => shade == Shade::Dark,
     };

@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::icons::Sign;
 use crate::lazy;
@@ -30,7 +30,7 @@ use crate::words;
 #[derive(Clone, Properties, PartialEq)]
 pub struct StageProps {
     /// Ways to change the stores.
-    pub desk: Desk,
+    pub actions: Actions,
     /// The document at work.
     pub work: UseReducerHandle<Work>,
     /// How the page stands before an audience.
@@ -54,17 +54,17 @@ lazy::chunk! {
 
 #[component]
 fn Stage(props: &StageProps) -> Html {
-    let StageProps { desk, work, lecture, number, caption, prose, lesson, ask } = props;
+    let StageProps { actions, work, lecture, number, caption, prose, lesson, ask } = props;
     let lecture = *lecture;
-    use_notes(desk, work, lecture, *number, prose);
+    use_notes(actions, work, lecture, *number, prose);
     let trouble = use_trouble(work, lecture.on);
     if !lecture.on {
         return html! { <div hidden=true /> };
     }
     let (events, _) = work.place();
     let end = {
-        let desk = desk.clone();
-        Callback::from(move |_| toggle(&desk, true))
+        let actions = actions.clone();
+        Callback::from(move |_| toggle(&actions, true))
     };
     html! {
         <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
@@ -75,10 +75,10 @@ fn Stage(props: &StageProps) -> Html {
             <p class="caption-place">{ format!("event {events}") }</p>
             // For a hand without keys; who has them needs no more than the caption.
             <div class="row caption-keys" role="group" aria-label="Lecture">
-                { Button::new(Sign::StepBack, "Step back", desk.working(WorkAction::StepBack)).class("quiet").html() }
-                { Button::new(Sign::Step, "Step", desk.working(WorkAction::Step)).class("quiet").html() }
-                { Button::new(Sign::Next, NEXT_HIGHLIGHT, desk.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
-                if let Some(lesson) = lesson { { lessons(desk, lesson) } }
+                { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).class("quiet").html() }
+                { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).class("quiet").html() }
+                { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
+                if let Some(lesson) = lesson { { lessons(actions, lesson) } }
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
             </div>
             { over_all(lecture) }
@@ -87,11 +87,11 @@ fn Stage(props: &StageProps) -> Html {
 }
 
 /// The way to the next story, without leaving the audience.
-fn lessons(desk: &Desk, open: &str) -> Html {
+fn lessons(actions: &Actions, open: &str) -> Html {
     let choices: Vec<(AttrValue, AttrValue)> =
         OFFERED.iter().map(|&(name, title)| (name.into(), title.into())).collect();
-    let desk = desk.clone();
-    let onpick = Callback::from(move |name: String| teach::open(&desk, &name));
+    let actions = actions.clone();
+    let onpick = Callback::from(move |name: String| teach::open(&actions, &name));
     html! { <PickList label="Lesson" labelled={false} {choices} value={open.to_owned()} {onpick} name="lesson" /> }
 }
 
@@ -197,34 +197,34 @@ fn slip(work: &Work, lecture: Lecture, prose: &[String]) -> Slip {
 
 /// Tells the window with notes how things stand, and does what it asks. `number` is theirs alone.
 #[hook]
-fn use_notes(desk: &Desk, work: &Work, lecture: Lecture, number: u64, prose: &[String]) {
-    let obey = use_callback(desk.clone(), |order, desk: &Desk| match order {
+fn use_notes(actions: &Actions, work: &Work, lecture: Lecture, number: u64, prose: &[String]) {
+    let obey = use_callback(actions.clone(), |order, actions: &Actions| match order {
         Order::Tell => {}
-        Order::Step => desk.work.dispatch(WorkAction::Step),
-        Order::StepBack => desk.work.dispatch(WorkAction::StepBack),
-        Order::Highlight(on) => desk.work.dispatch(WorkAction::Highlight(on)),
-        Order::Play => desk.work.dispatch(WorkAction::TogglePlay),
-        Order::ToStart => desk.work.dispatch(WorkAction::ToStart),
-        Order::Black => desk.lecture.dispatch(LectureAction::Black),
+        Order::Step => actions.work.dispatch(WorkAction::Step),
+        Order::StepBack => actions.work.dispatch(WorkAction::StepBack),
+        Order::Highlight(on) => actions.work.dispatch(WorkAction::Highlight(on)),
+        Order::Play => actions.work.dispatch(WorkAction::TogglePlay),
+        Order::ToStart => actions.work.dispatch(WorkAction::ToStart),
+        Order::Black => actions.lecture.dispatch(LectureAction::Black),
     });
     use_channel(number, lecture.notes.then(|| slip(work, lecture, prose)), obey);
 }
 
 /// Opens the window with notes.
-pub fn open_notes(desk: &Desk, number: u64) {
+pub fn open_notes(actions: &Actions, number: u64) {
     if open_window(&dom::page(), number) {
-        desk.lecture.dispatch(LectureAction::Notes);
+        actions.lecture.dispatch(LectureAction::Notes);
     } else {
-        desk.work.dispatch(WorkAction::Complain(NOT_OPENED.to_owned()));
+        actions.work.dispatch(WorkAction::Complain(NOT_OPENED.to_owned()));
     }
 }
 
 /// Begins or ends the lecture, on the whole screen where the browser lets it.
-pub fn toggle(desk: &Desk, on: bool) {
-    desk.work.dispatch(WorkAction::Pause);
-    desk.work.dispatch(WorkAction::Present(!on));
-    desk.pop.set(None);
-    desk.pick.set(None);
-    desk.lecture.dispatch(LectureAction::Toggle);
+pub fn toggle(actions: &Actions, on: bool) {
+    actions.work.dispatch(WorkAction::Pause);
+    actions.work.dispatch(WorkAction::Present(!on));
+    actions.pop.set(None);
+    actions.pick.set(None);
+    actions.lecture.dispatch(LectureAction::Toggle);
     dom::full_screen(!on);
 }

@@ -4,20 +4,23 @@ use lightcone_sim::recorded::is_recorded;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Goes};
+use crate::actions::{Actions, Goes};
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
-use crate::store::look::HabitsAction;
+use crate::store::look::PreferencesAction;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
 /// The buttons that begin a branch, or show the run before the last edit beside this one.
-pub fn begin(desk: &Desk, can_undo: bool) -> Html {
-    let before =
-        Button::new(Sign::Eye, "Compare with before the last edit", desk.working(WorkAction::CompareBefore));
-    let begin = Button::new(Sign::Branch, "Branch here", desk.working(WorkAction::Branch));
+pub fn begin(actions: &Actions, can_undo: bool) -> Html {
+    let before = Button::new(
+        Sign::Eye,
+        "Compare with before the last edit",
+        actions.working(WorkAction::CompareBefore),
+    );
+    let begin = Button::new(Sign::Branch, "Branch here", actions.working(WorkAction::Branch));
     html! {
         <>
             <span hidden={!can_undo}>{ before.text("Before").hint("W").class("quiet").html() }</span>
@@ -27,22 +30,22 @@ pub fn begin(desk: &Desk, can_undo: bool) -> Html {
 }
 
 /// The way to open a second log beside the first.
-pub fn second_log(desk: &Desk) -> Html {
-    let desk = desk.clone();
-    let onfiles = Callback::from(move |files: Option<FileList>| desk.take(files, Goes::Beside));
+pub fn second_log(actions: &Actions) -> Html {
+    let actions = actions.clone();
+    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Beside));
     html! { <FileField label="Compare with a log…" {onfiles} /> }
 }
 
 /// The tools of a comparison: how the two are drawn, the way over to the other, and the end of it.
 /// `over` says whether they lie over one another; `None`: they cannot.
-pub fn compared(desk: &Desk, over: Option<bool>, id: u32, name: &str) -> Html {
-    let close = Button::new(Sign::Cross, "Compare no longer", desk.working(WorkAction::Beside(None)));
-    let go = Button::new(Sign::Go, format!("Go to {name}"), desk.working(WorkAction::Switch(id)));
+pub fn compared(actions: &Actions, over: Option<bool>, id: u32, name: &str) -> Html {
+    let close = Button::new(Sign::Cross, "Compare no longer", actions.working(WorkAction::Beside(None)));
+    let go = Button::new(Sign::Go, format!("Go to {name}"), actions.working(WorkAction::Switch(id)));
     let as_ = |word: &'static str, is_over: bool| {
         let pressed = if Some(is_over) == over { "true" } else { "false" };
         html! {
             <button type="button" class="sight" aria-pressed={pressed} title={format!("{word} (O)")}
-                onclick={desk.habit(HabitsAction::Over(is_over))}>{ word }</button>
+                onclick={actions.preferring(PreferencesAction::Over(is_over))}>{ word }</button>
         }
     };
     html! {
@@ -55,13 +58,13 @@ pub fn compared(desk: &Desk, over: Option<bool>, id: u32, name: &str) -> Html {
 }
 
 /// The tree.
-pub fn branches(desk: &Desk, work: &Work) -> Html {
+pub fn branches(actions: &Actions, work: &Work) -> Html {
     let all = &work.branches;
     let row = |(depth, branch): (usize, &Branch)| {
         let (id, at_work) = (branch.id, branch.id == all.current);
         let is_beside = all.beside == Some(id);
         let onchange = {
-            let work = desk.work.clone();
+            let work = actions.work.clone();
             Callback::from(move |event: Event| {
                 work.dispatch(WorkAction::RenameBranch(id, dom::value(&event)))
             })
@@ -73,9 +76,9 @@ pub fn branches(desk: &Desk, work: &Work) -> Html {
                 if at_work {
                     <span class="small">{ "at work" }</span>
                 } else {
-                    { Button::new(Sign::Go, format!("Go to {}", branch.name), desk.working(WorkAction::Switch(id))).text("Go").class("quiet").html() }
-                    { Button::new(Sign::Eye, format!("Compare with {}", branch.name), desk.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
-                    { Button::new(Sign::Cross, format!("Take out {}", branch.name), desk.working(WorkAction::DropBranch(id))).class("quiet").html() }
+                    { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(WorkAction::Switch(id))).text("Go").class("quiet").html() }
+                    { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
+                    { Button::new(Sign::Cross, format!("Take out {}", branch.name), actions.working(WorkAction::DropBranch(id))).class("quiet").html() }
                 }
             </li>
         }

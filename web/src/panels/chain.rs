@@ -6,7 +6,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Cause;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::store::pick::Pick;
 use crate::words;
 
@@ -23,7 +23,7 @@ pub fn cause(session: &dyn Session, id: EventId) -> Option<EventId> {
 }
 
 /// The chain of causes, folded until it is asked for.
-pub fn chain(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: EventId) -> Html {
+pub fn chain(actions: &Actions, session: &dyn Session, scenario: &Scenario, id: EventId) -> Html {
     let trace = session.trace();
     let causes: Vec<EventId> =
         std::iter::successors(cause(session, id), |&id| cause(session, id)).take(LONGEST + 1).collect();
@@ -31,7 +31,7 @@ pub fn chain(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: EventI
     let row = |&id: &EventId| {
         let at = trace.event(id).map(|event| words::moment(trace, event.at())).unwrap_or_default();
         html! {
-            <li key={id.to_string()}><button type="button" class="effect-row" onclick={desk.picking(Some(Pick::Event(id)))}><span>{ format!("because {}", words::event(session, id)) }</span><span class="fate">{ at }</span></button></li>
+            <li key={id.to_string()}><button type="button" class="effect-row" onclick={actions.picking(Some(Pick::Event(id)))}><span>{ format!("because {}", words::event(session, id)) }</span><span class="fate">{ at }</span></button></li>
         }
     };
     let root = if causes.len() > LONGEST {

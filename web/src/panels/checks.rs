@@ -6,7 +6,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::icons::{Sign, icon};
 use crate::panels::event::going;
 use crate::parts::button::Button;
@@ -26,7 +26,7 @@ fn first_violation<'a>(session: &'a dyn Session, monitor: &str, now: Key) -> Opt
 }
 
 /// The invariants. What breaks after the playhead has not broken yet.
-pub fn checks(desk: &Desk, session: &dyn Session, now: Key) -> Html {
+pub fn checks(actions: &Actions, session: &dyn Session, now: Key) -> Html {
     let row = |monitor: &'static str| {
         let violation = first_violation(session, monitor, now);
         let (sign, word, class) = match violation {
@@ -37,7 +37,7 @@ pub fn checks(desk: &Desk, session: &dyn Session, now: Key) -> Html {
             <li key={monitor} class={classes!("check", class)} data-monitor={monitor} data-violated={violation.is_some().to_string()}>
                 <div class="check-line">{ icon(sign) }<span>{ monitor }</span><span class="unseen">{ word }</span></div>
                 <div class="check-more" hidden={violation.is_none()}>
-                    { violation.map(|violation| violated(desk, session, violation)).unwrap_or_default() }
+                    { violation.map(|violation| violated(actions, session, violation)).unwrap_or_default() }
                 </div>
             </li>
         }
@@ -45,11 +45,11 @@ pub fn checks(desk: &Desk, session: &dyn Session, now: Key) -> Html {
     html! { <ul class="checks">{ for session.monitors().into_iter().map(row) }</ul> }
 }
 
-fn violated(desk: &Desk, session: &dyn Session, violation: &Violation) -> Html {
+fn violated(actions: &Actions, session: &dyn Session, violation: &Violation) -> Html {
     let trace = session.trace();
     let at = trace.event(violation.event).map(|event| event.key);
     let evidence = |&event: &EventId| {
-        let pick = desk.picking(Some(Pick::Event(event)));
+        let pick = actions.picking(Some(Pick::Event(event)));
         let button = Button::new(Sign::Eye, words::event(session, event), pick).text(event.to_string());
         html! { <key={event.to_string()}>{ button.html() }</> }
     };
@@ -58,7 +58,7 @@ fn violated(desk: &Desk, session: &dyn Session, violation: &Violation) -> Html {
             <p>{ &violation.text }</p>
             <div class="row">
                 { for std::iter::once(&violation.event).chain(&violation.evidence).map(evidence) }
-                { at.map(|at| Button::new(Sign::Go, "Go to where it broke", going(desk, at)).text("Go there").html()).unwrap_or_default() }
+                { at.map(|at| Button::new(Sign::Go, "Go to where it broke", going(actions, at)).text("Go there").html()).unwrap_or_default() }
             </div>
         </div>
     }

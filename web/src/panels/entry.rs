@@ -8,9 +8,9 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::dom;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::words;
 
 /// Properties of [`Editor`].
@@ -32,14 +32,14 @@ struct Value {
 /// Changes one entry. A value counts when it is left or Enter is pressed.
 #[component]
 pub fn Editor(props: &EditorProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let wrong = use_state_eq(String::new);
     let row = |value: Value| {
-        let (entry, wrong, desk) = (props.entry.clone(), wrong.clone(), desk.clone());
+        let (entry, wrong, actions) = (props.entry.clone(), wrong.clone(), actions.clone());
         let onchange = Callback::from(move |event: Event| match (value.put)(&entry, &dom::value(&event)) {
             Ok(changed) => {
                 wrong.set(String::new());
-                desk.act(Deed::Change(changed));
+                actions.act(Intervention::Change(changed));
             }
             Err(why) => wrong.set(why),
         });

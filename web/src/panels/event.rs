@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventRecord, FateKind, Trace};
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::dom;
 use crate::find;
 use crate::icons::Sign;
@@ -22,7 +22,7 @@ use crate::panels::message::message;
 use crate::parts::button::Button;
 use crate::store::pick::Pick;
 use crate::store::run::Run;
-use crate::store::work::{Deed, Work, WorkAction};
+use crate::store::work::{Intervention, Work, WorkAction};
 use crate::style;
 use crate::words;
 
@@ -30,7 +30,7 @@ use crate::words;
 #[derive(Clone, PartialEq)]
 pub struct LookProps {
     /// Ways to change the document.
-    pub desk: Desk,
+    pub actions: Actions,
     /// The document.
     pub work: UseReducerHandle<Work>,
     /// What is looked into.
@@ -42,10 +42,10 @@ const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/event.css"));
 
 lazy::chunk! {
     /// What is looked into.
-    pub static LOOK: look(LookProps) = |props| look(&props.desk, &props.work, props.pick);
+    pub static LOOK: look(LookProps) = |props| look(&props.actions, &props.work, props.pick);
 }
 
-fn look(desk: &Desk, work: &Work, pick: Pick) -> Html {
+fn look(actions: &Actions, work: &Work, pick: Pick) -> Html {
     style::adopt(CSS);
     let gone = html! { <p class="small">{ "It does not exist in this run any more." }</p> };
     if !pick.exists(work.run.session().trace()) {
@@ -57,7 +57,7 @@ fn look(desk: &Desk, work: &Work, pick: Pick) -> Html {
         <div class="look" data-pick={match pick { Pick::Event(id) => id.to_string(), Pick::Message(id) => id.to_string() }}>
             { match pick {
                 Pick::Event(id) => html! { <Event key="event" {id} run={work.run.clone()} scenario={work.scenario.clone()} {told} /> },
-                Pick::Message(id) => message(desk, work, id),
+                Pick::Message(id) => message(actions, work, id),
             } }
         </div>
     }
@@ -75,10 +75,10 @@ struct EventProps {
 
 #[component]
 fn Event(props: &EventProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let id = props.id;
     let crashing = use_state_eq(|| false);
-    let notes = use_notes(&desk, &props.run, &props.scenario, id);
+    let notes = use_notes(&actions, &props.run, &props.scenario, id);
     let session = props.run.session();
     let trace = session.trace();
     let Some(event) = trace.event(id).copied() else { return html! { <div /> } };
@@ -94,16 +94,16 @@ fn Event(props: &EventProps) -> Html {
             <p class="clocks">{ clocks(trace, &props.scenario, id, &event) }</p>
             <p hidden={told.sentence.is_empty()}>{ &told.sentence }</p>
             <ul class="why" hidden={told.notes.is_empty()} aria-label="Why">{ for told.notes.iter().map(note) }</ul>
-            { span(&desk, &props.run, id) }
+            { span(&actions, &props.run, id) }
             if session.words(id).is_none() {
-                { effects(&desk, id, &event, &told, &crashing) }
+                { effects(&actions, id, &event, &told, &crashing) }
             }
             <div class="row">
-                { Button::new(Sign::Go, "Go here", going(&desk, event.key)).worded().hint("g").html() }
-                { cause(&desk, &*session, id, &event) }
+                { Button::new(Sign::Go, "Go here", going(&actions, event.key)).worded().hint("g").html() }
+                { cause(&actions, &*session, id, &event) }
             </div>
-            { chain(&desk, &*session, &props.scenario, id) }
-            { consequences(&desk, &*session, &props.scenario, id, props.told) }
+            { chain(&actions, &*session, &props.scenario, id) }
+            { consequences(&actions, &*session, &props.scenario, id, props.told) }
             { notes }
         </div>
     }
@@ -124,11 +124,11 @@ fn title(title: &str) -> Html {
 }
 
 /// What a log tells of an event beside its words, and ways to the critical path of what begins here.
-fn span(desk: &Desk, run: &Run, id: EventId) -> Html {
+fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
     let session = run.session();
     let light = |sign, label: &'static str, request: EventId| {
-        let (desk, run) = (desk.clone(), run.clone());
-        let onclick = Callback::from(move |_: MouseEvent| find::light(&desk, &run, request));
+        let (actions, run) = (actions.clone(), run.clone());
+        let onclick = Callback::from(move |_: MouseEvent| find::light(&actions, &run, request));
         Button::new(sign, label, onclick).worded().html()
     };
     let request = request_of(&*session, id).filter(|&request| request != id);
@@ -149,9 +149,9 @@ fn span(desk: &Desk, run: &Run, id: EventId) -> Html {
 }
 
 /// A callback that moves the playhead.
-pub fn going(desk: &Desk, now: Key) -> Callback<MouseEvent> {
-    let desk = desk.clone();
-    Callback::from(move |_| desk.go(now))
+pub fn going(actions: &Actions, now: Key) -> Callback<MouseEvent> {
+    let actions = actions.clone();
+    Callback::from(move |_| actions.go(now))
 }
 
 fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) -> String {
@@ -185,10 +185,10 @@ fn clocks(trace: &Trace, scenario: &Scenario, id: EventId, event: &EventRecord) 
     line
 }
 
-fn cause(desk: &Desk, session: &dyn Session, id: EventId, event: &EventRecord) -> Html {
+fn cause(actions: &Actions, session: &dyn Session, id: EventId, event: &EventRecord) -> Html {
     let message = match event.cause {
         Cause::Message(message) => {
-            let pick = desk.picking(Some(Pick::Message(message)));
+            let pick = actions.picking(Some(Pick::Message(message)));
             Button::new(Sign::Link, format!("Message {message}"), pick).text(format!("by {message}")).html()
         }
         _ => html! { <span /> },
@@ -196,7 +196,7 @@ fn cause(desk: &Desk, session: &dyn Session, id: EventId, event: &EventRecord) -
     let cause = match why(session, id) {
         Some(cause) => {
             let label = format!("Its cause: {}", words::event(session, cause));
-            let pick = desk.picking(Some(Pick::Event(cause)));
+            let pick = actions.picking(Some(Pick::Event(cause)));
             Button::new(Sign::StepBack, label, pick)
                 .text(format!("because of {}", words::id(session.scenario(), cause)))
                 .html()
@@ -207,7 +207,13 @@ fn cause(desk: &Desk, session: &dyn Session, id: EventId, event: &EventRecord) -
 }
 
 /// What came of an event: what its messages and timers did.
-fn consequences(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: EventId, told: Key) -> Html {
+fn consequences(
+    actions: &Actions,
+    session: &dyn Session,
+    scenario: &Scenario,
+    id: EventId,
+    told: Key,
+) -> Html {
     let trace = session.trace();
     let copies = trace.lane(id.node).map(|lane| &lane.copies);
     let message = |seq: u32| {
@@ -244,7 +250,7 @@ fn consequences(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: Eve
     });
     let row = |(key, pick, what, fate): (String, Pick, String, String)| {
         html! {
-            <li {key}><button type="button" class="effect-row" onclick={desk.picking(Some(pick))}><span>{ what }</span><span class="fate">{ fate }</span></button></li>
+            <li {key}><button type="button" class="effect-row" onclick={actions.picking(Some(pick))}><span>{ what }</span><span class="fate">{ fate }</span></button></li>
         }
     };
     let rows: Vec<Html> = messages.chain(timers).map(row).collect();
@@ -258,7 +264,7 @@ fn consequences(desk: &Desk, session: &dyn Session, scenario: &Scenario, id: Eve
 
 /// What an event did, in order; the node can be made to crash between any two of these.
 fn effects(
-    desk: &Desk,
+    actions: &Actions,
     id: EventId,
     event: &EventRecord,
     told: &Explained,
@@ -269,10 +275,11 @@ fn effects(
         Callback::from(move |_| choosing.set(!*choosing))
     };
     let crash = |after: usize| {
-        let deed = Deed::At(event.at(), Action::CrashInside { event: id, after: after as u32 });
-        let desk = desk.clone();
+        let intervention =
+            Intervention::At(event.at(), Action::CrashInside { event: id, after: after as u32 });
+        let actions = actions.clone();
         let onclick = Callback::from(move |_| {
-            desk.act(deed.clone());
+            actions.act(intervention.clone());
         });
         let label = if after == 0 {
             "Crash before all of it".to_owned()
@@ -306,7 +313,7 @@ fn effects(
 
 /// Remarks pinned to an event.
 #[hook]
-fn use_notes(desk: &Desk, run: &Run, scenario: &Scenario, id: EventId) -> Html {
+fn use_notes(actions: &Actions, run: &Run, scenario: &Scenario, id: EventId) -> Html {
     let at = run.session().trace().event(id).map_or(Ns::ZERO, |event| event.at());
     let text = use_state_eq(String::new);
     let oninput = {
@@ -314,12 +321,12 @@ fn use_notes(desk: &Desk, run: &Run, scenario: &Scenario, id: EventId) -> Html {
         Callback::from(move |event: InputEvent| text.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (text, work) = (text.clone(), desk.work.clone());
+        let (text, work) = (text.clone(), actions.work.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if !text.trim().is_empty() {
                 let note = Action::Note { event: id, text: text.trim().to_owned() };
-                work.dispatch(WorkAction::Do(Deed::At(at, note)));
+                work.dispatch(WorkAction::Do(Intervention::At(at, note)));
                 text.set(String::new());
             }
         })
@@ -328,7 +335,7 @@ fn use_notes(desk: &Desk, run: &Run, scenario: &Scenario, id: EventId) -> Html {
         Action::Note { event, text } if *event == id => Some(html! {
             <li key={entry.id.to_string()} class="note-row">
                 <span>{ text }</span>
-                { Button::new(Sign::Cross, "Take the note out", desk.acting(Deed::Remove(entry.id))).class("quiet").html() }
+                { Button::new(Sign::Cross, "Take the note out", actions.acting(Intervention::Remove(entry.id))).class("quiet").html() }
             </li>
         }),
         _ => None,

@@ -8,12 +8,12 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::dom;
 use crate::lazy;
 use crate::panels::explore::explore_here;
 use crate::parts::pick_list::PickList;
-use crate::store::look::{LookAction, Sight};
+use crate::store::look::{LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::work::{Work, WorkAction};
 use crate::words;
@@ -37,7 +37,7 @@ lazy::chunk! {
 
 #[component]
 fn Jump(props: &JumpProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let work = &props.work;
     let row = |(word, what): (String, Landmark)| {
         let found = work.run.session().trace().next_landmark(work.now, what);
@@ -48,8 +48,8 @@ fn Jump(props: &JumpProps) -> Html {
                 words::moment(work.run.session().trace(), key.at)
             )
         });
-        let desk = desk.clone();
-        let onclick = Callback::from(move |_| found.iter().for_each(|&found| land(&desk, found)));
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| found.iter().for_each(|&found| land(&actions, found)));
         html! {
             <li key={word.clone()}><button type="button" class="effect-row" disabled={found.is_none()} {onclick}><span>{ word }</span><span class="fate">{ text }</span></button></li>
         }
@@ -70,16 +70,16 @@ fn Jump(props: &JumpProps) -> Html {
     }
     let (onclick, word, hint) = if is_log {
         let onclick = {
-            let desk = desk.clone();
+            let actions = actions.clone();
             Callback::from(move |_: MouseEvent| {
-                desk.pop.set(None);
-                desk.look.dispatch(LookAction::See(Sight::Table));
+                actions.pop.set(None);
+                actions.look.dispatch(LookAction::See(ViewKind::Table));
             })
         };
         (onclick, "Search what was said…", "in the table of events")
     } else {
-        let desk = desk.clone();
-        let onclick = Callback::from(move |_: MouseEvent| explore_here(&desk));
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_: MouseEvent| explore_here(&actions));
         (onclick, "Explore from here…", "can this ever happen?")
     };
     html! {
@@ -92,23 +92,23 @@ fn Jump(props: &JumpProps) -> Html {
 }
 
 /// Goes to an event and looks into it.
-fn land(desk: &Desk, (event, key): (EventId, Key)) {
-    desk.pop.set(None);
-    desk.go(key);
-    desk.pick.set(Some(Pick::Event(event)));
+fn land(actions: &Actions, (event, key): (EventId, Key)) {
+    actions.pop.set(None);
+    actions.go(key);
+    actions.pick.set(Some(Pick::Event(event)));
 }
 
 /// Goes to the next such place, or says that there is none.
-pub fn jump(desk: &Desk, work: &Work, what: Landmark) {
+pub fn jump(actions: &Actions, work: &Work, what: Landmark) {
     let found = if work.quiz { None } else { work.run.session().trace().next_landmark(work.now, what) };
     match found {
-        Some(found) => land(desk, found),
-        None if work.quiz => {
-            desk.work.dispatch(WorkAction::Complain("The rest of the run stays hidden in a quiz.".to_owned()))
-        }
+        Some(found) => land(actions, found),
+        None if work.quiz => actions
+            .work
+            .dispatch(WorkAction::Complain("The rest of the run stays hidden in a quiz.".to_owned())),
         None => {
             let what = wanted(what);
-            desk.work.dispatch(WorkAction::Complain(format!("There is no {what} ahead in this run.")));
+            actions.work.dispatch(WorkAction::Complain(format!("There is no {what} ahead in this run.")));
         }
     }
 }
@@ -128,7 +128,7 @@ fn wanted(what: Landmark) -> &'static str {
 /// Runs on until a field has a value.
 #[component]
 fn Until(props: &JumpProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let work = &props.work;
     let session = work.run.session();
     let servers: Vec<NodeId> = work.run.nodes().iter().filter(|node| !node.is_client()).collect();
@@ -156,14 +156,14 @@ fn Until(props: &JumpProps) -> Html {
         Callback::from(move |event: InputEvent| value.set(dom::written(&event)))
     };
     let onsubmit = {
-        let (desk, work, node, field, value) =
-            (desk.clone(), work.clone(), *node, chosen.clone(), (*value).clone());
+        let (actions, work, node, field, value) =
+            (actions.clone(), work.clone(), *node, chosen.clone(), (*value).clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let found = node.map(|node| until(&*work.run.session(), work.now, (node, &field, value.trim())));
             match found {
-                Some(Ok(found)) => land(&desk, found),
-                Some(Err(why)) => desk.work.dispatch(WorkAction::Complain(why)),
+                Some(Ok(found)) => land(&actions, found),
+                Some(Err(why)) => actions.work.dispatch(WorkAction::Complain(why)),
                 None => {}
             }
         })

@@ -7,17 +7,17 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, MessageRecord, Trace};
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::panels::event::going;
 use crate::panels::next::more_message;
 use crate::parts::button::Button;
 use crate::store::pick::Pick;
-use crate::store::work::{Deed, Work};
+use crate::store::work::{Intervention, Work};
 use crate::words;
 
 /// A message.
-pub fn message(desk: &Desk, work: &Work, id: MsgId) -> Html {
+pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     let (scenario, now) = (&*work.scenario, work.now);
     let session = work.run.session();
     let trace = session.trace();
@@ -31,9 +31,9 @@ pub fn message(desk: &Desk, work: &Work, id: MsgId) -> Html {
     let sent = trace.event(sender).map(|event| event.key);
     // Where the message is not under way, its loss is put just behind its sending.
     let drop = if under_way {
-        Deed::Now(Action::Drop { message: id })
+        Intervention::Now(Action::Drop { message: id })
     } else {
-        Deed::At(record.sent.0 + Ns(1), Action::Drop { message: id })
+        Intervention::At(record.sent.0 + Ns(1), Action::Drop { message: id })
     };
     // What a person did to it last, and whether that was its loss.
     let by_hand = |entry: &&Entry| words::target(entry) == Some(Pick::Message(id));
@@ -41,30 +41,32 @@ pub fn message(desk: &Desk, work: &Work, id: MsgId) -> Html {
     let is_lost = last.is_some_and(|entry| matches!(entry.action, Action::Drop { .. }));
     let undo = last.map(|entry| {
         let label = format!("Take out: {}", words::action(&entry.action, scenario, &*session));
-        Button::new(Sign::Undo, label, desk.acting(Deed::Remove(entry.id))).text("Undo this").html()
+        Button::new(Sign::Undo, label, actions.acting(Intervention::Remove(entry.id)))
+            .text("Undo this")
+            .html()
     });
     html! {
         <div key="message" class="look-message">
-            <h3>{ format!("{}  {}", words::way(scenario, id, record.to), told.as_ref().map(|told| told.label.clone()).unwrap_or_default()) }</h3>
+            <h3>{ format!("{}  {}", words::route(scenario, id, record.to), told.as_ref().map(|told| told.label.clone()).unwrap_or_default()) }</h3>
             <p class="clocks">{ format!("{id} · {kind} · sent at {}", words::moment(trace, record.sent.0)) }</p>
             <p>{ told.map(|told| told.sentence).unwrap_or_default() }</p>
             <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>
             <div class="row">
-                { Button::new(Sign::StepBack, "The event that sent it", desk.picking(Some(Pick::Event(sender)))).text(format!("sent by {sender}")).html() }
+                { Button::new(Sign::StepBack, "The event that sent it", actions.picking(Some(Pick::Event(sender)))).text(format!("sent by {sender}")).html() }
                 if let Some(handler) = handler {
-                    { Button::new(Sign::Go, "The event that handled it", desk.picking(Some(Pick::Event(handler)))).text(format!("handled by {handler}")).html() }
+                    { Button::new(Sign::Go, "The event that handled it", actions.picking(Some(Pick::Event(handler)))).text(format!("handled by {handler}")).html() }
                 }
                 if let Some(sent) = sent {
-                    { Button::new(Sign::Go, "Go to its sending", going(desk, sent)).worded().html() }
+                    { Button::new(Sign::Go, "Go to its sending", going(actions, sent)).worded().html() }
                 }
             </div>
             <div class="row">
-                <span hidden={!under_way}>{ Button::new(Sign::Go, "Deliver next", desk.acting(Deed::Deliver(id))).worded().html() }</span>
-                <span hidden={is_lost}>{ Button::new(Sign::Cross, "Drop", desk.acting(drop)).worded().html() }</span>
+                <span hidden={!under_way}>{ Button::new(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id))).worded().html() }</span>
+                <span hidden={is_lost}>{ Button::new(Sign::Cross, "Drop", actions.acting(drop)).worded().html() }</span>
                 <span hidden={undo.is_none()}>{ undo.unwrap_or_default() }</span>
             </div>
             <div hidden={!under_way}>
-                if under_way { { more_message(desk, id, record.is_held()) } }
+                if under_way { { more_message(actions, id, record.is_held()) } }
             </div>
         </div>
     }

@@ -3,6 +3,7 @@
 pub mod branches;
 pub mod chain;
 pub mod checks;
+pub mod consistency;
 pub mod entry;
 pub mod event;
 pub mod explore;
@@ -12,7 +13,6 @@ pub mod next;
 pub mod nodes;
 pub mod partition;
 pub mod roles;
-pub mod saw;
 pub mod script;
 pub mod setup;
 pub mod side;

@@ -10,7 +10,7 @@ use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::epoch;
 use crate::icons::Sign;
 use crate::panels::waiting::waits_for;
@@ -18,7 +18,7 @@ use crate::parts::button::Button;
 use crate::store::gesture;
 use crate::store::pick::Pick;
 use crate::store::run::Run;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::words;
 
 /// So many are listed; the rest is counted.
@@ -46,7 +46,7 @@ pub struct NextProps {
 /// What may happen next.
 #[component]
 pub fn Next(props: &NextProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let open = use_state_eq(|| None::<PendingWhat>);
     let session = props.run.session();
     let mut pending = gesture::pending(&*session, props.now);
@@ -70,7 +70,7 @@ pub fn Next(props: &NextProps) -> Html {
             PendingWhat::Timer(_) => false,
         };
         let (key, way) = match what {
-            PendingWhat::Message { id, to } => (id.to_string(), words::way(&props.scenario, id, to)),
+            PendingWhat::Message { id, to } => (id.to_string(), words::route(&props.scenario, id, to)),
             PendingWhat::Timer(id) => (id.to_string(), words::name(&props.scenario, id.node)),
         };
         let is_picked = matches!((what, props.pick), (PendingWhat::Message { id, .. }, Some(Pick::Message(other))) if id == other);
@@ -88,7 +88,7 @@ pub fn Next(props: &NextProps) -> Html {
             is_picked,
             onopen,
         };
-        row.html(&desk)
+        row.html(&actions)
     };
     let count = pending.len();
     let waits = gesture::holds_all(&*session, props.now);
@@ -116,12 +116,12 @@ pub fn Next(props: &NextProps) -> Html {
 }
 
 /// The switch by which everything waits for the person.
-pub fn hold_all(desk: &Desk, session: &dyn Session, now: Key) -> Html {
+pub fn hold_all(actions: &Actions, session: &dyn Session, now: Key) -> Html {
     let on = gesture::holds_all(session, now);
     html! {
         <button type="button" class="switch" role="switch" aria-checked={if on { "true" } else { "false" }}
             title="Everything waits for you: nothing arrives, no timer fires and no client calls until you say so"
-            onclick={desk.now(Action::HoldAll { on: !on })}>
+            onclick={actions.now(Action::HoldAll { on: !on })}>
             <span class="switch-box" aria-hidden="true"></span>{ "hold all" }
         </button>
     }
@@ -143,7 +143,7 @@ struct Row<'a> {
 }
 
 impl Row<'_> {
-    fn html(&self, desk: &Desk) -> Html {
+    fn html(&self, actions: &Actions) -> Html {
         let pending = self.pending;
         let due = match pending.due {
             Some(_) if self.quiz => String::new(),
@@ -173,16 +173,16 @@ impl Row<'_> {
         html! {
             <li key={self.key.clone()} {class} data-pending={id}>
                 <div class="next-line">
-                    { self.head(desk) }
+                    { self.head(actions) }
                     <button type="button" class="next-due" aria-expanded={self.is_open.to_string()} title={format!("Why not yet? {}", self.waits)} onclick={self.onopen.clone()}>{ if doomed { doom.to_owned() } else { due } }</button>
                     <span class="next-acts">
-                        { for self.acts(desk) }
+                        { for self.acts(actions) }
                     </span>
                 </div>
                 <div class="next-more" hidden={!self.is_open}>
                     <p class="small">{ &self.waits }</p>
                     { match pending.what {
-                        PendingWhat::Message { id, .. } if self.is_open => more_message(desk, id, self.held),
+                        PendingWhat::Message { id, .. } if self.is_open => more_message(actions, id, self.held),
                         _ => html! { <span /> },
                     } }
                 </div>
@@ -190,29 +190,31 @@ impl Row<'_> {
         }
     }
 
-    fn head(&self, desk: &Desk) -> Html {
+    fn head(&self, actions: &Actions) -> Html {
         let words = html! {
             <><span class="next-way">{ &self.way }</span><span class="next-label">{ &self.pending.label }</span></>
         };
         match self.pending.what {
             PendingWhat::Message { id, .. } => html! {
-                <button type="button" class="next-head" title="Look into this message" onclick={desk.picking(Some(Pick::Message(id)))}>{ words }</button>
+                <button type="button" class="next-head" title="Look into this message" onclick={actions.picking(Some(Pick::Message(id)))}>{ words }</button>
             },
             PendingWhat::Timer(_) => html! { <span class="next-head">{ words }</span> },
         }
     }
 
-    fn acts(&self, desk: &Desk) -> Vec<Html> {
+    fn acts(&self, actions: &Actions) -> Vec<Html> {
         let quiet = |sign, label: &'static str, onclick| Button::new(sign, label, onclick).class("quiet");
         match self.pending.what {
             PendingWhat::Message { id, .. } => vec![
-                quiet(Sign::Go, "Deliver next", desk.acting(Deed::Deliver(id))).disabled(self.cut).html(),
-                quiet(Sign::Cross, "Drop", desk.now(Action::Drop { message: id })).html(),
+                quiet(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id)))
+                    .disabled(self.cut)
+                    .html(),
+                quiet(Sign::Cross, "Drop", actions.now(Action::Drop { message: id })).html(),
                 quiet(Sign::Later, "Delay, copy, hold", self.onopen.clone()).expanded(self.is_open).html(),
             ],
             PendingWhat::Timer(timer) => vec![
-                quiet(Sign::Go, "Fire now", desk.acting(Deed::Fire(timer))).html(),
-                quiet(Sign::Cross, "Suppress", desk.now(Action::Suppress { timer })).html(),
+                quiet(Sign::Go, "Fire now", actions.acting(Intervention::Fire(timer))).html(),
+                quiet(Sign::Cross, "Suppress", actions.now(Action::Suppress { timer })).html(),
             ],
         }
     }
@@ -222,11 +224,11 @@ impl Row<'_> {
 const DELAYS: [Ns; 4] = [Ns::ms(20), Ns::ms(100), Ns::ms(500), Ns::s(2)];
 
 /// What else can be done with a message under way.
-pub fn more_message(desk: &Desk, id: MsgId, held: bool) -> Html {
+pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
     let delay = |by: Ns| {
         let words = format!("+{}", words::span(by).replace(".00", ""));
         html! {
-            <button key={by.0.to_string()} type="button" class="button small-button" title={format!("Arrive {} later", words::span(by))} onclick={desk.acting(Deed::Delay(id, by))}>{ words }</button>
+            <button key={by.0.to_string()} type="button" class="button small-button" title={format!("Arrive {} later", words::span(by))} onclick={actions.acting(Intervention::Delay(id, by))}>{ words }</button>
         }
     };
     let (sign, word) = if held { (Sign::Play, "Release") } else { (Sign::Hold, "Hold") };
@@ -234,8 +236,8 @@ pub fn more_message(desk: &Desk, id: MsgId, held: bool) -> Html {
     html! {
         <div class="row">
             <span class="row" role="group" aria-label="Delay">{ for DELAYS.into_iter().map(delay) }</span>
-            { Button::new(sign, word, desk.now(hold)).worded().html() }
-            { Button::new(Sign::Copy, "Duplicate", desk.now(Action::Duplicate { message: id })).worded().html() }
+            { Button::new(sign, word, actions.now(hold)).worded().html() }
+            { Button::new(Sign::Copy, "Duplicate", actions.now(Action::Duplicate { message: id })).worded().html() }
         </div>
     }
 }

@@ -9,7 +9,7 @@ use lightcone_sim::protocol::{LogItem, View};
 use lightcone_sim::session::{Condition, NodeView, Session};
 use yew::prelude::*;
 
-use crate::desk::{Pop, use_desk};
+use crate::actions::{Pop, use_actions};
 use crate::epoch;
 use crate::icons::{Sign, icon};
 use crate::store::work::Work;
@@ -76,7 +76,7 @@ struct CardProps {
 
 #[component]
 fn Card(props: &CardProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let state = &props.state;
     let (condition, word) = match state.condition {
         Condition::Up => ("up", state.role),
@@ -87,7 +87,11 @@ fn Card(props: &CardProps) -> Html {
     let epoch = state.epoch.map(|epoch| epoch.to_string());
     let node = props.node;
     let onmenu = Callback::from(move |event: MouseEvent| {
-        desk.pop.set(Some(Pop::Lane(node, (f64::from(event.client_x()), f64::from(event.client_y())), None)));
+        actions.pop.set(Some(Pop::Lane(
+            node,
+            (f64::from(event.client_x()), f64::from(event.client_y())),
+            None,
+        )));
     });
     html! {
         <article class={classes!("card", condition, epoch::class(state.epoch))} data-node={node.to_string()}

@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::CutSpan;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::dom;
 use crate::epoch;
 use crate::icons::Sign;
@@ -20,7 +20,7 @@ use crate::lazy;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::store::run::Run;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::style;
 use crate::words;
 
@@ -204,7 +204,7 @@ lazy::chunk! {
 #[component]
 fn Partition(props: &PartitionProps) -> Html {
     style::adopt(CSS);
-    let desk = use_desk();
+    let actions = use_actions();
     let links = cut_links(&*props.run.session(), props.now);
     let grouping = use_state_eq(|| {
         // What is cut is shown as it is; a proposal is for a whole network.
@@ -215,18 +215,18 @@ fn Partition(props: &PartitionProps) -> Html {
     });
     let one_way = use_state_eq(|| false);
     let span = use_state_eq(String::new);
-    let one_link = use_one_link(&desk, &props.scenario, props.first);
+    let one_link = use_one_link(&actions, &props.scenario, props.first);
     let groups = groups(&grouping);
     let until = span.parse::<u64>().ok().map(|ms| props.now.at + Ns::ms(ms));
     let (summary, cuts) = outlook(&groups, *one_way, &links, &props.scenario);
     let now = in_force(&links, &props.scenario);
     let cut = {
         let parting = Action::Partition { groups: groups.clone(), until, one_way: *one_way };
-        let deed = Deed::at(props.when, parting);
-        let desk = desk.clone();
+        let intervention = Intervention::at(props.when, parting);
+        let actions = actions.clone();
         Callback::from(move |_| {
-            desk.act(deed.clone());
-            desk.pop.set(None);
+            actions.act(intervention.clone());
+            actions.pop.set(None);
         })
     };
     let row = |node: NodeId| {
@@ -264,7 +264,7 @@ fn Partition(props: &PartitionProps) -> Html {
             <p class="summary">{ summary }</p>
             <div class="row">
                 { Button::new(Sign::Split, "Cut", cut).worded().hint("Enter").class("strong").disabled(!cuts).html() }
-                { Button::new(Sign::Link, "Heal all links", desk.at_and_close(props.when, Action::Heal { from: None, to: None })).text("Heal all").disabled(links.is_empty()).html() }
+                { Button::new(Sign::Link, "Heal all links", actions.at_and_close(props.when, Action::Heal { from: None, to: None })).text("Heal all").disabled(links.is_empty()).html() }
             </div>
             { one_link }
         </>
@@ -312,7 +312,7 @@ fn group_row(name: &str, status: Option<Status>, chosen: usize, onpick: &Callbac
 
 /// Cuts or heals one link, in one direction or both.
 #[hook]
-fn use_one_link(desk: &Desk, scenario: &Scenario, first: Option<NodeId>) -> Html {
+fn use_one_link(actions: &Actions, scenario: &Scenario, first: Option<NodeId>) -> Html {
     let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
     let from = use_state_eq(|| first.unwrap_or(NodeId::server(0)));
     let to = use_state_eq(|| {
@@ -332,8 +332,8 @@ fn use_one_link(desk: &Desk, scenario: &Scenario, first: Option<NodeId>) -> Html
         })
     };
     let same = *from == *to;
-    let cut = desk.now(Action::Cut { from: *from, to: *to, until: None });
-    let heal = desk.now(Action::Heal { from: Some(*from), to: Some(*to) });
+    let cut = actions.now(Action::Cut { from: *from, to: *to, until: None });
+    let heal = actions.now(Action::Heal { from: Some(*from), to: Some(*to) });
     html! {
         <>
             <h3>{ "One link" }</h3>

@@ -13,7 +13,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::store::run::Run;
 use crate::words;
 
@@ -95,7 +95,7 @@ fn counts(trace: &Trace, until: Ns) -> Vec<Held> {
 
 #[component]
 fn Roles(props: &RolesProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let until = props.scenario.until;
     let all = use_memo((props.run.clone(), until), |(run, until)| counts(run.session().trace(), *until));
     let servers = u32::from(props.scenario.nodes);
@@ -123,7 +123,7 @@ fn Roles(props: &RolesProps) -> Html {
         };
         let room = picture.get_bounding_client_rect();
         let part = ((f64::from(event.client_x()) - room.left()) / room.width().max(1.0)).clamp(0.0, 1.0);
-        desk.go(Key::end_of(Ns((until.0 as f64 * part) as u64)));
+        actions.go(Key::end_of(Ns((until.0 as f64 * part) as u64)));
     });
     let x = format!("{:.2}", part(props.now.at) * MOMENTS as f64);
     let said: Vec<String> = all.iter().map(|held| format!("{}: {}", held.role, held.counts[now])).collect();

@@ -9,13 +9,13 @@ use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::icons::Sign;
 use crate::lazy;
 use crate::panels::entry::Editor;
 use crate::parts::button::Button;
 use crate::store::run::Run;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::style;
 use crate::words;
 
@@ -42,7 +42,7 @@ pub struct ScriptProps {
 #[component]
 pub fn Script(props: &ScriptProps) -> Html {
     style::adopt(CSS);
-    let desk = use_desk();
+    let actions = use_actions();
     let open = use_state_eq(|| None::<EntryId>);
     let mut entries: Vec<&Entry> = props.scenario.script.iter().collect();
     sort_by_key(&mut entries, |entry| (entry.at, entry.rank, entry.id));
@@ -62,7 +62,8 @@ pub fn Script(props: &ScriptProps) -> Html {
         };
         let ahead = at > props.now.at;
         let when = words::moment(session.trace(), at);
-        Row { entry, at, when, scenario: &props.scenario, words, inert, ahead, is_open, onopen }.html(&desk)
+        Row { entry, at, when, scenario: &props.scenario, words, inert, ahead, is_open, onopen }
+            .html(&actions)
     };
     html! {
         <div class="script">
@@ -85,19 +86,23 @@ struct Row<'a> {
 }
 
 impl Row<'_> {
-    fn html(self, desk: &Desk) -> Html {
+    fn html(self, actions: &Actions) -> Html {
         let (entry, words) = (self.entry, self.words);
         let pen = Button::new(Sign::Pen, format!("Change: {words}"), self.onopen)
             .class("quiet")
             .expanded(self.is_open);
-        let out = Button::new(Sign::Cross, format!("Take out: {words}"), desk.acting(Deed::Remove(entry.id)));
+        let out = Button::new(
+            Sign::Cross,
+            format!("Take out: {words}"),
+            actions.acting(Intervention::Remove(entry.id)),
+        );
         let goto = {
-            let (desk, at) = (desk.clone(), self.at);
+            let (actions, at) = (actions.clone(), self.at);
             let pick = words::target(entry);
             Callback::from(move |_| {
-                desk.go(Key::end_of(at));
+                actions.go(Key::end_of(at));
                 if pick.is_some() {
-                    desk.pick.set(pick);
+                    actions.pick.set(pick);
                 }
             })
         };

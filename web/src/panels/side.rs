@@ -6,25 +6,25 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop, use_desk};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::diagram::other::Elsewhere;
 use crate::find::{FIND, Find};
 use crate::icons::Sign;
 use crate::lazy::Lazy;
 use crate::panels::branches;
 use crate::panels::checks::{self, broken};
+use crate::panels::consistency::{CONSISTENCY, Consistency};
 use crate::panels::event::{LOOK, LookProps};
 use crate::panels::explore::{EXPLORE, ExploreProps};
 use crate::panels::next::{Next, hold_all};
 use crate::panels::nodes;
 use crate::panels::roles::{ROLES, RolesProps, is_large};
-use crate::panels::saw::{SAW, Saw};
 use crate::panels::script::{SCRIPT, ScriptProps};
 use crate::panels::setup::{SETUP, SetupProps};
 use crate::panels::write::{WRITE, WriteProps, is_text};
 use crate::parts::button::Button;
 use crate::parts::fold::fold;
-use crate::store::look::{Habits, LookAction};
+use crate::store::look::{LookAction, Preferences};
 use crate::store::pick::Pick;
 use crate::store::search::SearchAction;
 use crate::store::work::Work;
@@ -36,7 +36,7 @@ pub struct SideProps {
     /// The document at work.
     pub work: UseReducerHandle<Work>,
     /// What stays with the reader.
-    pub habits: Rc<Habits>,
+    pub preferences: Rc<Preferences>,
     /// What is picked.
     pub pick: Option<Pick>,
     /// What is looked into in another branch.
@@ -71,7 +71,7 @@ const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
 /// The panels.
 #[component]
 pub fn Side(props: &SideProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
     // On a phone, what is picked comes to the front.
     use_effect_with((props.pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
@@ -94,17 +94,17 @@ pub fn Side(props: &SideProps) -> Html {
         <aside class="side" aria-label="Panels">
             { tabs(props.narrow, *tab, &tab.setter(), &has) }
             <div class="side-panels">
-                <div key="look" class="slot" hidden={!shows("look")}>{ if shows("look") { html! { <>{ request(&desk, props) }{ look(&desk, props) }</> } } else { Html::default() } }</div>
-                <div key="roles" class="slot" hidden={!shows("roles")}>{ if shows("roles") { roles(&desk, props) } else { Html::default() } }</div>
-                <div key="write" class="slot" hidden={!shows("write")}>{ if shows("write") { write(&desk, props) } else { Html::default() } }</div>
-                <div key="next" class="slot" hidden={!shows("next")}>{ if shows("next") { next(&desk, props) } else { Html::default() } }</div>
-                <div key="nodes" class="slot" hidden={!shows("nodes")}>{ if shows("nodes") { nodes(&desk, props) } else { Html::default() } }</div>
-                <div key="checks" class="slot" hidden={!shows("checks")}>{ if shows("checks") { checks(&desk, props) } else { Html::default() } }</div>
-                <div key="script" class="slot" hidden={!shows("script")}>{ if shows("script") { script(&desk, props) } else { Html::default() } }</div>
-                <div key="branches" class="slot" hidden={!shows("branches")}>{ if shows("branches") { branches(&desk, props) } else { Html::default() } }</div>
-                <div key="setup" class="slot" hidden={!shows("setup")}>{ if shows("setup") { setup(&desk, props) } else { Html::default() } }</div>
-                <div key="saw" class="slot" hidden={!shows("saw")}>{ if shows("saw") { saw(&desk, props) } else { Html::default() } }</div>
-                <div key="explore" class="slot" hidden={!shows("explore")}>{ if shows("explore") { explore(&desk, props) } else { Html::default() } }</div>
+                <div key="look" class="slot" hidden={!shows("look")}>{ if shows("look") { html! { <>{ request(&actions, props) }{ look(&actions, props) }</> } } else { Html::default() } }</div>
+                <div key="roles" class="slot" hidden={!shows("roles")}>{ if shows("roles") { roles(&actions, props) } else { Html::default() } }</div>
+                <div key="write" class="slot" hidden={!shows("write")}>{ if shows("write") { write(&actions, props) } else { Html::default() } }</div>
+                <div key="next" class="slot" hidden={!shows("next")}>{ if shows("next") { next(&actions, props) } else { Html::default() } }</div>
+                <div key="nodes" class="slot" hidden={!shows("nodes")}>{ if shows("nodes") { nodes(&actions, props) } else { Html::default() } }</div>
+                <div key="checks" class="slot" hidden={!shows("checks")}>{ if shows("checks") { checks(&actions, props) } else { Html::default() } }</div>
+                <div key="script" class="slot" hidden={!shows("script")}>{ if shows("script") { script(&actions, props) } else { Html::default() } }</div>
+                <div key="branches" class="slot" hidden={!shows("branches")}>{ if shows("branches") { branches(&actions, props) } else { Html::default() } }</div>
+                <div key="setup" class="slot" hidden={!shows("setup")}>{ if shows("setup") { setup(&actions, props) } else { Html::default() } }</div>
+                <div key="saw" class="slot" hidden={!shows("saw")}>{ if shows("saw") { consistency(&actions, props) } else { Html::default() } }</div>
+                <div key="explore" class="slot" hidden={!shows("explore")}>{ if shows("explore") { explore(&actions, props) } else { Html::default() } }</div>
             </div>
         </aside>
     }
@@ -127,31 +127,31 @@ fn tabs(
 }
 
 fn folded(props: &SideProps, name: &str) -> bool {
-    !props.narrow && props.habits.is_folded(name)
+    !props.narrow && props.preferences.is_folded(name)
 }
 
 /// What the request that is lit consisted of.
-fn request(desk: &Desk, props: &SideProps) -> Html {
+fn request(actions: &Actions, props: &SideProps) -> Html {
     let Some(request) = props.request else { return html! { <span key="request" /> } };
-    let close = desk.looking(LookAction::Search(SearchAction::Light(None)));
+    let close = actions.looking(LookAction::Search(SearchAction::Light(None)));
     let close = Button::new(Sign::Cross, "Light it no longer", close).class("quiet").html();
-    fold(desk, "request", "Critical path", close, folded(props, "request"), &|| {
+    fold(actions, "request", "Critical path", close, folded(props, "request"), &|| {
         let with = Find::request(props.work.run.clone(), request, props.pick);
         html! { <Lazy part={FIND.with(with)} /> }
     })
 }
 
-fn look(desk: &Desk, props: &SideProps) -> Html {
+fn look(actions: &Actions, props: &SideProps) -> Html {
     if let Some(elsewhere) = &props.elsewhere {
         let name = format!(" in {}", elsewhere.name);
         return html! {
-            <ContextProvider<Desk> key="elsewhere" context={elsewhere.desk.clone()}>
-                { picked(&elsewhere.desk, props, (&elsewhere.work, elsewhere.pick), &name) }
-            </ContextProvider<Desk>>
+            <ContextProvider<Actions> key="elsewhere" context={elsewhere.actions.clone()}>
+                { picked(&elsewhere.actions, props, (&elsewhere.work, elsewhere.pick), &name) }
+            </ContextProvider<Actions>>
         };
     }
     match props.pick {
-        Some(pick) => picked(desk, props, (&props.work, pick), ""),
+        Some(pick) => picked(actions, props, (&props.work, pick), ""),
         None => {
             html! { <p class="small nothing-picked" hidden={!props.narrow}>{ "Tap an arrow or a dot in the diagram to look into it." }</p> }
         }
@@ -159,7 +159,7 @@ fn look(desk: &Desk, props: &SideProps) -> Html {
 }
 
 fn picked(
-    desk: &Desk,
+    actions: &Actions,
     props: &SideProps,
     (work, pick): (&UseReducerHandle<Work>, Pick),
     branch: &str,
@@ -169,47 +169,47 @@ fn picked(
         Pick::Message(id) => ("Message", id.to_string()),
     };
     let close =
-        Button::new(Sign::Cross, "Look no longer", desk.picking(None)).hint("Esc").class("quiet").html();
+        Button::new(Sign::Cross, "Look no longer", actions.picking(None)).hint("Esc").class("quiet").html();
     let title = format!("{title} {id}{branch}");
-    fold(desk, "look", title, close, folded(props, "look"), &|| {
-        let with = LookProps { desk: desk.clone(), work: work.clone(), pick };
+    fold(actions, "look", title, close, folded(props, "look"), &|| {
+        let with = LookProps { actions: actions.clone(), work: work.clone(), pick };
         html! { <Lazy part={LOOK.with(with)} /> }
     })
 }
 
-fn roles(desk: &Desk, props: &SideProps) -> Html {
+fn roles(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
-    fold(desk, "roles", "Roles over time", Html::default(), folded(props, "roles"), &|| {
+    fold(actions, "roles", "Roles over time", Html::default(), folded(props, "roles"), &|| {
         let with = RolesProps { run: work.run.clone(), scenario: work.scenario.clone(), now: work.now };
         html! { <Lazy part={ROLES.with(with)} /> }
     })
 }
 
-fn write(desk: &Desk, props: &SideProps) -> Html {
+fn write(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
-    fold(desk, "write", "Write", Html::default(), folded(props, "write"), &|| {
+    fold(actions, "write", "Write", Html::default(), folded(props, "write"), &|| {
         let with = WriteProps { run: work.run.clone(), scenario: work.scenario.clone(), now: work.now };
         html! { <Lazy part={WRITE.with(with)} /> }
     })
 }
 
-fn next(desk: &Desk, props: &SideProps) -> Html {
+fn next(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
-    let hold = hold_all(desk, &*work.run.session(), work.now);
-    fold(desk, "next", "Next", hold, folded(props, "next"), &|| {
+    let hold = hold_all(actions, &*work.run.session(), work.now);
+    fold(actions, "next", "Next", hold, folded(props, "next"), &|| {
         html! { <Next run={work.run.clone()} scenario={work.scenario.clone()} now={work.now} pick={props.pick} quiz={work.hides()} /> }
     })
 }
 
-fn nodes(desk: &Desk, props: &SideProps) -> Html {
-    let part = Button::new(Sign::Split, "Partition…", desk.popping(Some(Pop::Partition(None, None))))
+fn nodes(actions: &Actions, props: &SideProps) -> Html {
+    let part = Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(None, None))))
         .worded()
         .hint("p");
     let part = html! { <span data-pops="" hidden={is_recorded(&props.work.scenario)}>{ part.class("quiet").html() }</span> };
-    fold(desk, "nodes", "Nodes", part, folded(props, "nodes"), &|| nodes::nodes(&props.work, &props.lanes))
+    fold(actions, "nodes", "Nodes", part, folded(props, "nodes"), &|| nodes::nodes(&props.work, &props.lanes))
 }
 
-fn checks(desk: &Desk, props: &SideProps) -> Html {
+fn checks(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
     let (broken, all) = {
         let session = work.run.session();
@@ -221,17 +221,17 @@ fn checks(desk: &Desk, props: &SideProps) -> Html {
         _ => (format!("{broken} of {all} violated"), "violated"),
     };
     let aside = html! { <span {class}>{ word }</span> };
-    fold(desk, "checks", "Invariants", aside, folded(props, "checks"), &|| {
-        checks::checks(desk, &*work.run.session(), work.now)
+    fold(actions, "checks", "Invariants", aside, folded(props, "checks"), &|| {
+        checks::checks(actions, &*work.run.session(), work.now)
     })
 }
 
-fn script(desk: &Desk, props: &SideProps) -> Html {
+fn script(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
     let count = work.scenario.script.len();
     let aside =
         html! { <span class="small">{ if count == 0 { String::new() } else { count.to_string() } }</span> };
-    fold(desk, "script", "Script", aside, folded(props, "script"), &|| {
+    fold(actions, "script", "Script", aside, folded(props, "script"), &|| {
         if count == 0 {
             return html! { <p key="none" class="small">{ "Nothing yet. What you do to the run is listed here." }</p> };
         }
@@ -240,36 +240,38 @@ fn script(desk: &Desk, props: &SideProps) -> Html {
     })
 }
 
-fn branches(desk: &Desk, props: &SideProps) -> Html {
+fn branches(actions: &Actions, props: &SideProps) -> Html {
     let (title, begin) = match is_recorded(&props.work.scenario) {
-        true => ("Compare", branches::second_log(desk)),
-        false => ("Branches", branches::begin(desk, props.work.can_undo())),
+        true => ("Compare", branches::second_log(actions)),
+        false => ("Branches", branches::begin(actions, props.work.can_undo())),
     };
-    fold(desk, "branches", title, begin, folded(props, "branches"), &|| branches::branches(desk, &props.work))
+    fold(actions, "branches", title, begin, folded(props, "branches"), &|| {
+        branches::branches(actions, &props.work)
+    })
 }
 
-fn setup(desk: &Desk, props: &SideProps) -> Html {
+fn setup(actions: &Actions, props: &SideProps) -> Html {
     let scenario = &props.work.scenario;
     let holds = html! { <span class="small">{ "nodes, network, parameters" }</span> };
-    fold(desk, "setup", "Set-up", holds, folded(props, "setup"), &|| {
+    fold(actions, "setup", "Set-up", holds, folded(props, "setup"), &|| {
         let with = SetupProps { number: props.work.number, scenario: scenario.clone() };
         html! { <Lazy part={SETUP.with(with)} /> }
     })
 }
 
-fn saw(desk: &Desk, props: &SideProps) -> Html {
+fn consistency(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
     let holds = html! { <span class="small">{ "held to consistency models" }</span> };
-    fold(desk, "saw", "What clients saw", holds, folded(props, "saw"), &|| {
-        let with = Saw::panel(work.run.clone(), work.now, work.playing);
-        html! { <Lazy part={SAW.with(with)} /> }
+    fold(actions, "saw", "What clients saw", holds, folded(props, "saw"), &|| {
+        let with = Consistency::panel(work.run.clone(), work.now, work.playing);
+        html! { <Lazy part={CONSISTENCY.with(with)} /> }
     })
 }
 
-fn explore(desk: &Desk, props: &SideProps) -> Html {
+fn explore(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
     let holds = html! { <span class="small">{ "can this ever happen?" }</span> };
-    fold(desk, "explore", "Explore", holds, folded(props, "explore"), &|| {
+    fold(actions, "explore", "Explore", holds, folded(props, "explore"), &|| {
         let (number, run, scenario) = (work.number, work.run.clone(), work.scenario.clone());
         let with = ExploreProps { number, run, scenario, now: work.now, written: props.written.clone() };
         html! { <Lazy part={EXPLORE.with(with)} /> }

@@ -11,11 +11,11 @@ use lightcone_sim::time::Ns;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::dom;
 use crate::store::gesture;
 use crate::store::run::Run;
-use crate::store::work::Deed;
+use crate::store::work::Intervention;
 use crate::words;
 
 /// So much time passes with each change that somebody types: enough for it to reach its replica.
@@ -88,7 +88,7 @@ struct EditorProps {
 
 #[component]
 fn Editor(props: &EditorProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let area = use_node_ref();
     let node = props.node;
     let text = props.text.clone().unwrap_or_default();
@@ -107,16 +107,16 @@ fn Editor(props: &EditorProps) -> Html {
         Callback::from(move |()| note_caret(&area, &caret))
     };
     let oninput = {
-        let (desk, old, now, onselect) = (desk.clone(), text.clone(), props.now, onselect.clone());
+        let (actions, old, now, onselect) = (actions.clone(), text.clone(), props.now, onselect.clone());
         let last = props.scenario.workload.clients.saturating_sub(1);
         let client = NodeId::client(node.number().min(last));
         Callback::from(move |event: InputEvent| {
             onselect.emit(());
             let changes = changes(&old, &dom::written(&event));
             for op in changes {
-                desk.act(Deed::Now(Action::Op { client, op, node: Some(node) }));
+                actions.act(Intervention::Now(Action::Op { client, op, node: Some(node) }));
             }
-            desk.go(Key::end_of(now.at + STROKE));
+            actions.go(Key::end_of(now.at + STROKE));
         })
     };
     let ontoggle = {
@@ -125,11 +125,12 @@ fn Editor(props: &EditorProps) -> Html {
         } else {
             vec![gesture::cut_off(&props.scenario, node, None)]
         };
-        let (desk, then) = (desk.clone(), props.is_offline.then_some(Key::end_of(props.now.at + MEETING)));
+        let (actions, then) =
+            (actions.clone(), props.is_offline.then_some(Key::end_of(props.now.at + MEETING)));
         Callback::from(move |_: Event| {
-            action.iter().for_each(|action| desk.act(Deed::Now(action.clone())));
+            action.iter().for_each(|action| actions.act(Intervention::Now(action.clone())));
             if let Some(then) = then {
-                desk.go(then);
+                actions.go(then);
             }
         })
     };

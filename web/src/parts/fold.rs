@@ -2,14 +2,14 @@
 
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::icons::{Sign, icon};
-use crate::store::look::HabitsAction;
+use crate::store::look::PreferencesAction;
 
 /// A panel with a heading that folds. Its name is for tests and for the reader's habits, `aside` stands beside its
 /// heading, and what it holds is made only while it is unfolded.
 pub fn fold(
-    desk: &Desk,
+    actions: &Actions,
     name: &'static str,
     title: impl Into<AttrValue>,
     aside: Html,
@@ -22,7 +22,7 @@ pub fn fold(
             <header class="panel-head">
                 <h2 id={format!("head-{name}")}>
                     <button type="button" class="fold" aria-expanded={if folded { "false" } else { "true" }}
-                        onclick={desk.habit(HabitsAction::Fold(name.to_owned()))}>
+                        onclick={actions.preferring(PreferencesAction::Fold(name.to_owned()))}>
                         { icon(if folded { Sign::Right } else { Sign::Down }) }
                         <span>{ title }</span>
                     </button>

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, Node};
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 
@@ -27,10 +27,10 @@ pub struct SheetProps {
 /// A dialog that leaves the page at work. Escape and a click elsewhere close it.
 #[component]
 pub fn Sheet(props: &SheetProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     use_effect_with((), {
-        let (node, close) = (node.clone(), desk.pop.clone());
+        let (node, close) = (node.clone(), actions.pop.clone());
         move |()| {
             // The focus goes back only to where the keyboard had put it: a button that was clicked must not answer to Space.
             let before =
@@ -66,7 +66,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
             role="dialog" aria-label={props.title.clone()} data-sheet={props.name}>
             <div class="sheet-head">
                 <h2>{ props.title.clone() }</h2>
-                { Button::new(Sign::Cross, "Close", desk.popping(None)).hint("Esc").class("quiet").html() }
+                { Button::new(Sign::Cross, "Close", actions.popping(None)).hint("Esc").class("quiet").html() }
             </div>
             <div class="sheet-body" tabindex="0">{ props.children.clone() }</div>
         </div>

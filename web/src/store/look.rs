@@ -1,4 +1,4 @@
-//! How things are looked at: what travels with a document ([`Look`]) and what stays with the reader ([`Habits`]).
+//! How things are looked at: what travels with a document ([`Look`]) and what stays with the reader ([`Preferences`]).
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::store::search::{Search, SearchAction};
 
 /// As what a run is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Sight {
+pub enum ViewKind {
     /// The space-time diagram.
     #[default]
     SpaceTime,
@@ -29,17 +29,17 @@ pub enum Sight {
     Table,
 }
 
-impl Sight {
+impl ViewKind {
     /// All of them, in the order of their keys.
-    pub const ALL: [Sight; 4] = [Sight::SpaceTime, Sight::Cluster, Sight::Logs, Sight::Table];
+    pub const ALL: [ViewKind; 4] = [ViewKind::SpaceTime, ViewKind::Cluster, ViewKind::Logs, ViewKind::Table];
 
     /// Its name in links.
     pub const fn name(self) -> &'static str {
         match self {
-            Sight::SpaceTime => "space-time",
-            Sight::Cluster => "cluster",
-            Sight::Logs => "logs",
-            Sight::Table => "table",
+            ViewKind::SpaceTime => "space-time",
+            ViewKind::Cluster => "cluster",
+            ViewKind::Logs => "logs",
+            ViewKind::Table => "table",
         }
     }
 }
@@ -59,7 +59,7 @@ pub const LESSON: &str = "lesson";
 #[derive(Clone, Debug, PartialEq)]
 pub struct Look {
     /// As what it is shown.
-    pub sight: Sight,
+    pub sight: ViewKind,
     /// The diagram's own options. Its flow counts only if `turned`.
     pub view: View,
     /// Whether the person chose which way time runs; else the window's shape does.
@@ -100,7 +100,7 @@ pub struct Opens {
 impl Default for Look {
     fn default() -> Look {
         Look {
-            sight: Sight::default(),
+            sight: ViewKind::default(),
             view: View::default(),
             turned: false,
             zoom: 1.0,
@@ -122,7 +122,7 @@ pub enum LookAction {
     /// Another takes its place.
     Replace(Box<Look>),
     /// As what it is shown.
-    See(Sight),
+    See(ViewKind),
     /// What distance along the time axis means.
     Scale(TimeScale),
     /// Which way time runs; `None`: as the window is shaped.
@@ -183,7 +183,7 @@ impl Look {
         if !self.turned {
             map.remove("flow");
         }
-        if self.sight != Sight::default() {
+        if self.sight != ViewKind::default() {
             map.insert(SIGHT.to_owned(), Value::from(self.sight.name()));
         }
         if self.bare {
@@ -230,7 +230,7 @@ impl Look {
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
         let asked = text(SIGHT);
-        let sight = Sight::ALL.into_iter().find(|sight| Some(sight.name()) == asked);
+        let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == asked);
         Look {
             sight: sight.unwrap_or_default(),
             view,
@@ -342,7 +342,7 @@ pub enum Shade {
 /// What stays with the reader from one visit to the next.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Habits {
+pub struct Preferences {
     /// Light or dark.
     pub shade: Shade,
     /// Text before an audience.
@@ -363,9 +363,9 @@ pub struct Habits {
     pub keyless: bool,
 }
 
-impl Default for Habits {
-    fn default() -> Habits {
-        Habits {
+impl Default for Preferences {
+    fn default() -> Preferences {
+        Preferences {
             shade: Shade::Auto,
             large: false,
             speed: USUAL_SPEED,
@@ -386,7 +386,7 @@ pub const SPEEDS: [f64; 9] = [0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0];
 
 /// What can happen to the reader's habits.
 #[derive(Clone, Debug)]
-pub enum HabitsAction {
+pub enum PreferencesAction {
     /// The next of automatic, light and dark.
     Shade(Shade),
     /// Text before an audience, or not.
@@ -415,17 +415,17 @@ pub enum HabitsAction {
 
 const KEPT: &str = "lightcone.habits";
 
-impl Habits {
+impl Preferences {
     /// As they were on the last visit.
-    pub fn recall() -> Habits {
-        let mut habits: Habits = keep::browser()
+    pub fn recall() -> Preferences {
+        let mut preferences: Preferences = keep::browser()
             .and_then(|store| store.get_item(KEPT).ok().flatten())
             .and_then(|text| serde_json::from_str(&text).ok())
             .unwrap_or_default();
-        if !SPEEDS.contains(&habits.speed) {
-            habits.speed = Habits::default().speed;
+        if !SPEEDS.contains(&preferences.speed) {
+            preferences.speed = Preferences::default().speed;
         }
-        habits
+        preferences
     }
 
     /// Size of the smallest text in the diagram.
@@ -439,33 +439,34 @@ impl Habits {
     }
 }
 
-impl Reducible for Habits {
-    type Action = HabitsAction;
+impl Reducible for Preferences {
+    type Action = PreferencesAction;
 
-    fn reduce(self: Rc<Self>, action: HabitsAction) -> Rc<Self> {
-        let mut habits = (*self).clone();
+    fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {
+        let mut preferences = (*self).clone();
         match action {
-            HabitsAction::Shade(shade) => habits.shade = shade,
-            HabitsAction::Large(large) => habits.large = large,
-            HabitsAction::Enlarge => habits.large = !habits.large,
-            HabitsAction::Speed(speed) => habits.speed = speed,
-            HabitsAction::Faster(faster) => habits.speed = neighbour(habits.speed, faster),
-            HabitsAction::Fold(panel) => match habits.folded.iter().position(|name| *name == panel) {
-                Some(place) => drop(habits.folded.remove(place)),
-                None => habits.folded.push(panel),
+            PreferencesAction::Shade(shade) => preferences.shade = shade,
+            PreferencesAction::Large(large) => preferences.large = large,
+            PreferencesAction::Enlarge => preferences.large = !preferences.large,
+            PreferencesAction::Speed(speed) => preferences.speed = speed,
+            PreferencesAction::Faster(faster) => preferences.speed = neighbour(preferences.speed, faster),
+            PreferencesAction::Fold(panel) => match preferences.folded.iter().position(|name| *name == panel)
+            {
+                Some(place) => drop(preferences.folded.remove(place)),
+                None => preferences.folded.push(panel),
             },
-            HabitsAction::Aside => habits.aside = !habits.aside,
-            HabitsAction::Hinted => habits.hinted = true,
-            HabitsAction::Taught => habits.taught = true,
-            HabitsAction::Over(over) => habits.over = over,
-            HabitsAction::TurnOver => habits.over = !habits.over,
-            HabitsAction::Keyless(keyless) => habits.keyless = keyless,
+            PreferencesAction::Aside => preferences.aside = !preferences.aside,
+            PreferencesAction::Hinted => preferences.hinted = true,
+            PreferencesAction::Taught => preferences.taught = true,
+            PreferencesAction::Over(over) => preferences.over = over,
+            PreferencesAction::TurnOver => preferences.over = !preferences.over,
+            PreferencesAction::Keyless(keyless) => preferences.keyless = keyless,
         }
         // A browser that keeps nothing is no reason to complain.
-        if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&habits)) {
+        if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&preferences)) {
             let _ = store.set_item(KEPT, &text);
         }
-        Rc::new(habits)
+        Rc::new(preferences)
     }
 }
 
@@ -484,12 +485,12 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn as_what_a_run_is_shown_travels_in_its_link_unless_it_is_the_diagram() {
         assert!(Look::default().to_map().is_empty());
-        for sight in Sight::ALL {
+        for sight in ViewKind::ALL {
             let map = Look { sight, ..Look::default() }.to_map();
-            assert_eq!(map.len(), usize::from(sight != Sight::SpaceTime));
+            assert_eq!(map.len(), usize::from(sight != ViewKind::SpaceTime));
             assert_eq!(Look::from_map(&map).sight, sight);
         }
         let unknown = Map::from_iter([(SIGHT.to_owned(), Value::from("hologram"))]);
-        assert_eq!(Look::from_map(&unknown).sight, Sight::SpaceTime);
+        assert_eq!(Look::from_map(&unknown).sight, ViewKind::SpaceTime);
     }
 }

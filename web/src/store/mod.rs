@@ -3,6 +3,7 @@
 
 pub mod gesture;
 pub mod look;
+pub mod opening;
 pub mod pick;
 pub mod run;
 pub mod search;

@@ -11,14 +11,15 @@ use lightcone_sim::sorted::sort_by_key;
 use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Goes, Opening, Pop, use_desk};
+use crate::actions::{Actions, Goes, Pop, use_actions};
 use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::lecture::stage;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
 use crate::parts::pick_list::PickList;
-use crate::store::look::{Habits, HabitsAction, Shade};
+use crate::store::look::{Preferences, PreferencesAction, Shade};
+use crate::store::opening::Opening;
 use crate::store::run::protocol;
 use crate::store::work::WorkAction;
 use crate::top::teach;
@@ -35,7 +36,7 @@ pub struct BarProps {
     /// Whether there is something to redo.
     pub can_redo: bool,
     /// What stays with the reader.
-    pub habits: Rc<Habits>,
+    pub preferences: Rc<Preferences>,
     /// What is open.
     pub pop: Option<Pop>,
     /// The lesson that is told.
@@ -45,50 +46,50 @@ pub struct BarProps {
 /// The bar.
 #[component]
 pub fn Bar(props: &BarProps) -> Html {
-    let desk = use_desk();
-    let habits = &props.habits;
-    let (shade, next, word) = match habits.shade {
+    let actions = use_actions();
+    let preferences = &props.preferences;
+    let (shade, next, word) = match preferences.shade {
         Shade::Auto => (Sign::Half, Shade::Light, "automatic"),
         Shade::Light => (Sign::Sun, Shade::Dark, "light"),
         Shade::Dark => (Sign::Moon, Shade::Auto, "dark"),
     };
-    let large = if habits.large { "Usual text" } else { "Large text" };
-    let aside = if habits.aside { "Show panels" } else { "Hide panels" };
+    let large = if preferences.large { "Usual text" } else { "Large text" };
+    let aside = if preferences.aside { "Show panels" } else { "Hide panels" };
     let onfiles = {
-        let desk = desk.clone();
-        Callback::from(move |files: Option<FileList>| desk.take(files, Goes::Here))
+        let actions = actions.clone();
+        Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Here))
     };
-    let toggles = |pop: Pop| desk.popping((props.pop.as_ref() != Some(&pop)).then_some(pop));
+    let toggles = |pop: Pop| actions.popping((props.pop.as_ref() != Some(&pop)).then_some(pop));
     html! {
         <header class="bar">
             <h1 class="brand">{ "Lightcone" }</h1>
-            { chooser(&desk, &props.scenario, &props.origin, &props.lesson) }
+            { chooser(&actions, &props.scenario, &props.origin, &props.lesson) }
             <a class="button labs-link" href="labs/" title="Labs: lessons on a run">{ icon(Sign::Flask) }<span class="button-text">{ "Labs" }</span></a>
             <span class="wide-only"><FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} /></span>
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
-                { Button::new(Sign::Undo, "Undo", desk.working(WorkAction::Undo)).worded().hint("u, Ctrl+Z").disabled(!props.can_undo).html() }
-                { Button::new(Sign::Redo, "Redo", desk.working(WorkAction::Redo)).worded().hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                { Button::new(Sign::Undo, "Undo", actions.working(WorkAction::Undo)).worded().hint("u, Ctrl+Z").disabled(!props.can_undo).html() }
+                { Button::new(Sign::Redo, "Redo", actions.working(WorkAction::Redo)).worded().hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
             </div>
             <div class="bar-group" role="group" aria-label="Page" data-pops="">
                 { Button::new(Sign::Link, "Share", toggles(Pop::Share)).worded().hint("s").expanded(props.pop == Some(Pop::Share)).html() }
-                { Button::new(Sign::Screen, "Present", presenting(&desk)).hint("v: only the diagram, large").class("wide-only present").html() }
-                { Button::new(Sign::Large, large, desk.habit(HabitsAction::Large(!habits.large))).hint("t, for a lecture hall").class("wide-only").pressed(habits.large).html() }
-                { Button::new(shade, format!("Colours: {word}"), desk.habit(HabitsAction::Shade(next))).class("shade").html() }
-                { Button::new(Sign::Panel, aside, desk.habit(HabitsAction::Aside)).hint("h").class("wide-only").pressed(!habits.aside).html() }
+                { Button::new(Sign::Screen, "Present", presenting(&actions)).hint("v: only the diagram, large").class("wide-only present").html() }
+                { Button::new(Sign::Large, large, actions.preferring(PreferencesAction::Large(!preferences.large))).hint("t, for a lecture hall").class("wide-only").pressed(preferences.large).html() }
+                { Button::new(shade, format!("Colours: {word}"), actions.preferring(PreferencesAction::Shade(next))).class("shade").html() }
+                { Button::new(Sign::Panel, aside, actions.preferring(PreferencesAction::Aside)).hint("h").class("wide-only").pressed(!preferences.aside).html() }
                 { Button::new(Sign::Help, "Help", toggles(Pop::Help)).hint("?").expanded(props.pop == Some(Pop::Help)).html() }
             </div>
         </header>
     }
 }
 
-fn presenting(desk: &Desk) -> Callback<MouseEvent> {
-    let desk = desk.clone();
-    Callback::from(move |_| stage::toggle(&desk, false))
+fn presenting(actions: &Actions) -> Callback<MouseEvent> {
+    let actions = actions.clone();
+    Callback::from(move |_| stage::toggle(&actions, false))
 }
 
 /// Which protocol, which example, which seed.
-fn chooser(desk: &Desk, scenario: &Rc<Scenario>, origin: &Scenario, lesson: &Option<String>) -> Html {
+fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson: &Option<String>) -> Html {
     let recorded = is_recorded(scenario).then(|| title(scenario));
     // Chapters stand in the order in which their first protocols are registered.
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
@@ -101,21 +102,21 @@ fn chooser(desk: &Desk, scenario: &Rc<Scenario>, origin: &Scenario, lesson: &Opt
         groups.insert(0, "Recorded".into());
     }
     let onpick = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |name: String| {
-            desk.open.emit(Opening::Link(name));
+            actions.open.emit(Opening::Link(name));
         })
     };
     let seed = format!("seed {}", scenario.seed);
     let seed =
-        Button::new(Sign::Dice, "New seed", dice(desk, scenario)).text(seed).hint("another run by chance");
-    let reset = Button::new(Sign::Reset, "Reset", desk.working(WorkAction::Reset));
+        Button::new(Sign::Dice, "New seed", dice(actions, scenario)).text(seed).hint("another run by chance");
+    let reset = Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset));
     let examples = protocol(&scenario.protocol).map(|entry| (entry.examples)()).unwrap_or_default();
     html! {
         <div class="chooser" role="group" aria-label="Document">
             <PickList label="Protocol" labelled={false} {choices} {groups} value={scenario.protocol.clone()} {onpick} name="protocol" />
             if recorded.is_none() {
-                { list_of(desk, examples, origin, lesson) }
+                { list_of(actions, examples, origin, lesson) }
                 { seed.class("quiet seed").html() }
                 { reset.hint("as it was when it was opened").class("quiet").html() }
             }
@@ -131,7 +132,7 @@ fn title(scenario: &Scenario) -> AttrValue {
 
 /// Opens one of the protocol's examples, or a lesson.
 fn list_of(
-    desk: &Desk,
+    actions: &Actions,
     examples: Vec<(&'static str, Scenario)>,
     origin: &Scenario,
     lesson: &Option<String>,
@@ -146,14 +147,14 @@ fn list_of(
     choices.extend(OFFERED.iter().map(|&(name, title)| (name.into(), title.into())));
     groups.resize(choices.len(), "Teach this".into());
     let onpick = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |value: String| match value.parse::<usize>() {
             Ok(place) => {
                 if let Some((_, scenario)) = examples.get(place) {
-                    desk.open_scenario(scenario.clone());
+                    actions.open_scenario(scenario.clone());
                 }
             }
-            Err(_) => teach::open(&desk, &value),
+            Err(_) => teach::open(&actions, &value),
         })
     };
     html! {
@@ -162,10 +163,10 @@ fn list_of(
 }
 
 /// A callback for another run by chance, from its beginning.
-pub fn dice(desk: &Desk, scenario: &Rc<Scenario>) -> Callback<MouseEvent> {
-    let (desk, scenario) = (desk.clone(), scenario.clone());
+pub fn dice(actions: &Actions, scenario: &Rc<Scenario>) -> Callback<MouseEvent> {
+    let (actions, scenario) = (actions.clone(), scenario.clone());
     Callback::from(move |_| {
-        desk.apply(Scenario { seed: dom::chance(), ..(*scenario).clone() });
-        desk.work.dispatch(WorkAction::Restart);
+        actions.apply(Scenario { seed: dom::chance(), ..(*scenario).clone() });
+        actions.work.dispatch(WorkAction::Restart);
     })
 }

@@ -7,13 +7,13 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::sorted::sort;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::parts::pop::Sheet;
-use crate::store::look::{Habits, HabitsAction, Look, LookAction, Shade};
+use crate::store::look::{Look, LookAction, Preferences, PreferencesAction, Shade};
 use crate::store::work::Work;
 use crate::words;
 
@@ -21,7 +21,7 @@ use crate::words;
 #[derive(Clone, PartialEq)]
 pub struct Options {
     /// Ways to change the stores.
-    pub desk: Desk,
+    pub actions: Actions,
     /// How things are looked at.
     pub look: UseReducerHandle<Look>,
     /// The document at work.
@@ -38,14 +38,14 @@ pub struct Options {
 
 /// Options of the diagram.
 pub fn options(shown: &Options) -> Html {
-    let (desk, look) = (&shown.desk, &shown.look);
+    let (actions, look) = (&shown.actions, &shown.look);
     let turn = match (look.turned, look.view.flow) {
         (false, _) => "auto",
         (true, Flow::LeftToRight) => "across",
         (true, Flow::TopToBottom) => "down",
     };
     let onturn = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |value: String| {
             look.dispatch(LookAction::Turn(match value.as_str() {
                 "across" => Some(Flow::LeftToRight),
@@ -55,23 +55,27 @@ pub fn options(shown: &Options) -> Html {
         })
     };
     let onfold = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |event: Event| look.dispatch(LookAction::Fold(dom::ticked(&event))))
     };
     let onlocal = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |event: Event| look.dispatch(LookAction::FoldLocal(dom::ticked(&event))))
     };
     let onlarge = {
-        let habits = desk.habits.clone();
-        Callback::from(move |event: Event| habits.dispatch(HabitsAction::Large(dom::ticked(&event))))
+        let preferences = actions.preferences.clone();
+        Callback::from(move |event: Event| {
+            preferences.dispatch(PreferencesAction::Large(dom::ticked(&event)))
+        })
     };
     let onkeys = {
-        let habits = desk.habits.clone();
-        Callback::from(move |event: Event| habits.dispatch(HabitsAction::Keyless(!dom::ticked(&event))))
+        let preferences = actions.preferences.clone();
+        Callback::from(move |event: Event| {
+            preferences.dispatch(PreferencesAction::Keyless(!dom::ticked(&event)))
+        })
     };
-    let (clock, clocks, onclock) = clocks(&desk.look, look.view.stamps);
-    let (shade, shades, onshade) = shades(&desk.habits, shown.shade);
+    let (clock, clocks, onclock) = clocks(&actions.look, look.view.stamps);
+    let (shade, shades, onshade) = shades(&actions.preferences, shown.shade);
     let turns = vec![
         ("auto".into(), "as the window is shaped".into()),
         ("across".into(), "left to right".into()),
@@ -89,10 +93,10 @@ pub fn options(shown: &Options) -> Html {
             <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Letters and signs are keys, such as c for a crash" }</span></label>
             <PickList label="Colours" choices={shades} value={shade} onpick={onshade} name="shade" />
             <h3>{ "Messages" }</h3>
-            <div class="ticks">{ for kinds(&shown.work).iter().map(|kind| kind_tick(&desk.look, look, kind)) }</div>
+            <div class="ticks">{ for kinds(&shown.work).iter().map(|kind| kind_tick(&actions.look, look, kind)) }</div>
             <h3>{ "Lanes" }</h3>
-            <div class="ticks">{ for groups(&shown.work.scenario).into_iter().map(|group| group_tick(desk, shown, group)) }</div>
-            <ol class="lane-list">{ for (0..shown.lanes.len()).map(|place| lane_row(desk, shown, place)) }</ol>
+            <div class="ticks">{ for groups(&shown.work.scenario).into_iter().map(|group| group_tick(actions, shown, group)) }</div>
+            <ol class="lane-list">{ for (0..shown.lanes.len()).map(|place| lane_row(actions, shown, place)) }</ol>
         </Sheet>
     }
 }
@@ -118,13 +122,16 @@ fn clocks(look: &UseReducerDispatcher<Look>, shown: Stamps) -> (&'static str, Ch
     (word, ALL.map(|(_, word)| (word.into(), word.into())).to_vec(), onpick)
 }
 
-fn shades(habits: &UseReducerDispatcher<Habits>, shade: Shade) -> (&'static str, Choices, Callback<String>) {
-    let habits = habits.clone();
+fn shades(
+    preferences: &UseReducerDispatcher<Preferences>,
+    shade: Shade,
+) -> (&'static str, Choices, Callback<String>) {
+    let preferences = preferences.clone();
     let all = [(Shade::Auto, "as the system has them"), (Shade::Light, "light"), (Shade::Dark, "dark")];
     let word = |shade: Shade| all.iter().find(|other| other.0 == shade).map_or("", |other| other.1);
     let onpick = Callback::from(move |value: String| {
         if let Some(&(shade, _)) = all.iter().find(|(_, word)| *word == value) {
-            habits.dispatch(HabitsAction::Shade(shade));
+            preferences.dispatch(PreferencesAction::Shade(shade));
         }
     });
     (word(shade), all.map(|(_, word)| (word.into(), word.into())).to_vec(), onpick)
@@ -143,10 +150,10 @@ fn kind_tick(dispatcher: &UseReducerDispatcher<Look>, look: &Look, kind: &'stati
 }
 
 /// Whether the nodes of a group share one lane.
-fn group_tick(desk: &Desk, shown: &Options, Group { name, nodes }: Group) -> Html {
+fn group_tick(actions: &Actions, shown: &Options, Group { name, nodes }: Group) -> Html {
     let (count, is_one) = (nodes.len(), shown.look.view.groups.contains(&nodes));
     let onchange = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |event: Event| {
             look.dispatch(LookAction::Group(nodes.clone(), dom::ticked(&event)));
         })
@@ -158,15 +165,15 @@ fn group_tick(desk: &Desk, shown: &Options, Group { name, nodes }: Group) -> Htm
     }
 }
 
-fn lane_row(desk: &Desk, shown: &Options, place: usize) -> Html {
+fn lane_row(actions: &Actions, shown: &Options, place: usize) -> Html {
     let node = shown.lanes[place];
     let name = words::name(&shown.work.scenario, node);
     let hidden = shown.look.view.hidden_nodes.contains(&node);
     let onchange = {
-        let look = desk.look.clone();
+        let look = actions.look.clone();
         Callback::from(move |event: Event| look.dispatch(LookAction::Lane(node, !dom::ticked(&event))))
     };
-    let moved = |by: isize| desk.looking(LookAction::Order(moved(&shown.lanes, place, by)));
+    let moved = |by: isize| actions.looking(LookAction::Order(moved(&shown.lanes, place, by)));
     html! {
         <li key={node.to_string()} class="row">
             <label class="tick"><input type="checkbox" checked={!hidden} {onchange} /><span>{ name.clone() }</span></label>

@@ -13,11 +13,12 @@ use serde_json::{Map, Value};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Opening};
+use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::lazy::{self, NotFetched};
 use crate::parts::button::Button;
-use crate::store::look::{HabitsAction, LESSON, LookAction};
+use crate::store::look::{LESSON, LookAction, PreferencesAction};
+use crate::store::opening::Opening;
 use crate::store::work::{Work, WorkAction};
 
 /// What the notes of a lesson are.
@@ -69,14 +70,14 @@ impl Taught for Lesson {
 }
 
 /// Opens the lesson of this name.
-pub fn open(desk: &Desk, name: &str) {
-    let (desk, name) = (desk.clone(), name.to_owned());
+pub fn open(actions: &Actions, name: &str) {
+    let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
         match fetched(name).await {
-            Ok(Some(Ok(document))) => desk.open.emit(Opening::Document(Box::new(document))),
-            Ok(Some(Err(why))) => desk.work.dispatch(WorkAction::Complain(why)),
+            Ok(Some(Ok(document))) => actions.open.emit(Opening::Document(Box::new(document))),
+            Ok(Some(Err(why))) => actions.work.dispatch(WorkAction::Complain(why)),
             Ok(None) => {}
-            Err(NotFetched) => desk.work.dispatch(WorkAction::Complain(NOT_HERE.to_owned())),
+            Err(NotFetched) => actions.work.dispatch(WorkAction::Complain(NOT_HERE.to_owned())),
         }
     });
 }
@@ -92,11 +93,11 @@ async fn fetched(name: String) -> Result<Option<Result<Document, String>>, NotFe
 
 /// The lesson that is open, once it is here. While it is told, what comes next is hidden.
 #[hook]
-pub fn use_lesson(desk: &Desk, name: &Option<String>) -> Option<Rc<dyn Taught>> {
+pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Taught>> {
     let lesson = use_state(|| None::<Rc<dyn Taught>>);
     let was_open = use_mut_ref(|| false);
     use_effect_with(name.clone(), {
-        let (set, work) = (lesson.setter(), desk.work.clone());
+        let (set, work) = (lesson.setter(), actions.work.clone());
         move |name| {
             if was_open.replace(name.is_some()) || name.is_some() {
                 work.dispatch(WorkAction::Teach(name.is_some()));
@@ -114,7 +115,7 @@ pub fn use_lesson(desk: &Desk, name: &Option<String>) -> Option<Rc<dyn Taught>> 
 
 /// A row with every lesson, and below it the notes of the one that is open.
 pub fn teach(
-    desk: &Desk,
+    actions: &Actions,
     put_away: bool,
     open: &Option<String>,
     lesson: &Option<Rc<dyn Taught>>,
@@ -122,14 +123,14 @@ pub fn teach(
 ) -> Html {
     let choice = |&(name, title): &(&'static str, &'static str)| {
         let is_open = open.as_deref() == Some(name);
-        let desk = desk.clone();
-        let onclick = Callback::from(move |_: MouseEvent| self::open(&desk, name));
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_: MouseEvent| self::open(&actions, name));
         html! { <button type="button" class="lesson" aria-pressed={is_open.to_string()} {onclick}>{ title }</button> }
     };
     let close = if open.is_some() {
-        Button::new(Sign::Cross, "End the lesson", desk.looking(LookAction::EndLesson))
+        Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson))
     } else {
-        Button::new(Sign::Cross, "Put the lessons away", desk.habit(HabitsAction::Taught))
+        Button::new(Sign::Cross, "Put the lessons away", actions.preferring(PreferencesAction::Taught))
             .hint("they stay in the list of examples")
     };
     html! {

@@ -12,12 +12,12 @@ use lightcone_sim::time::Ns;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop};
+use crate::actions::{Actions, Pop};
 use crate::icons::{Sign, icon};
 use crate::panels::checks;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
-use crate::store::look::{HabitsAction, SPEEDS};
+use crate::store::look::{PreferencesAction, SPEEDS};
 use crate::store::pick::Pick;
 use crate::store::work::WorkAction;
 use crate::store::work::computing::Computing;
@@ -53,28 +53,28 @@ pub struct Transport {
 }
 
 /// The transport.
-pub fn transport(desk: &Desk, shown: &Transport) -> Html {
+pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let (play, label) = if shown.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     html! {
         <section class="transport" aria-label="Transport">
             <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
-            { scrubber(desk, shown.now, shown.until, shown.when.clone()) }
+            { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
             <div class="transport-row">
                 <div class="transport-keys" role="group" aria-label="Playhead">
-                    { Button::new(Sign::ToStart, "To start", desk.working(WorkAction::ToStart)).hint("Home").html() }
-                    { Button::new(Sign::StepBack, "Step back", desk.working(WorkAction::StepBack)).hint("←").html() }
-                    { Button::new(play, label, desk.working(WorkAction::TogglePlay)).worded().hint("Space").class("main-key").html() }
-                    { Button::new(Sign::Step, "Step", desk.working(WorkAction::Step)).worded().hint("→").class("main-key").html() }
-                    <span class="wide-only">{ Button::new(Sign::Previous, "Previous highlight", desk.working(WorkAction::Highlight(false))).hint("a").html() }</span>
-                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, desk.working(WorkAction::Highlight(true))).hint("d").html() }
-                    { Button::new(Sign::ToEnd, "To end", desk.working(WorkAction::ToEnd)).hint("End").html() }
-                    <span hidden={shown.quiz} data-pops="">{ Button::new(Sign::Later, "Jump to…", desk.popping(Some(Pop::Jump))).text("Jump to…").hint("J").class("quiet wide-only").html() }</span>
+                    { Button::new(Sign::ToStart, "To start", actions.working(WorkAction::ToStart)).hint("Home").html() }
+                    { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
+                    { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("main-key").html() }
+                    { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").class("main-key").html() }
+                    <span class="wide-only">{ Button::new(Sign::Previous, "Previous highlight", actions.working(WorkAction::Highlight(false))).hint("a").html() }</span>
+                    { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("d").html() }
+                    { Button::new(Sign::ToEnd, "To end", actions.working(WorkAction::ToEnd)).hint("End").html() }
+                    <span hidden={shown.quiz} data-pops="">{ Button::new(Sign::Later, "Jump to…", actions.popping(Some(Pop::Jump))).text("Jump to…").hint("J").class("quiet wide-only").html() }</span>
                 </div>
                 <output class="clock" aria-label="True time" data-now={shown.now.to_string()}>{ shown.when.clone() }</output>
                 <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span>
-                { health(desk, &shown.health) }
+                { health(actions, &shown.health) }
                 <span class="transport-gap"></span>
-                { pace(desk, shown.speed) }
+                { pace(actions, shown.speed) }
             </div>
         </section>
     }
@@ -98,34 +98,34 @@ fn still(shown: &Transport) -> &'static str {
     if shown.is_done || shown.quiz || is_stopped { "" } else { ", still computing" }
 }
 
-fn pace(desk: &Desk, speed: f64) -> Html {
+fn pace(actions: &Actions, speed: f64) -> Html {
     let choices: Vec<(AttrValue, AttrValue)> =
         SPEEDS.iter().map(|speed| (speed.to_string().into(), format!("{speed}×").into())).collect();
     let onpick = {
-        let habits = desk.habits.clone();
+        let preferences = actions.preferences.clone();
         Callback::from(move |value: String| {
             if let Some(speed) = decimal::read(&value) {
-                habits.dispatch(HabitsAction::Speed(speed));
+                preferences.dispatch(PreferencesAction::Speed(speed));
             }
         })
     };
     html! {
         <div class="speed" role="group" aria-label="Speed">
-            { Button::new(Sign::Minus, "Slower", desk.habit(HabitsAction::Faster(false))).hint("−").class("quiet").html() }
+            { Button::new(Sign::Minus, "Slower", actions.preferring(PreferencesAction::Faster(false))).hint("−").class("quiet").html() }
             <PickList label="Speed" labelled={false} {choices} value={speed.to_string()} {onpick} name="speed" />
-            { Button::new(Sign::Plus, "Faster", desk.habit(HabitsAction::Faster(true))).hint("+").class("quiet").html() }
+            { Button::new(Sign::Plus, "Faster", actions.preferring(PreferencesAction::Faster(true))).hint("+").class("quiet").html() }
         </div>
     }
 }
 
 /// A line over the whole run, with the playhead on it.
-fn scrubber(desk: &Desk, now: Key, until: Ns, said: String) -> Html {
-    let desk = desk.clone();
+fn scrubber(actions: &Actions, now: Key, until: Ns, said: String) -> Html {
+    let actions = actions.clone();
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let oninput = Callback::from(move |event: InputEvent| {
         let field = event.target_dyn_into::<HtmlInputElement>();
         if let Some(ms) = field.and_then(|field| field.value().parse::<u64>().ok()) {
-            desk.go(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) });
+            actions.go(if ms == 0 { Key::START } else { Key::end_of(Ns::ms(ms)) });
         }
     });
     let share = now.at.as_secs_f64() / until.as_secs_f64().max(1e-9) * 100.0;
@@ -160,7 +160,7 @@ impl HealthData {
 }
 
 /// Whether the invariants hold, in a word; if not, a press goes to where it broke first, and looks into that.
-fn health(desk: &Desk, health: &HealthData) -> Html {
+fn health(actions: &Actions, health: &HealthData) -> Html {
     match &health.first {
         // Where nothing is judged nothing is well.
         None if health.watched == 0 => html! { <span class="health small">{ "nothing is watched" }</span> },
@@ -172,10 +172,10 @@ fn health(desk: &Desk, health: &HealthData) -> Html {
                 0 | 1 => format!("violated: {monitor}"),
                 broken => format!("{broken} of {} invariants violated", health.watched),
             };
-            let (desk, event, key) = (desk.clone(), *event, *key);
+            let (actions, event, key) = (actions.clone(), *event, *key);
             let onclick = Callback::from(move |_| {
-                desk.go(key);
-                desk.pick.set(Some(Pick::Event(event)));
+                actions.go(key);
+                actions.pick.set(Some(Pick::Event(event)));
             });
             html! {
                 <button type="button" class="health violated" title={text.clone()} {onclick}>{ icon(Sign::Alert) }<span>{ word }</span></button>

@@ -2,14 +2,14 @@
 
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::store::work::computing::Computing;
 
 /// How far a long run has been computed, with a way not to wait for it.
-pub fn progress(desk: &Desk, computing: Option<Computing>) -> Html {
+pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
     let Computing { percent, is_edit, is_stopped, .. } = computing.unwrap_or_default();
     let words = if is_stopped { "Computed" } else { "Computing" };
     let told = match (computing.is_some(), is_stopped, is_edit) {
@@ -18,9 +18,9 @@ pub fn progress(desk: &Desk, computing: Option<Computing>) -> Html {
         (true, false, false) => "The run is being computed. Escape stops that.",
     };
     let way = if is_stopped {
-        Button::new(Sign::Play, "Go on", desk.working(WorkAction::GoOn))
+        Button::new(Sign::Play, "Go on", actions.working(WorkAction::GoOn))
     } else {
-        Button::new(Sign::Cross, "Cancel", desk.working(WorkAction::Cancel)).hint("Esc")
+        Button::new(Sign::Cross, "Cancel", actions.working(WorkAction::Cancel)).hint("Esc")
     };
     html! {
         <div class="computing-place">

@@ -7,7 +7,7 @@ use lightcone_sim::session::{Condition, Pending, PendingWhat, Session};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::{Pop, use_desk};
+use crate::actions::{Pop, use_actions};
 use crate::diagram::click::{Click, click_on, clicked};
 use crate::diagram::layer::Layer;
 use crate::diagram::pane::selected;
@@ -22,13 +22,13 @@ use crate::words;
 /// The cluster.
 #[component]
 pub fn Cluster(props: &ViewProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
     let still = use_media(STILL);
     let work = &props.work;
     let onclick = {
-        let (desk, run) = (desk.clone(), work.run.clone());
+        let (actions, run) = (actions.clone(), work.run.clone());
         Callback::from(move |event: MouseEvent| {
             // A session that is being read cannot be computed further, so its reader is gone before anything is done.
             let click = {
@@ -36,7 +36,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
                 target::under(event.target(), session.trace())
                     .map_or(Some(Click::Pick(None)), |target| click_on(session.trace(), target))
             };
-            clicked(&desk, click.unwrap_or(Click::Nothing), &event);
+            clicked(&actions, click.unwrap_or(Click::Nothing), &event);
         })
     };
     // The node that keys are at, once one is chosen with them.
@@ -44,7 +44,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
     let shown: Vec<NodeId> =
         props.lanes.iter().copied().filter(|node| !props.look.view.hidden_nodes.contains(node)).collect();
     let onkeydown = {
-        let (desk, chosen, shown, node) = (desk.clone(), chosen.clone(), shown.clone(), node.clone());
+        let (actions, chosen, shown, node) = (actions.clone(), chosen.clone(), shown.clone(), node.clone());
         Callback::from(move |event: KeyboardEvent| {
             if event.shift_key()
                 || event.ctrl_key()
@@ -64,7 +64,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
                 ("Enter", Some(here)) => {
                     event.prevent_default();
                     let place = middle_of(&node, shown[here]).unwrap_or((360.0, 180.0));
-                    return desk.pop.set(Some(Pop::Lane(shown[here], place, None)));
+                    return actions.pop.set(Some(Pop::Lane(shown[here], place, None)));
                 }
                 _ => return,
             };
@@ -93,10 +93,10 @@ pub fn Cluster(props: &ViewProps) -> Html {
     html! {
         <section class="pane" aria-label="Cluster" data-view="cluster">
             <div class="toolbar" role="toolbar" aria-label="Diagram">
-                { sights(&desk, props.sight, &*session) }
+                { sights(&actions, props.sight, &*session) }
                 // On a phone the room is the picture's.
                 if !props.narrow {
-                    <>{ labels(&desk, props.look.view.labels) }{ more(&desk, props.options_open) }</>
+                    <>{ labels(&actions, props.look.view.labels) }{ more(&actions, props.options_open) }</>
                 }
             </div>
             <div ref={node} class="cluster" tabindex="0" role="application" aria-label="Nodes of the cluster" aria-description={HOW} aria-activedescendant={chosen.map(|_| "cluster-node")} {onclick} {onkeydown}>

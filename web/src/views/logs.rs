@@ -11,7 +11,7 @@ use lightcone_sim::session::Session;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::{Desk, Pop, use_desk};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::epoch;
 use crate::hooks::measure::use_size;
 use crate::store::pick::Pick;
@@ -56,7 +56,7 @@ struct Window {
 /// The logs.
 #[component]
 pub fn Logs(props: &ViewProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     let size = use_size(&node);
     let work = &props.work;
@@ -83,7 +83,7 @@ pub fn Logs(props: &ViewProps) -> Html {
             Some((node, old)) if *node == row.node => old,
             _ => &[],
         };
-        html_of_row(&desk, work, row, &window, new, picked == Some(row.node))
+        html_of_row(&actions, work, row, &window, new, picked == Some(row.node))
     };
     let header = (window.before + 1..=window.before + window.count).map(|index| {
         html! { <th key={index} scope="col" class="log-index">{ index }</th> }
@@ -91,7 +91,7 @@ pub fn Logs(props: &ViewProps) -> Html {
     let style = format!("--cell: {cell}px; --name: {name}px");
     html! {
         <section class="pane" aria-label="Logs" data-view="logs">
-            <div class="toolbar" role="toolbar" aria-label="Diagram">{ sights(&desk, props.sight, &*session) }</div>
+            <div class="toolbar" role="toolbar" aria-label="Diagram">{ sights(&actions, props.sight, &*session) }</div>
             <div ref={node} class={classes!("logs", alike.then_some("alike"))} tabindex="0" ~style={style}>
                 <table class="log-table" aria-label="Logs of the servers" aria-colcount={(longest + 1).to_string()}>
                     <thead><tr>
@@ -155,7 +155,7 @@ fn fresh(session: &dyn Session, work: &Work, window: &Window) -> Option<(NodeId,
 }
 
 fn html_of_row(
-    desk: &Desk,
+    actions: &Actions,
     work: &Work,
     row: &LogRow,
     window: &Window,
@@ -175,9 +175,9 @@ fn html_of_row(
         _ => (format!("{} on disk", row.length), String::new()),
     };
     let onmenu = {
-        let desk = desk.clone();
+        let actions = actions.clone();
         Callback::from(move |event: MouseEvent| {
-            desk.pop.set(Some(Pop::Lane(
+            actions.pop.set(Some(Pop::Lane(
                 node,
                 (f64::from(event.client_x()), f64::from(event.client_y())),
                 None,
@@ -188,7 +188,7 @@ fn html_of_row(
     let cells = (window.before + 1..=window.before + window.count).map(|index| {
         let entry = row.entries.iter().find(|entry| entry.item.index == index);
         match entry {
-            Some(entry) => cell(desk, work, row, entry, new.contains(&entry.item)),
+            Some(entry) => cell(actions, work, row, entry, new.contains(&entry.item)),
             None => html! { <td key={index} class="log-none" /> },
         }
     });
@@ -204,7 +204,7 @@ fn html_of_row(
     }
 }
 
-fn cell(desk: &Desk, work: &Work, row: &LogRow, entry: &LogEntry, is_new: bool) -> Html {
+fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: bool) -> Html {
     let item = &entry.item;
     let session = work.run.session();
     let epoch_name = item.epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
@@ -226,11 +226,12 @@ fn cell(desk: &Desk, work: &Work, row: &LogRow, entry: &LogEntry, is_new: bool) 
     );
     let is_last = row.shared.is_some_and(|shared| shared.committed == item.index);
     let onclick = {
-        let (desk, run, node, item, now) = (desk.clone(), work.run.clone(), row.node, item.clone(), work.now);
+        let (actions, run, node, item, now) =
+            (actions.clone(), work.run.clone(), row.node, item.clone(), work.now);
         Callback::from(move |_| {
             // A session that is being read cannot be computed further, so its reader is gone before anything is done.
             let event = entered(&*run.session(), node, &item, now);
-            desk.pick.set(event.map(Pick::Event));
+            actions.pick.set(event.map(Pick::Event));
         })
     };
     html! {

@@ -10,7 +10,7 @@ use lightcone_sim::ids::NodeId;
 use yew::prelude::*;
 
 use crate::lazy;
-use crate::store::look::{Look, Sight};
+use crate::store::look::{Look, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::work::Work;
 use crate::style;
@@ -19,7 +19,7 @@ use crate::style;
 #[derive(Clone, Properties, PartialEq)]
 pub struct ViewProps {
     /// As what the run is shown.
-    pub sight: Sight,
+    pub sight: ViewKind,
     /// The document at work.
     pub work: UseReducerHandle<Work>,
     /// How it is looked at.
@@ -57,8 +57,8 @@ lazy::chunk! {
 fn view(props: ViewProps) -> Html {
     style::adopt(CSS);
     match props.sight {
-        Sight::Cluster | Sight::SpaceTime => html! { <cluster::Cluster key="cluster" ..props /> },
-        Sight::Logs => html! { <logs::Logs key="logs" ..props /> },
-        Sight::Table => html! { <table::Table key="table" ..props /> },
+        ViewKind::Cluster | ViewKind::SpaceTime => html! { <cluster::Cluster key="cluster" ..props /> },
+        ViewKind::Logs => html! { <logs::Logs key="logs" ..props /> },
+        ViewKind::Table => html! { <table::Table key="table" ..props /> },
     }
 }

@@ -17,7 +17,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::epoch;
 use crate::find::field;
 use crate::hooks::measure::use_size;
@@ -77,7 +77,7 @@ impl Rows {
 /// The table.
 #[component]
 pub fn Table(props: &ViewProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let node = use_node_ref();
     let filter = use_state_eq(Filter::default);
     let work = &props.work;
@@ -94,20 +94,20 @@ pub fn Table(props: &ViewProps) -> Html {
     let count = (size.map_or(0.0, |(_, height)| height) / height).ceil() as usize + 2 * MORE + STEP;
     let last = (first + count).min(rows.0.len());
     let first = first.min(last);
-    let onkeydown = use_keys_of_table(&desk, work, &rows, picked.or(here));
+    let onkeydown = use_keys_of_table(&actions, work, &rows, picked.or(here));
     let columns = if props.narrow { "3" } else { "5" };
     let gap = |rows: usize, key: &'static str| {
         html! { <tr {key} class="gap" aria-hidden="true" ~style={format!("height: {}px", rows as f64 * height)} hidden={rows == 0}><td colspan={columns} /></tr> }
     };
-    let row = |place: usize| Row { place, now: here, picked }.html(&desk, work, rows.0[place]);
+    let row = |place: usize| Row { place, now: here, picked }.html(&actions, work, rows.0[place]);
     let lasts = session.trace().order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some());
     let in_sight = picked.filter(|place| (first..last).contains(place));
     let active = in_sight.map(|place| format!("row-{}", rows.0[place]));
     html! {
         <section class="pane" aria-label="Events" data-view="table">
             <div class="toolbar" role="toolbar" aria-label="Diagram">
-                { sights(&desk, props.sight, &*session) }
-                { field(&desk, work, &props.look.search, props.pick) }
+                { sights(&actions, props.sight, &*session) }
+                { field(&actions, work, &props.look.search, props.pick) }
                 { filters(work, &filter, &props.lanes) }
                 <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
             </div>
@@ -116,7 +116,7 @@ pub fn Table(props: &ViewProps) -> Html {
                     aria-activedescendant={active} {onkeydown}>
                     <thead><tr aria-rowindex="1">
                         <th scope="col" class="at">{ "Time" }</th><th scope="col" class="who">{ "Node" }</th><th scope="col" class="sort">{ "Kind" }</th>
-                        <th scope="col" class="what">{ "What happened" }</th>{ if lasts { length_column(&desk, work, &rows, &order) } else { html! { <th scope="col" class="lamport">{ "Lamport" }</th> } } }
+                        <th scope="col" class="what">{ "What happened" }</th>{ if lasts { length_column(&actions, work, &rows, &order) } else { html! { <th scope="col" class="lamport">{ "Lamport" }</th> } } }
                     </tr></thead>
                     <tbody>{ gap(first, "before") }{ for (first..last).map(row) }{ gap(rows.0.len() - last, "after") }</tbody>
                 </table>
@@ -126,14 +126,14 @@ pub fn Table(props: &ViewProps) -> Html {
 }
 
 /// The head of the column that says how long events took. A click on it puts the longest first, and picks it.
-fn length_column(desk: &Desk, work: &Work, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
+fn length_column(actions: &Actions, work: &Work, rows: &Rows, order: &UseStateHandle<Order>) -> Html {
     let is_sorted = **order == Order::Length;
-    let (desk, run, rows, order) = (desk.clone(), work.run.clone(), rows.clone(), order.clone());
+    let (actions, run, rows, order) = (actions.clone(), work.run.clone(), rows.clone(), order.clone());
     let onclick = Callback::from(move |_| {
         order.set(if is_sorted { Order::Time } else { Order::Length });
         if !is_sorted {
             let longest = rows.0.iter().rev().max_by_key(|&&id| run.session().lasted(id)).copied();
-            desk.pick.set(longest.map(Pick::Event));
+            actions.pick.set(longest.map(Pick::Event));
         }
     });
     let title = if is_sorted { "Sort by time" } else { "Sort: the longest first" };
@@ -246,8 +246,13 @@ fn bring_into_sight(element: &Element, row: usize, height: f64) {
 
 /// Arrow keys pick the next row, Enter moves the playhead to it.
 #[hook]
-fn use_keys_of_table(desk: &Desk, work: &Work, rows: &Rows, from: Option<usize>) -> Callback<KeyboardEvent> {
-    let (desk, run, rows) = (desk.clone(), work.run.clone(), rows.clone());
+fn use_keys_of_table(
+    actions: &Actions,
+    work: &Work,
+    rows: &Rows,
+    from: Option<usize>,
+) -> Callback<KeyboardEvent> {
+    let (actions, run, rows) = (actions.clone(), work.run.clone(), rows.clone());
     Callback::from(move |event: KeyboardEvent| {
         if event.shift_key() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
@@ -261,13 +266,13 @@ fn use_keys_of_table(desk: &Desk, work: &Work, rows: &Rows, from: Option<usize>)
                 let key =
                     rows.0.get(from).and_then(|&id| run.session().trace().event(id).map(|event| event.key));
                 event.prevent_default();
-                return key.into_iter().for_each(|key| desk.go(key));
+                return key.into_iter().for_each(|key| actions.go(key));
             }
             _ => return,
         };
         event.prevent_default();
         if let Some(&id) = rows.0.get(row) {
-            desk.pick.set(Some(Pick::Event(id)));
+            actions.pick.set(Some(Pick::Event(id)));
         }
     })
 }
@@ -306,7 +311,7 @@ struct Row {
 }
 
 impl Row {
-    fn html(&self, desk: &Desk, work: &Work, id: EventId) -> Html {
+    fn html(&self, actions: &Actions, work: &Work, id: EventId) -> Html {
         let session = work.run.session();
         let trace = session.trace();
         let key = id.to_string();
@@ -332,12 +337,12 @@ impl Row {
         );
         let title = format!("{id} · {said}");
         let ondblclick = {
-            let desk = desk.clone();
-            Callback::from(move |_| desk.go(event.key))
+            let actions = actions.clone();
+            Callback::from(move |_| actions.go(event.key))
         };
         html! {
             <tr {key} id={format!("row-{id}")} {class} aria-rowindex={(self.place + 2).to_string()} aria-selected={if is_picked { "true" } else { "false" }}
-                aria-current={is_now.then_some("true")} data-event={id.to_string()} {title} onclick={desk.picking(Some(Pick::Event(id)))} {ondblclick}>
+                aria-current={is_now.then_some("true")} data-event={id.to_string()} {title} onclick={actions.picking(Some(Pick::Event(id)))} {ondblclick}>
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>

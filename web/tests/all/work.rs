@@ -9,7 +9,7 @@ use lightcone_sim::session::{Condition, PendingWhat};
 use lightcone_sim::time::Ns;
 use lightcone_web::store::gesture;
 use lightcone_web::store::run::protocol;
-use lightcone_web::store::work::{Deed, Fault, Work, WorkAction};
+use lightcone_web::store::work::{Fault, Intervention, Work, WorkAction};
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::Reducible;
 
@@ -25,8 +25,8 @@ fn after(work: &Rc<Work>, actions: impl IntoIterator<Item = WorkAction>) -> Rc<W
     actions.into_iter().fold(work.clone(), |work, action| work.reduce(action))
 }
 
-fn done(work: &Rc<Work>, deed: Deed) -> Rc<Work> {
-    after(work, [WorkAction::Do(deed)])
+fn done(work: &Rc<Work>, intervention: Intervention) -> Rc<Work> {
+    after(work, [WorkAction::Do(intervention)])
 }
 
 fn condition(work: &Work, node: NodeId) -> Condition {
@@ -55,7 +55,7 @@ fn stepping_moves_the_playhead_and_nothing_else() {
 #[wasm_bindgen_test(unsupported = test)]
 fn a_crash_takes_its_node_down_at_the_playhead_and_undo_brings_it_back() {
     let work = raft(Ns::s(2));
-    let crashed = done(&work, Deed::Now(Action::Crash { node: C }));
+    let crashed = done(&work, Intervention::Now(Action::Crash { node: C }));
     assert_eq!((condition(&crashed, C), crashed.now.at), (Condition::Down, work.now.at));
     let undone = after(&crashed, [WorkAction::Undo]);
     assert_eq!(
@@ -70,30 +70,33 @@ fn a_crash_takes_its_node_down_at_the_playhead_and_undo_brings_it_back() {
 fn what_is_done_twice_at_one_moment_happens_in_the_order_in_which_it_was_done() {
     for now in [Key::end_of(Ns::s(2)), Key::START] {
         let work = after(&raft(Ns::s(2)), [WorkAction::Go(now)]);
-        let crashed = done(&work, Deed::Now(Action::Crash { node: C }));
-        let recovered = done(&crashed, Deed::Now(Action::Recover { node: C }));
+        let crashed = done(&work, Intervention::Now(Action::Crash { node: C }));
+        let recovered = done(&crashed, Intervention::Now(Action::Recover { node: C }));
         assert_eq!(condition(&recovered, C), Condition::Up, "from {now}");
-        assert_eq!(condition(&done(&recovered, Deed::Now(Action::Crash { node: C })), C), Condition::Down);
+        assert_eq!(
+            condition(&done(&recovered, Intervention::Now(Action::Crash { node: C })), C),
+            Condition::Down
+        );
     }
 }
 
 #[wasm_bindgen_test(unsupported = test)]
 fn after_an_edit_at_another_time_the_playhead_stands_where_its_effect_begins() {
     let work = raft(Ns::s(1));
-    let span = |from, to| Deed::Span(C, Fault::Crash, from, to);
-    for (deed, at) in [
-        (Deed::At(Ns::s(2), Action::Crash { node: C }), Ns::s(2)),
+    let span = |from, to| Intervention::Span(C, Fault::Crash, from, to);
+    for (intervention, at) in [
+        (Intervention::At(Ns::s(2), Action::Crash { node: C }), Ns::s(2)),
         (span(Ns::ms(700), Ns::s(3)), Ns::ms(700)),
     ] {
-        let crashed = done(&work, deed);
+        let crashed = done(&work, intervention);
         assert_eq!((crashed.now.at, condition(&crashed, C)), (at, Condition::Down));
         let undone = after(&crashed, [WorkAction::Undo]);
         assert_eq!(undone.now, work.now, "undo leads back");
         // While the future is hidden, an edit does not move the playhead to it.
         let hidden = after(&work, [WorkAction::Veil(true)]);
-        assert!(done(&hidden, Deed::At(Ns::s(2), Action::Crash { node: C })).now == hidden.now);
+        assert!(done(&hidden, Intervention::At(Ns::s(2), Action::Crash { node: C })).now == hidden.now);
     }
-    let renamed = done(&work, Deed::Rename(C, "Carla".to_owned()));
+    let renamed = done(&work, Intervention::Rename(C, "Carla".to_owned()));
     assert_eq!(renamed.now, work.now, "a name changes nothing of the run");
 }
 
@@ -101,7 +104,7 @@ fn after_an_edit_at_another_time_the_playhead_stands_where_its_effect_begins() {
 fn a_message_that_is_delivered_next_is_the_next_event() {
     let work = raft(Ns::ms(2_380));
     let message = first_message(&work);
-    let delivered = done(&work, Deed::Deliver(message));
+    let delivered = done(&work, Intervention::Deliver(message));
     let session = delivered.run.session();
     let last = session.trace().last_event(delivered.now).expect("there are events");
     assert_eq!(
@@ -115,7 +118,7 @@ fn a_message_that_is_delivered_next_is_the_next_event() {
 fn a_dropped_message_is_no_longer_under_way() {
     let work = raft(Ns::ms(2_380));
     let message = first_message(&work);
-    let dropped = done(&work, Deed::Now(Action::Drop { message }));
+    let dropped = done(&work, Intervention::Now(Action::Drop { message }));
     let pending = dropped.run.session().pending(dropped.now);
     let is_it = |what| matches!(what, PendingWhat::Message { id, .. } if id == message);
     assert!(!pending.iter().any(|pending| is_it(pending.what)));
@@ -123,9 +126,9 @@ fn a_dropped_message_is_no_longer_under_way() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn while_everything_waits_a_delivery_lands_a_little_later_and_a_step_delivers() {
-    let held = done(&raft(Ns::ms(2_380)), Deed::Now(Action::HoldAll { on: true }));
+    let held = done(&raft(Ns::ms(2_380)), Intervention::Now(Action::HoldAll { on: true }));
     assert!(gesture::holds_all(&*held.run.session(), held.now));
-    let delivered = done(&held, Deed::Deliver(first_message(&held)));
+    let delivered = done(&held, Intervention::Deliver(first_message(&held)));
     assert_eq!(delivered.now.at, held.now.at + Ns::ms(10));
     let stepped = after(&held, [WorkAction::ToEnd, WorkAction::Step]);
     assert_eq!(stepped.scenario.script.len(), held.scenario.script.len() + 1);
@@ -134,18 +137,18 @@ fn while_everything_waits_a_delivery_lands_a_little_later_and_a_step_delivers() 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_number_of_an_entry_is_never_given_twice() {
     let work = raft(Ns::s(2));
-    let one = done(&work, Deed::Now(Action::Pause { node: C, vm: false }));
+    let one = done(&work, Intervention::Now(Action::Pause { node: C, vm: false }));
     let first = one.scenario.script[0].id;
-    let none = done(&one, Deed::Remove(first));
-    let two = done(&none, Deed::Now(Action::Pause { node: C, vm: false }));
+    let none = done(&one, Intervention::Remove(first));
+    let two = done(&none, Intervention::Now(Action::Pause { node: C, vm: false }));
     assert_ne!(two.scenario.script[0].id, first);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
 fn an_edit_in_the_past_keeps_what_was_done_later() {
-    let crashed = done(&raft(Ns::s(3)), Deed::Now(Action::Crash { node: C }));
+    let crashed = done(&raft(Ns::s(3)), Intervention::Now(Action::Crash { node: C }));
     let earlier = after(&crashed, [WorkAction::Go(Key::end_of(Ns::s(1)))]);
-    let edited = done(&earlier, Deed::Now(Action::Pause { node: NodeId::server(0), vm: false }));
+    let edited = done(&earlier, Intervention::Now(Action::Pause { node: NodeId::server(0), vm: false }));
     assert_eq!((edited.scenario.script.len(), edited.now.at), (2, Ns::s(1)));
 }
 
@@ -193,7 +196,7 @@ fn what_cannot_run_changes_nothing_and_is_said() {
 #[wasm_bindgen_test(unsupported = test)]
 fn reset_brings_back_what_was_opened_and_can_be_undone() {
     let work = raft(Ns::s(2));
-    let crashed = done(&work, Deed::Now(Action::Crash { node: C }));
+    let crashed = done(&work, Intervention::Now(Action::Crash { node: C }));
     let reset = after(&crashed, [WorkAction::Reset]);
     assert_eq!(*reset.scenario, *work.scenario);
     assert_eq!(after(&reset, [WorkAction::Undo]).scenario.script, crashed.scenario.script);
@@ -235,7 +238,7 @@ fn a_crash_inside_an_event_falls_between_its_effects() {
         *session.trace().order().iter().find(many).expect("C does several things at once")
     };
     let at = work.run.session().trace().event(event).expect("it exists").at();
-    let crashed = done(&work, Deed::At(at, Action::CrashInside { event, after: 1 }));
+    let crashed = done(&work, Intervention::At(at, Action::CrashInside { event, after: 1 }));
     let told = crashed.run.session().explain(event).expect("it still happens");
     assert!(told.cut_short && told.effects.len() == 1, "{told:?}");
 }
@@ -269,6 +272,7 @@ fn after_the_last_highlight_the_run_becomes_longer_only_for_another() {
         };
         session.trace().nodes().iter().find(leads).expect("somebody leads")
     };
-    work = after(&done(&work, Deed::Now(Action::Crash { node: leader })), [WorkAction::Highlight(true)]);
+    work =
+        after(&done(&work, Intervention::Now(Action::Crash { node: leader })), [WorkAction::Highlight(true)]);
     assert!(work.now.at > until && work.scenario.until == work.now.at, "{} {:?}", work.now.at, work.trouble);
 }

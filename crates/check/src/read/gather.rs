@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use super::event::{Event, Kind};
 use super::faults::Faults;
-use super::{BadFile, Fault, File, MAX_VALUES, alone, shown, tuples};
+use super::{BadFile, Fault, File, MAX_VALUES, completions, shown, tuples};
 use crate::history::{FINAL, History, Operation, Outcome};
 
 /// A client so far.
@@ -175,14 +175,14 @@ impl Gather {
     pub(super) fn finish(mut self) -> (File, Vec<Fault>, Vec<String>) {
         let mut notes = Vec::new();
         if self.alone.is_some() {
-            alone::begin(&mut self.history);
+            completions::begin(&mut self.history);
             notes.push(
                 "no operation has a beginning here: each counts as begun when its client's last one had ended".to_owned(),
             );
         }
         tuples::split(&mut self.history);
         if self.alone.is_some() {
-            alone::forget_answers(&mut self.history.operations);
+            completions::forget_answers(&mut self.history.operations);
         }
         (File { history: self.history, lines: self.lines }, self.faults.finish(), notes)
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ecow::EcoString;
 use serde_json::Value;
 
-use super::transcript::{Deed, Step, Transcript};
+use super::transcript::{Access, Step, Transcript};
 use super::words;
 use crate::history::{History, Outcome};
 use crate::judge::{BadHistory, Question};
@@ -192,15 +192,15 @@ impl<'a> Facts<'a> {
         let mut own: BTreeMap<u32, Vec<&Value>> = BTreeMap::new();
         let mut before: BTreeMap<u32, &[Value]> = BTreeMap::new();
         let steps = std::mem::take(&mut self.steps[transaction as usize]);
-        let writes = |step: &&Step<'_>| matches!(step.deed, Deed::Write(_));
+        let writes = |step: &&Step<'_>| matches!(step.access, Access::Write(_));
         let keys: BTreeSet<u32> = steps.iter().filter(writes).map(|step| step.key).collect();
         for (at, step) in (0..).zip(&steps) {
-            let whole = match step.deed {
-                Deed::Write(value) => {
+            let whole = match step.access {
+                Access::Write(value) => {
                     own.entry(step.key).or_default().push(value);
                     continue;
                 }
-                Deed::Read(whole) => whole,
+                Access::Read(whole) => whole,
             };
             let own = own.get(&step.key).map_or(&[][..], Vec::as_slice);
             let others = match (self.data, own) {
@@ -451,7 +451,7 @@ fn written<'a>(steps: &[Vec<Step<'a>>]) -> Vec<Written<'a>> {
     for (writer, steps) in (0..).zip(steps) {
         let mut later = BTreeSet::new();
         for step in steps.iter().rev() {
-            if let Deed::Write(value) = step.deed {
+            if let Access::Write(value) = step.access {
                 let is_last = later.insert(step.key);
                 written.push(Written { key: step.key, value: value.into(), writer, is_last });
             }

@@ -16,12 +16,12 @@ pub(super) struct Step<'a> {
     /// What it is done to, as a place in [`Transcript::keys`].
     pub key: u32,
     /// What is done.
-    pub deed: Deed<'a>,
+    pub access: Access<'a>,
 }
 
 /// What a step does. A register is told like a list that has its value alone, or nothing in the beginning.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Deed<'a> {
+pub(super) enum Access<'a> {
     /// A register gets this value, or a list this element at its end.
     Write(&'a Value),
     /// This was read.
@@ -91,12 +91,12 @@ impl<'a> Reader<'a> {
             }
             ("read", Some(key)) if committed => {
                 let read = self.read(operation, key, &operation.told)?;
-                Ok(vec![Step { key: self.key(key.clone()), deed: Deed::Read(read) }])
+                Ok(vec![Step { key: self.key(key.clone()), access: Access::Read(read) }])
             }
             ("read", Some(_)) => Ok(Vec::new()),
             (f, Some(key)) if f == writes => {
                 let written = self.write(operation, key, &operation.asked)?;
-                Ok(vec![Step { key: self.key(key.clone()), deed: Deed::Write(written) }])
+                Ok(vec![Step { key: self.key(key.clone()), access: Access::Write(written) }])
             }
             (f, _) => {
                 let text = format!("`{}` is no transaction; its `f` would be `txn`", shown(&f.into()));
@@ -132,10 +132,10 @@ impl<'a> Reader<'a> {
                 }
             };
             let name: EcoString = key.as_str().map_or_else(|| key.to_string().into(), EcoString::from);
-            let deed = match f.as_str() {
-                "r" if told => Deed::Read(self.read(operation, &name, value)?),
+            let access = match f.as_str() {
+                "r" if told => Access::Read(self.read(operation, &name, value)?),
                 "r" => continue,
-                f if f == write => Deed::Write(self.write(operation, &name, value)?),
+                f if f == write => Access::Write(self.write(operation, &name, value)?),
                 _ => {
                     let text = format!(
                         "`{}` is no step of a transaction over {}; there are `r` and `{write}`",
@@ -145,7 +145,7 @@ impl<'a> Reader<'a> {
                     return Err(bad(operation, text));
                 }
             };
-            read.push(Step { key: self.key(name), deed });
+            read.push(Step { key: self.key(name), access });
         }
         Ok(read)
     }

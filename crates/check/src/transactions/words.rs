@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::facts::{Facts, Read, Version};
 use super::graph::Sure;
-use super::transcript::Deed;
+use super::transcript::Access;
 use crate::judge::BadHistory;
 use crate::model::Data;
 use crate::verdict::{Edge, Relation};
@@ -65,8 +65,10 @@ fn read(facts: &Facts<'_>, key: u32, list: &[Value]) -> String {
 /// The values that a transaction wrote to a key: `1 and 2`; of a register the last.
 fn written(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
     let steps = facts.steps[transaction as usize].iter().filter(|step| step.key == key);
-    let values = steps
-        .filter_map(|step| if let Deed::Write(written) = step.deed { Some(value(written)) } else { None });
+    let values =
+        steps.filter_map(
+            |step| if let Access::Write(written) = step.access { Some(value(written)) } else { None },
+        );
     let values: Vec<String> = values.collect();
     let shown = if facts.data == Data::ListAppend { ELEMENTS } else { 1 };
     joined(&values[values.len().saturating_sub(shown)..])
@@ -83,8 +85,8 @@ fn wrote(facts: &Facts<'_>, transaction: u32, key: u32) -> String {
 
 /// What a transaction read of a key at a step.
 fn read_at(facts: &Facts<'_>, key: u32, transaction: u32, step: u32) -> String {
-    match facts.steps[transaction as usize].get(step as usize).map(|step| step.deed) {
-        Some(Deed::Read(list)) => read(facts, key, list),
+    match facts.steps[transaction as usize].get(step as usize).map(|step| step.access) {
+        Some(Access::Read(list)) => read(facts, key, list),
         _ => facts.keys[key as usize].to_string(),
     }
 }

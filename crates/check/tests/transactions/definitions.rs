@@ -12,7 +12,7 @@ type Read = (usize, usize, String, Vec<i64>);
 type Edges = Vec<u32>;
 
 #[derive(Default)]
-struct Seen {
+struct Observation {
     /// By key and value: who wrote it, and whether it was its last write to the key.
     writers: BTreeMap<(String, i64), (usize, bool)>,
     /// By key, in the order of steps: writer and value.
@@ -37,8 +37,8 @@ fn steps(value: &Value) -> Vec<(bool, String, Vec<i64>)> {
     value.as_array().unwrap().iter().map(step).collect()
 }
 
-fn see(data: Data, history: &History) -> Seen {
-    let mut seen = Seen::default();
+fn see(data: Data, history: &History) -> Observation {
+    let mut seen = Observation::default();
     let operations = &history.operations;
     let did: Vec<_> = operations
         .iter()
@@ -142,7 +142,7 @@ fn permutations<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
 }
 
 /// All orders of a key's versions that its reads allow: writer and value.
-fn orders(data: Data, seen: &Seen, key: &str) -> Vec<Vec<(usize, i64)>> {
+fn orders(data: Data, seen: &Observation, key: &str) -> Vec<Vec<(usize, i64)>> {
     let writes = seen.writes[key].iter().filter(|(writer, _)| seen.committed[*writer]);
     if data == Data::RwRegister {
         let last: Vec<(usize, i64)> =
@@ -275,7 +275,7 @@ pub fn verdicts(data: Data, history: &History) -> BTreeMap<&'static str, bool> {
 
 /// Adya's dependencies under one order of versions: writes, reads, missed writes.
 fn dependencies(
-    seen: &Seen,
+    seen: &Observation,
     count: usize,
     keys: &[&String],
     order: &[Vec<(usize, i64)>],
@@ -311,7 +311,7 @@ fn dependencies(
 
 /// Biswas and Enea's axioms under every order of commits.
 fn axioms(
-    seen: &Seen,
+    seen: &Observation,
     history: &History,
     keys: &[&String],
     choices: &[Vec<Vec<(usize, i64)>>],

@@ -6,7 +6,7 @@ use std::io::Write;
 
 use lightcone_explore::{Found, Growing, Limits, Order, Progress as Next, Report, Strategy};
 use lightcone_formats::link::{self, Document, Seal};
-use lightcone_models::{Asked, Model, Question, all, find};
+use lightcone_models::{Model, Query, Question, all, find};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};
@@ -114,7 +114,7 @@ struct Story {
 }
 
 impl Story {
-    fn new(registry: &[ProtocolEntry], asked: &Asked, found: &Found) -> Story {
+    fn new(registry: &[ProtocolEntry], asked: &Query, found: &Found) -> Story {
         let scenario = asked.search.scenario(found).map_err(|error| error.to_string());
         let link = scenario.as_ref().ok().and_then(|scenario| {
             let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
@@ -142,7 +142,7 @@ impl Story {
 /// An answer, and what it was given for.
 struct Answer<'a> {
     model: &'a Model,
-    asked: &'a Asked,
+    asked: &'a Query,
     report: &'a Report,
     /// Which parts of a state keep growing, where there was no room to finish.
     growing: Vec<Growing>,

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::common::{Said, lightcone, printed};
+use crate::common::{Printed, lightcone, printed};
 
 /// What the command changes in a checkout.
 const FILES: [&str; 4] = [
@@ -37,7 +37,7 @@ impl Checkout {
         FILES.map(|file| self.read(file))
     }
 
-    fn add(&self, words: &[&str]) -> Said {
+    fn add(&self, words: &[&str]) -> Printed {
         let root = self.0.to_str().expect("UTF-8");
         lightcone(&[&["protocol", "new", "--checkout", root], words].concat())
     }

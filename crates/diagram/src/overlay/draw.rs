@@ -6,12 +6,12 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Map;
 
+use crate::annotations::{Depth, Present};
 use crate::captions::captions_of_two;
 use crate::marks::{CROWDED, event_mark, events_in, pulse_mark, pulses_in};
 use crate::moment::Moment;
 use crate::overlay::{Overlay, Side, Two, first_of, heads, lanes, lift};
 use crate::pen::{Pen, Place, at, px};
-use crate::said::{Depth, Present};
 use crate::scene::{Geometry, Layer, Scene, Shape, Target};
 use crate::text::grouped;
 use crate::view::{Flow, Frame, Selected};
@@ -173,15 +173,15 @@ impl Eye<'_> {
         let layout = &*overlay.first;
         let hides = self.moments[0].hides_future;
         let now = layout.weave.axis.x_of(self.frame.now.instant());
-        let sight = ops::Sight { known, now, text: layout.view.text_px };
+        let viewport = ops::Viewport { known, now, text: layout.view.text_px };
         stack.layer("breaks", chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
         // Open or closed, a bar depends on the playhead.
         stack.sides(Part::Ops, chunk, true, &|pen, side| {
             let bars = &overlay.bars[side as usize];
             if is_first {
-                ops::reaching(pen, self.moment(side), bars, chunk, sight);
+                ops::reaching(pen, self.moment(side), bars, chunk, viewport);
             }
-            ops::chunk(pen, self.moment(side), bars, chunk, sight);
+            ops::chunk(pen, self.moment(side), bars, chunk, viewport);
         });
         stack.sides(Part::Marks, chunk, hides, &|pen, side| self.marks(pen, side, chunk));
         let changes = hides || presents.iter().any(|present| present.touches(chunk));

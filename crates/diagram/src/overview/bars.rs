@@ -7,7 +7,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Lane};
 
-use super::{Sight, span};
+use super::{Viewport, span};
 use crate::layout::Layout;
 use crate::palette::hue;
 use crate::pen::{Pen, Place, Words, at};
@@ -41,16 +41,17 @@ struct Bar {
 }
 
 /// Counts what is in sight.
-pub(super) fn count(sight: &Sight<'_>) -> Counts {
-    let mut edges: Vec<Instant> = (0..=sight.bars()).map(|bar| sight.instant(sight.edge(bar))).collect();
+pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
+    let mut edges: Vec<Instant> =
+        (0..=viewport.bars()).map(|bar| viewport.instant(viewport.edge(bar))).collect();
     // What is not known yet does not count, not even within a bar.
-    let last = sight.last();
+    let last = viewport.last();
     edges.iter_mut().for_each(|edge| *edge = (*edge).min((last.0, last.1.saturating_add(1))));
-    let lost = sight.layout.index.as_deref().map_or(&[][..], |index| &index.lost);
+    let lost = viewport.layout.index.as_deref().map_or(&[][..], |index| &index.lost);
     let mut most = [0, 0];
-    let lanes = sight.lanes().filter_map(|(lane, across)| {
-        let node = sight.layout.nodes.at(lane);
-        let line = sight.moment.trace.lane(node)?;
+    let lanes = viewport.lanes().filter_map(|(lane, across)| {
+        let node = viewport.layout.nodes.at(lane);
+        let line = viewport.moment.trace.lane(node)?;
         let most = &mut most[usize::from(node.is_client())];
         let lost = lost.get(lane).map_or(&[][..], |lost| lost);
         let mut events = before(line, edges[0], 0);
@@ -98,10 +99,10 @@ fn round_up(count: u32) -> u32 {
 
 impl Counts {
     /// What a full bar stands for.
-    pub fn scale(&self, sight: &Sight<'_>) -> Scale {
-        let span = sight.bar / sight.layout.space.px_per_s;
+    pub fn scale(&self, viewport: &Viewport<'_>) -> Scale {
+        let span = viewport.bar / viewport.layout.space.px_per_s;
         let span = rounded(Ns((span * 1e9).round() as u64));
-        Scale { full: self.full, span, is_timed: sight.layout.numbers.is_timed }
+        Scale { full: self.full, span, is_timed: viewport.layout.numbers.is_timed }
     }
 }
 
@@ -146,18 +147,18 @@ fn rounded(span: Ns) -> Ns {
 }
 
 /// Draws the bars: above each lane its events, below it what it sent in vain.
-pub(super) fn draw(pen: &mut Pen, sight: &Sight<'_>, counts: &Counts) {
-    let gap = sight.layout.lanes.gap;
-    let air = sight.bar * 0.2;
+pub(super) fn draw(pen: &mut Pen, viewport: &Viewport<'_>, counts: &Counts) {
+    let gap = viewport.layout.lanes.gap;
+    let air = viewport.bar * 0.2;
     let clear = 3.5;
     for (lane, across, bars) in &counts.lanes {
-        let node = sight.layout.nodes.at(*lane);
+        let node = viewport.layout.nodes.at(*lane);
         let full = f64::from(counts.full[usize::from(node.is_client())]);
         let high = |count: u32, most: f64| (f64::from(count) / full * most * gap).max(LEAST);
         let mut events: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
         let mut lost = Vec::new();
         for (place, bar) in bars.iter().enumerate() {
-            let (from, to) = (sight.edge(place), sight.edge(place + 1) - air);
+            let (from, to) = (viewport.edge(place), viewport.edge(place + 1) - air);
             if bar.events > 0 {
                 let top = across - clear - high(bar.events, HIGH.0);
                 events.or_default(bar.hue).push(span(from, to, (top, across - clear)));
@@ -178,30 +179,30 @@ pub(super) fn draw(pen: &mut Pen, sight: &Sight<'_>, counts: &Counts) {
 }
 
 /// Draws the messages, if they are few enough to be told apart.
-pub(super) fn arrows(pen: &mut Pen, sight: &Sight<'_>) {
-    let trace = sight.moment.trace;
-    let (from, to) = (sight.instant(sight.window.0), sight.instant(sight.window.1));
-    let ranges = sight.lanes().filter_map(|(lane, across)| {
-        let line = trace.lane(sight.layout.nodes.at(lane))?;
+pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let trace = viewport.moment.trace;
+    let (from, to) = (viewport.instant(viewport.window.0), viewport.instant(viewport.window.1));
+    let ranges = viewport.lanes().filter_map(|(lane, across)| {
+        let line = trace.lane(viewport.layout.nodes.at(lane))?;
         let first = line.messages.partition_point(|message| message.sent < from);
         let last = line.messages.partition_point(|message| message.sent < to);
         Some((line, across, first..last))
     });
     let ranges: Vec<_> = ranges.collect();
     let count: usize = ranges.iter().map(|(.., range)| range.len()).sum();
-    if count as f64 * ROOM > sight.window.1 - sight.window.0 {
+    if count as f64 * ROOM > viewport.window.1 - viewport.window.0 {
         return;
     }
     let mut arrows: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
     let mut lost = Vec::new();
     for (line, across, range) in ranges {
         for message in &line.messages[range] {
-            let Some(to_across) = sight.layout.lanes.across(message.to) else { continue };
+            let Some(to_across) = viewport.layout.lanes.across(message.to) else { continue };
             let (over, part) = ending(message);
-            if message.is_held() || over > sight.last() {
+            if message.is_held() || over > viewport.last() {
                 continue;
             }
-            let (x0, x1) = (sight.x(message.sent), sight.x(message.fate.at));
+            let (x0, x1) = (viewport.x(message.sent), viewport.x(message.fate.at));
             let end = at(x0 + (x1 - x0) * part, across + (to_across - across) * part);
             let is_lost =
                 matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
@@ -219,22 +220,22 @@ pub(super) fn arrows(pen: &mut Pen, sight: &Sight<'_>) {
 }
 
 /// Says how many events lie between two numbers of the axis, in numbers.
-pub(super) fn sums(pen: &mut Pen, sight: &Sight<'_>) {
-    let layout = sight.layout;
+pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let layout = viewport.layout;
     if layout.view.flow == Flow::TopToBottom {
         return;
     }
     let text = layout.view.text_px;
-    let numbers = layout.numbers.within(&layout.weave.axis, sight.window.0 - 1.0, sight.window.1 + 1.0);
+    let numbers = layout.numbers.within(&layout.weave.axis, viewport.window.0 - 1.0, viewport.window.1 + 1.0);
     for pair in numbers.windows(2) {
-        let (from, to) = (pair[0].0, pair[1].0.min(sight.known));
+        let (from, to) = (pair[0].0, pair[1].0.min(viewport.known));
         if from >= to {
             break;
         }
-        let (first, last) = (sight.instant(from), sight.instant(to));
-        let count: usize = sight
+        let (first, last) = (viewport.instant(from), viewport.instant(to));
+        let count: usize = viewport
             .lanes()
-            .filter_map(|(lane, _)| sight.moment.trace.lane(layout.nodes.at(lane)))
+            .filter_map(|(lane, _)| viewport.moment.trace.lane(layout.nodes.at(lane)))
             .map(|line| before(line, last, 0) - before(line, first, 0))
             .sum();
         let long = format!("{} events", grouped(count));

@@ -5,7 +5,7 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{EventKind, Lane};
 
-use super::Sight;
+use super::Viewport;
 use super::index::Fault;
 use crate::pen::{CROSS, Pen, Place, Words, at};
 use crate::scene::{Anchor, Target};
@@ -21,14 +21,14 @@ const CHANGES: usize = 400;
 type Lines = Vec<(Place, Place)>;
 
 /// Draws the worldlines: role as weight, epoch as hue, gaps where a node is down.
-pub(super) fn lanes(pen: &mut Pen, sight: &Sight<'_>) {
-    let (trace, known) = (sight.moment.trace, sight.known.min(sight.window.1));
-    for (lane, across) in sight.lanes() {
-        let node = sight.layout.nodes.at(lane);
+pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let (trace, known) = (viewport.moment.trace, viewport.known.min(viewport.window.1));
+    for (lane, across) in viewport.lanes() {
+        let node = viewport.layout.nodes.at(lane);
         let Some(line) = trace.lane(node) else { continue };
         let mut spans: Map<(&'static str, Option<u8>), Lines> = Map::new();
-        for (status, from, to) in changes(line, sight) {
-            let (from, to) = (from.max(sight.window.0), to.min(known));
+        for (status, from, to) in changes(line, viewport) {
+            let (from, to) = (from.max(viewport.window.0), to.min(known));
             if from < to {
                 spans.or_default(worldlines::look(line, status)).push((at(from, across), at(to, across)));
             }
@@ -37,53 +37,55 @@ pub(super) fn lanes(pen: &mut Pen, sight: &Sight<'_>) {
             let class = if node.is_client() { format!("{class} client") } else { (*class).to_owned() };
             pen.lines(format!("{node} {class} {hue:?}"), class, lines).hue(*hue);
         }
-        paused(pen, sight, lane, across);
+        paused(pen, viewport, lane, across);
     }
 }
 
 /// Which of a lane's statuses holds from where to where, of those in sight.
-fn changes(line: &Lane, sight: &Sight<'_>) -> Vec<(usize, f64, f64)> {
+fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
     let x_of = |status: usize| {
         let event = line
             .statuses
             .get(status)
             .and_then(|&(index, _)| line.events.get((index as usize).checked_sub(1)?));
-        event.map_or(sight.layout.weave.end, |event| sight.x(event.key.instant()))
+        event.map_or(viewport.layout.weave.end, |event| viewport.x(event.key.instant()))
     };
     // Before it starts for the first time a node is not there.
     let Some(start) = line.statuses.iter().position(|(_, status)| status.is_some()) else {
         return Vec::new();
     };
     let place = |x: f64| {
-        let events = line.events.partition_point(|event| event.key.instant() < sight.instant(x));
+        let events = line.events.partition_point(|event| event.key.instant() < viewport.instant(x));
         line.statuses.partition_point(|&(from, _)| from as usize <= events)
     };
-    let first = place(sight.window.0).saturating_sub(1).max(start);
-    let last = place(sight.window.1).max(first + 1).min(line.statuses.len());
+    let first = place(viewport.window.0).saturating_sub(1).max(start);
+    let last = place(viewport.window.1).max(first + 1).min(line.statuses.len());
     if last - first <= CHANGES {
         return (first..last).map(|status| (status, x_of(status), x_of(status + 1))).collect();
     }
-    let at_bar =
-        |bar: usize| Some((place(sight.edge(bar + 1)).checked_sub(1)?, sight.edge(bar), sight.edge(bar + 1)));
-    (0..sight.bars()).filter_map(at_bar).filter(|&(status, ..)| status >= start).collect()
+    let at_bar = |bar: usize| {
+        Some((place(viewport.edge(bar + 1)).checked_sub(1)?, viewport.edge(bar), viewport.edge(bar + 1)))
+    };
+    (0..viewport.bars()).filter_map(at_bar).filter(|&(status, ..)| status >= start).collect()
 }
 
 /// Rails where a node stands still.
-fn paused(pen: &mut Pen, sight: &Sight<'_>, lane: usize, across: f64) {
+fn paused(pen: &mut Pen, viewport: &Viewport<'_>, lane: usize, across: f64) {
     let mut open: Option<f64> = None;
     let mut spans = Vec::new();
-    for fault in faults_of(sight, lane) {
+    for fault in faults_of(viewport, lane) {
         match (fault.kind, open) {
-            (EventKind::Pause, None) => open = Some(sight.x(fault.at)),
+            (EventKind::Pause, None) => open = Some(viewport.x(fault.at)),
             (EventKind::Resume | EventKind::Crash | EventKind::Amnesia, Some(from)) => {
-                spans.push((from, sight.x(fault.at)));
+                spans.push((from, viewport.x(fault.at)));
                 open = None;
             }
             _ => {}
         }
     }
-    spans.extend(open.map(|from| (from, sight.known)));
-    let cut = |(from, to): (f64, f64)| (from.max(sight.window.0), to.min(sight.window.1).min(sight.known));
+    spans.extend(open.map(|from| (from, viewport.known)));
+    let cut =
+        |(from, to): (f64, f64)| (from.max(viewport.window.0), to.min(viewport.window.1).min(viewport.known));
     let spans: Vec<(f64, f64)> = spans.into_iter().map(cut).filter(|(from, to)| to - from >= 2.0).collect();
     if spans.is_empty() {
         return;
@@ -96,35 +98,35 @@ fn paused(pen: &mut Pen, sight: &Sight<'_>, lane: usize, across: f64) {
     pen.lines(format!("{lane}-still"), "still", &rail(-3.5).chain(rail(3.5)).collect::<Vec<_>>());
 }
 
-fn faults_of<'a>(sight: &'a Sight<'_>, lane: usize) -> impl Iterator<Item = &'a Fault> {
-    let all = sight.layout.index.as_deref().and_then(|index| index.faults.get(lane));
-    let last = sight.last();
+fn faults_of<'a>(viewport: &'a Viewport<'_>, lane: usize) -> impl Iterator<Item = &'a Fault> {
+    let all = viewport.layout.index.as_deref().and_then(|index| index.faults.get(lane));
+    let last = viewport.last();
     all.into_iter().flatten().take_while(move |fault| fault.at <= last)
 }
 
 /// Says who leads from where on, where there is room for the words.
-pub(super) fn leaders(pen: &mut Pen, sight: &Sight<'_>) {
-    let text = sight.layout.view.text_px;
-    for (lane, across) in sight.lanes() {
-        let node = sight.layout.nodes.at(lane);
-        let Some(line) = sight.moment.trace.lane(node) else { continue };
+pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let text = viewport.layout.view.text_px;
+    for (lane, across) in viewport.lanes() {
+        let node = viewport.layout.nodes.at(lane);
+        let Some(line) = viewport.moment.trace.lane(node) else { continue };
         let mut last = f64::NEG_INFINITY;
-        for (place, from, _) in changes(line, sight) {
+        for (place, from, _) in changes(line, viewport) {
             let Some(status) = line.statuses[place].1.filter(|status| status.weight == Weight::Thick) else {
                 continue;
             };
-            let content = sight.moment.session.role_words(status);
+            let content = viewport.moment.session.role_words(status);
             let long = bold_width(&content, text);
             // What runs down has the next lane beside it.
-            if sight.layout.view.flow == Flow::TopToBottom && long > sight.layout.lanes.gap * 0.6 {
+            if viewport.layout.view.flow == Flow::TopToBottom && long > viewport.layout.lanes.gap * 0.6 {
                 continue;
             }
-            let taken = if sight.layout.view.flow == Flow::LeftToRight { long } else { text };
-            if from < last + text || from < sight.window.0 || from > sight.known {
+            let taken = if viewport.layout.view.flow == Flow::LeftToRight { long } else { text };
+            if from < last + text || from < viewport.window.0 || from > viewport.known {
                 continue;
             }
             last = from + taken;
-            let (x, y) = match sight.layout.view.flow {
+            let (x, y) = match viewport.layout.view.flow {
                 Flow::LeftToRight => (from + 2.0, across + text * 1.25),
                 Flow::TopToBottom => (across + 6.0, from + text),
             };
@@ -136,14 +138,14 @@ pub(super) fn leaders(pen: &mut Pen, sight: &Sight<'_>) {
 }
 
 /// Draws crashes and what came back, where they keep apart.
-pub(super) fn faults(pen: &mut Pen, sight: &Sight<'_>) {
-    let unit = sight.layout.view.text_px / 12.0;
-    for (lane, across) in sight.lanes() {
-        let node = sight.layout.nodes.at(lane);
+pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let unit = viewport.layout.view.text_px / 12.0;
+    for (lane, across) in viewport.lanes() {
+        let node = viewport.layout.nodes.at(lane);
         let mut last = f64::NEG_INFINITY;
-        for fault in faults_of(sight, lane) {
-            let x = sight.x(fault.at);
-            if x < sight.window.0 || x > sight.window.1 || x < last + APART * unit {
+        for fault in faults_of(viewport, lane) {
+            let x = viewport.x(fault.at);
+            if x < viewport.window.0 || x > viewport.window.1 || x < last + APART * unit {
                 continue;
             }
             let place = at(x, across);
@@ -167,16 +169,16 @@ pub(super) fn faults(pen: &mut Pen, sight: &Sight<'_>) {
 }
 
 /// Rings where an invariant breaks, with how many where they crowd, and the first one's sentence.
-pub(super) fn violations(pen: &mut Pen, sight: &Sight<'_>) {
-    let text = sight.layout.view.text_px;
+pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let text = viewport.layout.view.text_px;
     let mut rings: Vec<(f64, f64, usize, usize)> = Vec::new();
-    for (place, violation) in sight.moment.trace.violations().iter().enumerate() {
-        let Some(event) = sight.moment.trace.event(violation.event) else { continue };
-        let Some(across) = sight.layout.lanes.across(violation.event.node) else { continue };
-        let x = sight.x(event.key.instant());
-        if event.key > sight.moment.now && sight.moment.hides_future
-            || x < sight.window.0
-            || x > sight.window.1
+    for (place, violation) in viewport.moment.trace.violations().iter().enumerate() {
+        let Some(event) = viewport.moment.trace.event(violation.event) else { continue };
+        let Some(across) = viewport.layout.lanes.across(violation.event.node) else { continue };
+        let x = viewport.x(event.key.instant());
+        if event.key > viewport.moment.now && viewport.moment.hides_future
+            || x < viewport.window.0
+            || x > viewport.window.1
         {
             continue;
         }
@@ -187,12 +189,12 @@ pub(super) fn violations(pen: &mut Pen, sight: &Sight<'_>) {
         }
     }
     for (x, across, first, count) in rings {
-        let violation = &sight.moment.trace.violations()[first];
+        let violation = &viewport.moment.trace.violations()[first];
         pen.circle(format!("violation {first}"), "violation", at(x, across), text * 0.75)
             .target(Target::Event(violation.event))
             .title(violation.text.clone());
         let content = if count > 1 { format!("{}×", grouped(count)) } else { violation.monitor.to_owned() };
-        let (x, y) = sight.layout.view.flow.xy(at(x, across));
+        let (x, y) = viewport.layout.view.flow.xy(at(x, across));
         let words = Words {
             x: x + text,
             y: y - text * 0.6,
@@ -209,19 +211,19 @@ pub(super) fn violations(pen: &mut Pen, sight: &Sight<'_>) {
 }
 
 /// What is selected, in gold.
-pub(super) fn selected(pen: &mut Pen, sight: &Sight<'_>) {
-    let Some(related) = sight.moment.related else { return };
-    let unit = sight.layout.view.text_px / 12.0;
+pub(super) fn selected(pen: &mut Pen, viewport: &Viewport<'_>) {
+    let Some(related) = viewport.moment.related else { return };
+    let unit = viewport.layout.view.text_px / 12.0;
     match related.selected {
         Selected::Event(id) => {
-            let Some(event) = sight.moment.trace.event(id) else { return };
-            let Some(across) = sight.layout.lanes.across(id.node) else { return };
-            pen.circle("selected", "selected", at(sight.x(event.key.instant()), across), 6.0 * unit)
+            let Some(event) = viewport.moment.trace.event(id) else { return };
+            let Some(across) = viewport.layout.lanes.across(id.node) else { return };
+            pen.circle("selected", "selected", at(viewport.x(event.key.instant()), across), 6.0 * unit)
                 .target(Target::Event(id))
                 .title(id.to_string());
         }
         Selected::Message(id) => {
-            if let Some((from, to)) = message(sight, id) {
+            if let Some((from, to)) = message(viewport, id) {
                 pen.line("selected", "selected-line", from, to)
                     .target(Target::Message(id))
                     .title(id.to_string());
@@ -230,10 +232,13 @@ pub(super) fn selected(pen: &mut Pen, sight: &Sight<'_>) {
     }
 }
 
-fn message(sight: &Sight<'_>, id: MsgId) -> Option<(Place, Place)> {
-    let message = sight.moment.trace.message(id).filter(|message| !message.is_held())?;
+fn message(viewport: &Viewport<'_>, id: MsgId) -> Option<(Place, Place)> {
+    let message = viewport.moment.trace.message(id).filter(|message| !message.is_held())?;
     let (over, _) = crate::weave::ending(message);
-    let over = over.min(sight.last());
-    let lanes = &sight.layout.lanes;
-    Some((at(sight.x(message.sent), lanes.across(id.node)?), at(sight.x(over), lanes.across(message.to)?)))
+    let over = over.min(viewport.last());
+    let lanes = &viewport.layout.lanes;
+    Some((
+        at(viewport.x(message.sent), lanes.across(id.node)?),
+        at(viewport.x(over), lanes.across(message.to)?),
+    ))
 }

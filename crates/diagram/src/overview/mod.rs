@@ -85,8 +85,8 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         related: related.as_deref(),
     };
     let window = frame.window.unwrap_or((0.0, layout.weave.length));
-    let sight = Sight::new(layout, &moment, window);
-    let counted = counted(&sight);
+    let viewport = Viewport::new(layout, &moment, window);
+    let counted = counted(&viewport);
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let marks = vec![
         layer("glow", &|pen| {
@@ -94,12 +94,12 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
                 cones::glow(pen, moment.trace, &layout.lanes, &layout.weave, cone);
             }
         }),
-        layer("marks", &|pen| marks::faults(pen, &sight)),
-        layer("edges", &|pen| edges(pen, &sight)),
+        layer("marks", &|pen| marks::faults(pen, &viewport)),
+        layer("edges", &|pen| edges(pen, &viewport)),
         layer("veil", &|pen| axis::veil(pen, layout, &moment)),
-        layer("selection", &|pen| marks::selected(pen, &sight)),
+        layer("selection", &|pen| marks::selected(pen, &viewport)),
         layer("now", &|pen| axis::now(pen, layout, &moment)),
-        layer("said", &|pen| marks::violations(pen, &sight)),
+        layer("said", &|pen| marks::violations(pen, &viewport)),
     ];
     let heads = layer("heads", &|pen| {
         heads::heads(pen, layout, session, frame.now);
@@ -114,14 +114,14 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
 }
 
 /// The edges of partitions, which can be dragged: the bands themselves are ground.
-fn edges(pen: &mut Pen, sight: &Sight<'_>) {
-    bands_in(pen, sight);
+fn edges(pen: &mut Pen, viewport: &Viewport<'_>) {
+    bands_in(pen, viewport);
     pen.shapes.retain(|shape| matches!(shape.target, Some(Target::Begin(_) | Target::End(_))));
 }
 
-fn bands_in(pen: &mut Pen, sight: &Sight<'_>) {
-    for chunk in sight.chunks() {
-        bands::draw(pen, sight.moment, &sight.layout.bands, &sight.layout.weave, chunk);
+fn bands_in(pen: &mut Pen, viewport: &Viewport<'_>) {
+    for chunk in viewport.chunks() {
+        bands::draw(pen, viewport.moment, &viewport.layout.bands, &viewport.layout.weave, chunk);
     }
 }
 
@@ -132,7 +132,7 @@ fn layer_of(layout: &Layout, name: &'static str, draw: &dyn Fn(&mut Pen)) -> Lay
 }
 
 /// The part of a run that is in sight.
-pub(crate) struct Sight<'a> {
+pub(crate) struct Viewport<'a> {
     pub layout: &'a Layout,
     pub moment: &'a Moment<'a>,
     /// In px of the body, on the grid of the bars.
@@ -143,8 +143,8 @@ pub(crate) struct Sight<'a> {
     pub known: f64,
 }
 
-impl<'a> Sight<'a> {
-    fn new(layout: &'a Layout, moment: &'a Moment<'a>, window: (f64, f64)) -> Sight<'a> {
+impl<'a> Viewport<'a> {
+    fn new(layout: &'a Layout, moment: &'a Moment<'a>, window: (f64, f64)) -> Viewport<'a> {
         let bar = BAR * layout.view.text_px / 12.0;
         let end = layout.weave.end;
         let known = match moment.hides_future {
@@ -155,7 +155,7 @@ impl<'a> Sight<'a> {
         let grid = |x: f64| LEAD + (x - LEAD) / bar;
         let from = LEAD + ((grid(window.0.max(LEAD)) - LEAD).floor()) * bar;
         let to = LEAD + ((grid(window.1.min(end).max(LEAD)) - LEAD).ceil()) * bar;
-        Sight { layout, moment, window: (from, to.max(from)), bar, known }
+        Viewport { layout, moment, window: (from, to.max(from)), bar, known }
     }
 
     /// The stretches of the axis in sight.
@@ -196,30 +196,30 @@ impl<'a> Sight<'a> {
 }
 
 /// The ground of a window, counted anew only if it is another one.
-fn counted(sight: &Sight<'_>) -> Counted {
-    let layout = sight.layout;
-    let until = sight.moment.hides_future.then_some(sight.moment.now);
+fn counted(viewport: &Viewport<'_>) -> Counted {
+    let layout = viewport.layout;
+    let until = viewport.moment.hides_future.then_some(viewport.moment.now);
     let known = layout.cache.borrow().overview.clone();
-    if let Some(known) = known.filter(|known| known.window == sight.window && known.until == until) {
+    if let Some(known) = known.filter(|known| known.window == viewport.window && known.until == until) {
         return known;
     }
-    let counts = bars::count(sight);
+    let counts = bars::count(viewport);
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let ground = vec![
         layer("axis", &|pen| {
-            for chunk in sight.chunks() {
+            for chunk in viewport.chunks() {
                 // Keys are unique within a chunk; on a canvas they mean nothing.
-                axis::numbers(pen, layout, (chunk, sight.known));
+                axis::numbers(pen, layout, (chunk, viewport.known));
             }
-            bars::sums(pen, sight);
+            bars::sums(pen, viewport);
         }),
-        layer("bands", &|pen| bands_in(pen, sight)),
-        layer("arrows", &|pen| bars::arrows(pen, sight)),
-        layer("bars", &|pen| bars::draw(pen, sight, &counts)),
-        layer("lanes", &|pen| marks::lanes(pen, sight)),
-        layer("labels", &|pen| marks::leaders(pen, sight)),
+        layer("bands", &|pen| bands_in(pen, viewport)),
+        layer("arrows", &|pen| bars::arrows(pen, viewport)),
+        layer("bars", &|pen| bars::draw(pen, viewport, &counts)),
+        layer("lanes", &|pen| marks::lanes(pen, viewport)),
+        layer("labels", &|pen| marks::leaders(pen, viewport)),
     ];
-    let counted = Counted { window: sight.window, until, ground, scale: counts.scale(sight) };
+    let counted = Counted { window: viewport.window, until, ground, scale: counts.scale(viewport) };
     layout.cache.borrow_mut().overview = Some(counted.clone());
     counted
 }

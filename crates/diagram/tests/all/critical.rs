@@ -6,15 +6,17 @@ use lightcone_diagram::overlay::Two;
 use lightcone_diagram::slower::slower;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
-use lightcone_sim::recorded::{Detail, ENTRY, Recording, Told, scenario};
+use lightcone_sim::recorded::{Detail, ENTRY, LoggedEvent, Recording, scenario};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
 /// A trace on one host: each span's name, its parent, and from when to when it went, in µs.
 fn trace(spans: &[(&str, Option<u32>, u64, u64)]) -> Box<dyn Session> {
-    let told: Vec<Told<'_>> =
-        spans.iter().map(|&(words, _, from, _)| Told { lane: 0, at: Some(from * 1_000), words }).collect();
+    let told: Vec<LoggedEvent<'_>> = spans
+        .iter()
+        .map(|&(words, _, from, _)| LoggedEvent { lane: 0, at: Some(from * 1_000), words })
+        .collect();
     let details = spans.iter().zip(0..).map(|(&(_, parent, from, to), event)| {
         let lasted = Some((to - from) * 1_000);
         Detail { event, lasted, parent, ..Detail::default() }

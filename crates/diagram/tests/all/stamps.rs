@@ -1,7 +1,7 @@
 //! What logical clocks show, at the events of any run.
 
 use lightcone_diagram::{Frame, Geometry, Layout, Stamps, Target, View, can_tell, tell_ghosts, with_ghosts};
-use lightcone_sim::causality::ghost::Ghosts;
+use lightcone_sim::causality::logical::Ghosts;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

@@ -43,7 +43,7 @@ pub(crate) enum Missing {
     /// What has been so once, once a node is in a state.
     History { history: u32, local: u32 },
     /// What has been seen once a client has called or was told something.
-    Seen { history: u32, by: u32 },
+    Explanations { history: u32, by: u32 },
     /// What a message can be turned into by a lie.
     Lies { message: u32 },
     /// Whether a message may still arrive at the node at a place, in a state.

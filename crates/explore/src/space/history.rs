@@ -7,7 +7,7 @@ use super::StateSpace;
 use crate::linear::Orders;
 
 /// What clients have seen: the orders of their calls that explain all answers.
-pub(super) type Seen = Orders;
+pub(super) type Explanations = Orders;
 
 /// What has been so once, and what that breaks.
 pub(super) struct History {

@@ -1,7 +1,7 @@
 //! Working out what was missing: the only place from which a protocol is let take a step.
 
-use lightcone_sim::alone::Answers;
 use lightcone_sim::explored::LINEARIZABLE;
+use lightcone_sim::single_step::Answers;
 
 use super::StateSpace;
 use super::batch::Missing;
@@ -17,7 +17,7 @@ impl StateSpace {
                     self.step(place, local, input);
                 }
                 Missing::History { history, local } => self.learn_history(history, local),
-                Missing::Seen { history, by } => self.learn_seen(history, by),
+                Missing::Explanations { history, by } => self.learn_seen(history, by),
                 Missing::Lies { message } => self.learn_lies(message),
                 Missing::Arrival { to, local, message } => self.learn_arrival(to, local, message),
             }

@@ -21,7 +21,7 @@ use lightcone_sim::ids::{NodeId, Nodes};
 
 pub(crate) use self::batch::Batch;
 pub use self::handle::Space;
-use self::history::{History, Seen};
+use self::history::{Explanations, History};
 use self::symmetry::Symmetry;
 use crate::assumptions::{ASKED_FOR, Budgets, Kind, Network, Ticks, Watched};
 use crate::choice::Intervention;
@@ -98,7 +98,7 @@ pub(crate) struct StateSpace<M: ?Sized = dyn Model> {
     histories: Interner<(Vec<u32>, u32)>,
     history: Vec<History>,
     history_memo: Memo,
-    orders: Interner<Seen>,
+    orders: Interner<Explanations>,
     orders_memo: Memo,
     /// When it begins, if not where all nodes start.
     pub start: Option<Moment>,
@@ -176,7 +176,7 @@ impl StateSpace {
             self.tables.at_once |= u32::from(sees) << place;
         }
         self.changes_simply = self.is_changed_simply();
-        let (nothing, _) = self.orders.number(Seen::default());
+        let (nothing, _) = self.orders.number(Explanations::default());
         self.history_number(Vec::new(), nothing);
     }
 

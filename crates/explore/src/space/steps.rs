@@ -88,7 +88,7 @@ impl StateSpace {
             match self.history_seen(state[at], by) {
                 Some(history) => state[at] = history,
                 None => {
-                    out.missing.push(Missing::Seen { history: state[at], by });
+                    out.missing.push(Missing::Explanations { history: state[at], by });
                     return false;
                 }
             }

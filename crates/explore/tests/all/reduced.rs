@@ -3,10 +3,10 @@
 use lightcone_explore::{
     Assumptions, Budgets, Limits, Network, Order, Progress, Report, Search, Space, Strategy, Watched,
 };
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Names, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 /// What each node does is drawn from a seed, by what it is and what comes.

@@ -1,13 +1,13 @@
 //! A system so small that its states can be counted by hand.
 
 use lightcone_explore::{
-    Assumptions, Budgets, Choice, Deed, Found, Limits, Network, Progress, Report, Search, Space, Watched,
-    minimal,
+    Assumptions, Budgets, Choice, Found, Intervention, Limits, Network, Progress, Report, Search, Space,
+    Watched, minimal,
 };
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 /// A sends 1 and 2 to B, which keeps them in the order in which they come, each once.
@@ -209,7 +209,7 @@ fn to_be_stuck_is_found_where_work_is_left() {
     assert!(explore(letters(false), Network::Multiset, drops).found.is_none());
     let found = explore(letters(true), Network::Multiset, drops).found.unwrap();
     assert_eq!(found.property, "never stuck");
-    assert!(found.path.iter().any(|choice| matches!(choice.deed, Deed::Drop(_))), "{found:?}");
+    assert!(found.path.iter().any(|choice| matches!(choice.deed, Intervention::Drop(_))), "{found:?}");
 }
 
 #[test]
@@ -282,7 +282,7 @@ fn two_firsts(budgets: Budgets) -> Search<Letters> {
     search
 }
 
-fn deed(deed: Deed) -> Choice {
+fn deed(deed: Intervention) -> Choice {
     Choice { deed, answers: Vec::new(), crash_after: None }
 }
 
@@ -293,12 +293,15 @@ fn a_story_that_went_astray_is_made_as_short_as_the_shortest() {
     let shortest = search.report().found.unwrap();
     let (a, b) = (NodeId::server(0), NodeId::server(1));
     let mut long = shortest.clone();
-    let start =
-        |node| Choice { answers: if node == b { vec![0] } else { Vec::new() }, ..deed(Deed::Restart(node)) };
+    let start = |node| Choice {
+        answers: if node == b { vec![0] } else { Vec::new() },
+        ..deed(Intervention::Restart(node))
+    };
     // B crashes once before anything comes, A all the while, and one deed cannot be done at all.
-    let astray = [deed(Deed::Crash(a)), deed(Deed::Crash(b)), start(b), deed(Deed::Heal)];
+    let astray =
+        [deed(Intervention::Crash(a)), deed(Intervention::Crash(b)), start(b), deed(Intervention::Heal)];
     long.path.splice(0..0, astray);
-    long.path.insert(6, deed(Deed::Crash(a)));
+    long.path.insert(6, deed(Intervention::Crash(a)));
     let short = minimal::minimised(search.space_mut(), &long);
     assert_eq!(short.path.len(), shortest.path.len(), "{short:?}");
     assert_eq!((short.property, &short.text), (shortest.property, &shortest.text));
@@ -318,14 +321,15 @@ fn what_one_leads_to_stands_behind_it() {
     let (a, b) = (NodeId::server(0), NodeId::server(1));
     // A crashes in between, which has nothing to do with what B does.
     let mut mixed = found.clone();
-    mixed.path.insert(1, deed(Deed::Crash(a)));
+    mixed.path.insert(1, deed(Intervention::Crash(a)));
     let ordered = minimal::in_causal_order(search.space_mut(), &mixed);
     // It would come last, and by then all is over.
     assert_eq!(ordered.path, found.path);
     assert_eq!(minimal::in_causal_order(search.space_mut(), &ordered), ordered);
     // What is done to B twice and to A twice stands together, though it was tried in turn; all of it comes before the end.
-    let start = |node, answers| Choice { answers, ..deed(Deed::Restart(node)) };
-    let turns = [deed(Deed::Crash(a)), deed(Deed::Crash(b)), start(a, Vec::new()), start(b, vec![0])];
+    let start = |node, answers| Choice { answers, ..deed(Intervention::Restart(node)) };
+    let turns =
+        [deed(Intervention::Crash(a)), deed(Intervention::Crash(b)), start(a, Vec::new()), start(b, vec![0])];
     let mut mixed = found.clone();
     mixed.path.splice(0..0, turns.clone());
     let ordered = minimal::in_causal_order(search.space_mut(), &mixed);

@@ -6,12 +6,12 @@ use lightcone_explore::{
     Assumptions, Budgets, Limits, Narrowed, Network, Order, Progress, Report, Search, Space, Strategy, Ticks,
     Watched, linear, story,
 };
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Contents, Explored, LINEARIZABLE, Object, World};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 /// Servers keep a value. Clients write to the first and read from the last, which hears of writes later.

@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
-use lightcone_sim::recorded::{self, Detail, Message, Recording, Told};
+use lightcone_sim::recorded::{self, Detail, LoggedEvent, Message, Recording};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{BadScenario, MAX_TEXT};
@@ -99,9 +99,9 @@ async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording
     order.iter().zip(0..).for_each(|(&event, place)| places[event as usize] = place);
     let told = |&event: &u32| {
         let event = &trace.events[event as usize];
-        Told { lane: event.lane, at: event.at, words: &event.label }
+        LoggedEvent { lane: event.lane, at: event.at, words: &event.label }
     };
-    let told: Vec<Told<'_>> = order.iter().map(told).collect();
+    let told: Vec<LoggedEvent<'_>> = order.iter().map(told).collect();
     let message = |&(from, to): &Message| (places[from as usize], places[to as usize]);
     let messages: Vec<Message> = trace.messages.iter().map(message).collect();
     let place = |event: u32| places.get(event as usize).copied();

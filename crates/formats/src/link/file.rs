@@ -8,7 +8,7 @@ use serde_json::{Map, Serializer, Value};
 
 use super::form::Form;
 use super::{BadLink, Document, MAX_FILE, VERSION};
-use crate::seal::Seal;
+use crate::checksum::Seal;
 use crate::text::one_line;
 
 /// What a saved file holds. Its `scenario` tells it from a scenario alone.

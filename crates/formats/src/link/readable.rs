@@ -7,7 +7,7 @@ use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::Value;
 
 use super::{BadLink, Document, Names, VERSION};
-use crate::seal::Seal;
+use crate::checksum::Seal;
 use crate::text::{decode, exact_time, excerpt, push_encoded};
 
 const PARAM: &str = "p.";

@@ -4,7 +4,7 @@ use crate::common::{defaults, everything, run};
 use jsonschema::Validator;
 use lightcone_formats::lines::write_json;
 use lightcone_formats::schema::Schema;
-use lightcone_sim::scenario::DEEDS;
+use lightcone_sim::scenario::kind_schemas;
 use serde_json::{Value, json};
 
 fn validator(schema: Schema) -> Validator {
@@ -111,17 +111,23 @@ fn broken_scenarios_are_refused_by_schema_and_program_alike() {
     }
 }
 
+/// The file is published, so it is kept whole. Its last list comes from the declarations of the kinds.
 #[test]
-fn the_schema_has_every_kind_of_entry_by_its_name() {
-    let schema: Value = serde_json::from_str(Schema::Scenario.text()).expect("JSON");
-    let kinds = schema.pointer("/$defs/entry/oneOf").and_then(Value::as_array).expect("a list");
-    let name = |kind: &Value| kind.pointer("/properties/do").cloned().unwrap_or_default();
-    for deed in DEEDS {
-        let is_here = |name: &Value| {
-            name["const"] == deed || name["enum"].as_array().is_some_and(|names| names.contains(&json!(deed)))
-        };
-        assert!(kinds.iter().map(name).any(|name| is_here(&name)), "{deed} is not in the schema");
+fn the_schema_has_every_kind_of_entry_as_it_is_declared() {
+    let text = Schema::Scenario.text();
+    let declared = Value::from(kind_schemas());
+    if std::env::var_os("RENEW_GOLDEN").is_some() {
+        let (head, rest) = text.rsplit_once("\"oneOf\": ").expect("the list of kinds");
+        let (_, tail) = rest.rsplit_once(']').expect("its end");
+        let list = format!("{declared:#}").replace('\n', "\n      ");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/schema/scenario.json");
+        return std::fs::write(path, format!("{head}\"oneOf\": {list}{tail}")).expect("a file to write");
     }
+    let schema: Value = serde_json::from_str(text).expect("JSON");
+    assert!(
+        schema["$defs"]["entry"]["oneOf"] == declared,
+        "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared"
+    );
 }
 
 /// A scenario with every model of networks and time, as a person writes it.

@@ -5,12 +5,12 @@ use lightcone_diagram::{Frame, Layout, Space, View};
 use lightcone_formats::import::{self, Kind};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::{ENTRY, Recording, Told, scenario};
+use lightcone_sim::recorded::{ENTRY, LoggedEvent, Recording, scenario};
 use lightcone_sim::time::Ns;
 
 #[test]
 fn what_lasted_is_an_operation_of_its_lane_and_travels_as_text() {
-    let told = |lane, at, words| Told { lane, at: Some(at), words };
+    let told = |lane, at, words| LoggedEvent { lane, at: Some(at), words };
     let events = [
         told(0, 5, "write 1"),
         told(1, 6, "cut"),
@@ -44,7 +44,7 @@ fn what_lasted_is_an_operation_of_its_lane_and_travels_as_text() {
 
 #[test]
 fn a_clock_that_was_behind_travels_as_text_and_shows_its_own_time() {
-    let told = |lane, ms: u64, words| Told { lane, at: Some(ms * 1_000_000), words };
+    let told = |lane, ms: u64, words| LoggedEvent { lane, at: Some(ms * 1_000_000), words };
     let events = [told(0, 1_000, "ask"), told(1, 400, "hear")];
     let lanes = vec!["a".to_owned(), "b".to_owned()];
     let recording = Recording::new(lanes, &events, &[(0, 1)]).expect("a recording");

@@ -2,7 +2,7 @@
 
 use lightcone_explore::{Found, Network, Progress, Report};
 use lightcone_labs::Lab;
-use lightcone_models::{Asked, Question, find};
+use lightcone_models::{Query, Question, find};
 use lightcone_protocols::bully::Bully;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::transactions::TxnStore;
@@ -15,12 +15,12 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-fn ask(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Asked {
+fn ask(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let question = Question { set, property: property.map(str::to_owned), ..Question::default() };
-    let mut asked = find(model).unwrap().ask(&question).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    asked
+    let mut query = find(model).unwrap().ask(&question).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    query
 }
 
 fn report(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Report {
@@ -40,8 +40,8 @@ fn breaks<P: Protocol>(scenario: &Scenario, property: &str) -> bool {
 }
 
 /// Whether what was found breaks again as it is played.
-fn breaks_again<P: Protocol>(asked: &Asked, found: &Found) -> bool {
-    breaks::<P>(&asked.search.scenario(found).unwrap(), found.property)
+fn breaks_again<P: Protocol>(query: &Query, found: &Found) -> bool {
+    breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
 
 fn lab(id: &str) -> Lab {
@@ -55,12 +55,12 @@ fn scene<'a>(lab: &'a Lab, title: &str) -> &'a Scenario {
 
 /// What a run of a lab shows is as short as what the explorer finds, and breaks the same: the network waits for the person, and
 /// each further entry is a step.
-fn is_as_short<P: Protocol>(lab: &Lab, title: &str, asked: &Asked) {
-    let found = asked.search.report().found.unwrap();
+fn is_as_short<P: Protocol>(lab: &Lab, title: &str, query: &Query) {
+    let found = query.search.report().found.unwrap();
     let scenario = scene(lab, title);
     assert!(matches!(scenario.script[0].action, Action::HoldAll { on: true }), "{title}");
     assert_eq!(scenario.script.len(), 1 + found.path.len(), "{title}");
-    assert!(breaks::<P>(scenario, found.property) && breaks_again::<P>(asked, &found), "{title}");
+    assert!(breaks::<P>(scenario, found.property) && breaks_again::<P>(query, &found), "{title}");
 }
 
 /// The lines of a lab's lists that begin like this.
@@ -71,10 +71,10 @@ fn lines(id: &str, begin: &str) -> Vec<String> {
 
 #[test]
 fn a_vote_can_split_and_six_steps_are_enough() {
-    let asked = ask("majority-vote", &[], None);
-    let found = asked.search.report().found.unwrap();
+    let query = ask("majority-vote", &[], None);
+    let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("still decidable", 6));
-    is_as_short::<Vote>(&lab("agree/problem"), "What the explorer finds", &asked);
+    is_as_short::<Vote>(&lab("agree/problem"), "What the explorer finds", &query);
     // Looked at from its end: nothing moves, and nobody was told anything.
     let found = report("majority-vote", &[], Some("never stuck")).found.unwrap();
     assert_eq!((found.property, found.path.len()), ("never stuck", 3 + 3 * 3 + 3 * 3));
@@ -212,7 +212,7 @@ fn every_rule_of_two_generals_fails() {
         let (mut rules, mut longest, mut by) = (0, 0, [0, 0]);
         for rule_a in 0..1_u64 << (waits_a + 1) {
             for rule_b in 0..1_u64 << (waits_b + 1) {
-                let mut shortest: Option<(Asked, Found)> = None;
+                let mut shortest: Option<(Query, Found)> = None;
                 for plan in 0..=1 {
                     let set = [
                         ("messengers", messengers),
@@ -221,16 +221,16 @@ fn every_rule_of_two_generals_fails() {
                         ("rule_b", rule_b + 1),
                         ("drops", messengers),
                     ];
-                    let asked = ask("two-generals", &set, None);
-                    let Some(found) = asked.search.report().found else { continue };
+                    let query = ask("two-generals", &set, None);
+                    let Some(found) = query.search.report().found else { continue };
                     let is_shorter =
                         shortest.as_ref().is_none_or(|(_, other)| found.path.len() < other.path.len());
                     if is_shorter {
-                        shortest = Some((asked, found));
+                        shortest = Some((query, found));
                     }
                 }
-                let (asked, found) = shortest.unwrap_or_else(|| panic!("{messengers}: {rule_a}, {rule_b}"));
-                assert!(breaks_again::<TwoGenerals>(&asked, &found), "{messengers}: {rule_a}, {rule_b}");
+                let (query, found) = shortest.unwrap_or_else(|| panic!("{messengers}: {rule_a}, {rule_b}"));
+                assert!(breaks_again::<TwoGenerals>(&query, &found), "{messengers}: {rule_a}, {rule_b}");
                 rules += 1;
                 longest = longest.max(found.path.len());
                 by[usize::from(found.property == "agreement")] += 1;

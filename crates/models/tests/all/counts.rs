@@ -8,9 +8,9 @@ use lightcone_models::{Question, find};
 
 fn explored(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
-    let mut asked = find(model).unwrap().ask(&Question { set, ..Question::default() }).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    asked.search.report()
+    let mut query = find(model).unwrap().ask(&Question { set, ..Question::default() }).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    query.search.report()
 }
 
 #[track_caller]

@@ -1,26 +1,26 @@
 //! Raft's extensions, through every schedule: a rule that is left out is found, and with it nothing is.
 
 use lightcone_explore::{Found, Limits, Network, Progress};
-use lightcone_models::{Asked, Question, find};
+use lightcone_models::{Query, Question, find};
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::run::Run;
 
-fn ask(set: &[(&str, u64)]) -> Asked {
+fn ask(set: &[(&str, u64)]) -> Query {
     ask_to_depth(u32::MAX, set)
 }
 
-fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Asked {
+fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let limits = Limits { depth, ..Limits::default() };
     let question = Question { set, network: Some(Network::InboxSet), limits, ..Question::default() };
-    let mut asked = find("raft").unwrap().ask(&question).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    asked
+    let mut query = find("raft").unwrap().ask(&question).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    query
 }
 
 /// Plays what was found, and tells what broke in that run.
-fn played(asked: &Asked, found: &Found) -> Vec<&'static str> {
-    let scenario = asked.search.scenario(found).unwrap();
+fn played(query: &Query, found: &Found) -> Vec<&'static str> {
+    let scenario = query.search.scenario(found).unwrap();
     let mut run = Run::<Raft>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
@@ -29,10 +29,10 @@ fn played(asked: &Asked, found: &Found) -> Vec<&'static str> {
 /// One server asks, another hears the question: two steps.
 #[test]
 fn a_term_that_is_only_asked_about_is_entered_after_two_steps() {
-    let asked = ask(&[("pre_vote", 1), ("variant", 7), ("timeouts", 2)]);
-    let found = asked.search.report().found.unwrap();
+    let query = ask(&[("pre_vote", 1), ("variant", 7), ("timeouts", 2)]);
+    let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("no needless term", 2));
-    assert_eq!(played(&asked, &found), ["no needless term"]);
+    assert_eq!(played(&query, &found), ["no needless term"]);
     let right = ask(&[("pre_vote", 1), ("timeouts", 2), ("narrow", 1), ("idle", 0)]).search.report();
     assert!(right.finished && right.found.is_none(), "{right:?}");
 }
@@ -41,10 +41,10 @@ fn a_term_that_is_only_asked_about_is_entered_after_two_steps() {
 #[test]
 fn without_sessions_some_schedule_executes_a_request_twice() {
     let client = [("clients", 1), ("noop", 0), ("timeouts", 3), ("narrow", 1), ("idle", 0)];
-    let asked = ask(&[client.as_slice(), &[("variant", 8)]].concat());
-    let found = asked.search.report().found.unwrap();
+    let query = ask(&[client.as_slice(), &[("variant", 8)]].concat());
+    let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("executed once", 12));
-    assert_eq!(played(&asked, &found), ["executed once"]);
+    assert_eq!(played(&query, &found), ["executed once"]);
     let right = ask(&client).search.report();
     assert!(right.finished && right.found.is_none(), "{right:?}");
 }
@@ -54,10 +54,10 @@ fn without_sessions_some_schedule_executes_a_request_twice() {
 fn a_read_without_one_of_its_rules_is_stale_in_some_schedule() {
     let reads = [("clients", 1), ("reads", 1), ("noop", 0), ("read_index", 1), ("narrow", 1), ("idle", 0)];
     for (variant, steps) in [(9, 14), (10, 16)] {
-        let asked = ask(&[reads.as_slice(), &[("timeouts", 3), ("variant", variant)]].concat());
-        let found = asked.search.report().found.unwrap();
+        let query = ask(&[reads.as_slice(), &[("timeouts", 3), ("variant", variant)]].concat());
+        let found = query.search.report().found.unwrap();
         assert_eq!((found.property, found.path.len()), ("no stale read", steps));
-        assert_eq!(played(&asked, &found), ["no stale read"]);
+        assert_eq!(played(&query, &found), ["no stale read"]);
     }
     // As deep as both of these, nothing is wrong with the rules.
     let right = ask_to_depth(17, &[reads.as_slice(), &[("timeouts", 3)]].concat()).search.report();

@@ -9,9 +9,9 @@ fn explored(model: &str, set: Set<'_>, network: Option<Network>, depth: u32) -> 
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let limits = Limits { depth, ..Limits::default() };
     let question = Question { set, network, limits, ..Question::default() };
-    let mut asked = find(model).unwrap().ask(&question).unwrap();
-    while asked.search.run(u64::MAX).unwrap() == Progress::More {}
-    asked.search.report()
+    let mut query = find(model).unwrap().ask(&question).unwrap();
+    while query.search.run(u64::MAX).unwrap() == Progress::More {}
+    query.search.report()
 }
 
 /// What is broken, and in how many steps.

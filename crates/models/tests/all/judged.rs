@@ -1,8 +1,8 @@
 //! What clients were told, held to an object that does one call after another; what must be so sometimes; what no step may do.
 
-use lightcone_explore::linear::{Seen, first_unexplained, history};
+use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
-use lightcone_models::{Asked, Question, find};
+use lightcone_models::{Query, Question, find};
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::explored::Explored;
@@ -11,12 +11,12 @@ use lightcone_sim::run::Run;
 
 type Settings = &'static [(&'static str, u64)];
 
-fn ask(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) -> Result<Asked, String> {
+fn ask(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) -> Result<Query, String> {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let (property, limits) = (property.map(str::to_owned), Limits { depth, ..Limits::default() });
-    let mut asked = find(model).unwrap().ask(&Question { set, property, limits, ..Question::default() })?;
-    while asked.search.run(u64::MAX).unwrap() == Progress::More {}
-    Ok(asked)
+    let mut query = find(model).unwrap().ask(&Question { set, property, limits, ..Question::default() })?;
+    while query.search.run(u64::MAX).unwrap() == Progress::More {}
+    Ok(query)
 }
 
 fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) -> Report {
@@ -24,36 +24,36 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) 
 }
 
 /// Plays what was found, and tells what clients saw in that run up to what cannot be explained.
-fn story<P: Explored>(asked: &Asked) -> Vec<String> {
-    let found = asked.search.report().found.unwrap();
-    let scenario = asked.search.scenario(&found).unwrap();
+fn story<P: Explored>(query: &Query) -> Vec<String> {
+    let found = query.search.report().found.unwrap();
+    let scenario = query.search.scenario(&found).unwrap();
     let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     let history = history(&run);
     let wrong = first_unexplained(P::OBJECT.unwrap(), &history).expect("an answer that cannot be");
-    let words = |seen: &Seen<P>| match seen {
-        Seen::Called(client, op) => format!("c{} {op}", client + 1),
-        Seen::Answered(client, ret) => format!("c{} = {ret}", client + 1),
+    let words = |seen: &ClientEvent<P>| match seen {
+        ClientEvent::Called(client, op) => format!("c{} {op}", client + 1),
+        ClientEvent::Answered(client, ret) => format!("c{} = {ret}", client + 1),
     };
     history[..=wrong].iter().map(words).collect()
 }
 
 #[test]
 fn clients_of_a_quorum_too_small_are_told_two_values() {
-    let asked = ask("paxos", &[("clients", 2), ("variant", 3)], Some("linearizable"), u32::MAX).unwrap();
-    let found = asked.search.report().found.unwrap();
+    let query = ask("paxos", &[("clients", 2), ("variant", 3)], Some("linearizable"), u32::MAX).unwrap();
+    let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("linearizable", 6));
     assert_eq!(found.text, "c2 was told “chosen v2”, and no order of the calls explains that.");
-    let told = story::<Paxos>(&asked);
+    let told = story::<Paxos>(&query);
     assert_eq!(told, ["c1 propose v1", "c1 = chosen v1", "c2 propose v2", "c2 = chosen v2"]);
 }
 
 #[test]
 fn a_raft_that_executes_what_is_not_committed_answers_a_read_with_less_than_was_written() {
     let set = [("clients", 1), ("reads", 1), ("variant", 6), ("narrow", 1), ("idle", 0)];
-    let asked = ask("raft", &set, Some("linearizable"), u32::MAX).unwrap();
-    assert_eq!(asked.search.report().found.unwrap().property, "linearizable");
-    assert_eq!(story::<Raft>(&asked), ["c1 put x 1.1", "c1 = ok", "c1 get x", "c1 = nil"]);
+    let query = ask("raft", &set, Some("linearizable"), u32::MAX).unwrap();
+    assert_eq!(query.search.report().found.unwrap().property, "linearizable");
+    assert_eq!(story::<Raft>(&query), ["c1 put x 1.1", "c1 = ok", "c1 get x", "c1 = nil"]);
 }
 
 #[test]
@@ -72,10 +72,11 @@ fn the_right_ones_are_explained_as_far_as_was_looked() {
 #[test]
 fn calls_at_once_may_take_effect_in_any_order_and_others_not() {
     type Ret = <Raft as Protocol>::Ret;
-    let called = |client, op: &str| Seen::<Raft>::Called(client, op.parse().unwrap());
-    let value = |client, value: Option<&str>| Seen::Answered(client, Ret::Value(value.map(Into::into)));
-    let ok = |client| Seen::Answered(client, Ret::Ok);
-    let wrong = |history: &[Seen<Raft>]| first_unexplained(Raft::OBJECT.unwrap(), history);
+    let called = |client, op: &str| ClientEvent::<Raft>::Called(client, op.parse().unwrap());
+    let value =
+        |client, value: Option<&str>| ClientEvent::Answered(client, Ret::Value(value.map(Into::into)));
+    let ok = |client| ClientEvent::Answered(client, Ret::Ok);
+    let wrong = |history: &[ClientEvent<Raft>]| first_unexplained(Raft::OBJECT.unwrap(), history);
     let both = [called(0, "put x 1"), called(1, "get x")];
     for seen in [None, Some("1")] {
         assert_eq!(wrong(&[&both[..], &[value(1, seen), ok(0)]].concat()), None);

@@ -6,7 +6,7 @@ mod agree;
 mod counts;
 mod extensions;
 mod flp;
-mod here;
+mod from_run;
 mod holds;
 mod judged;
 mod lies;

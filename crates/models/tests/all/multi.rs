@@ -7,9 +7,9 @@ use lightcone_models::{Question, find};
 fn in_order(model: &str, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let question = Question { set, network: Some(Network::Fifo), ..Question::default() };
-    let mut asked = find(model).unwrap().ask(&question).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    asked.search.report()
+    let mut query = find(model).unwrap().ask(&question).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    query.search.report()
 }
 
 /// Two proposals that collide, and a coordinator that recovers or is replaced.
@@ -34,9 +34,9 @@ fn in_no_schedule_of_one_leader_two_commands_are_chosen_for_one_slot() {
     let set = [("clients", "1"), ("timeouts", "1"), ("idle", "0")];
     let set = set.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec();
     let question = Question { set, network: Some(Network::InboxSet), ..Question::default() };
-    let mut asked = find("multi-paxos").unwrap().ask(&question).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    let report = asked.search.report();
+    let mut query = find("multi-paxos").unwrap().ask(&question).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    let report = query.search.report();
     assert!(report.finished && report.found.is_none(), "{report:?}");
     assert!(report.sometimes.iter().all(|(_, has_been)| *has_been), "{report:?}");
 }

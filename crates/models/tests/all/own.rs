@@ -11,9 +11,9 @@ use template::MyProtocol;
 
 fn report(model: &Model, set: &[(&str, u64)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
-    let mut asked = model.ask(&Question { set, ..Question::default() }).unwrap();
-    while asked.search.run(u64::MAX).unwrap() == Progress::More {}
-    asked.search.report()
+    let mut query = model.ask(&Question { set, ..Question::default() }).unwrap();
+    while query.search.run(u64::MAX).unwrap() == Progress::More {}
+    query.search.report()
 }
 
 #[test]

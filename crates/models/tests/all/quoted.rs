@@ -21,17 +21,17 @@ fn every_search_that_a_lab_quotes_can_be_asked_in_the_page() {
     let quoted = quoted();
     assert!(quoted.len() > 15, "{quoted:?}");
     for (id, words) in quoted {
-        let asked = ask_written(&words, Limits::default());
-        asked.map(drop).unwrap_or_else(|why| panic!("{id}: {words}: {why}"));
+        let query = ask_written(&words, Limits::default());
+        query.map(drop).unwrap_or_else(|why| panic!("{id}: {words}: {why}"));
     }
 }
 
 #[test]
 fn a_written_question_is_the_one_of_the_command_line() {
-    let mut asked = ask_written("echo --set crashes=1", Limits::default()).expect("it can be asked");
-    while asked.search.run(1_000).expect("it is small") == Progress::More {}
-    let found = asked.search.report().found.expect("parents and children no longer fit together");
-    assert_eq!(asked.search.story(&found).len(), 11, "as the lab says");
+    let mut query = ask_written("echo --set crashes=1", Limits::default()).expect("it can be asked");
+    while query.search.run(1_000).expect("it is small") == Progress::More {}
+    let found = query.search.report().found.expect("parents and children no longer fit together");
+    assert_eq!(query.search.story(&found).len(), 11, "as the lab says");
     for (words, why) in [
         ("", "there is no model ``"),
         ("ecko", "there is no model `ecko`"),

@@ -3,7 +3,7 @@
 //! `cargo test -p lightcone-models --test all reductions -- --nocapture` prints the table that docs/exploring.md shows.
 
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
-use lightcone_models::{Asked, Question, find};
+use lightcone_models::{Query, Question, find};
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
@@ -14,13 +14,13 @@ use lightcone_sim::run::Run;
 /// A system: its model, what is set, and its network if not the model's own.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);
 
-fn explored(&(model, set, network): &System, strategy: Strategy, depth: u32) -> Result<Asked, String> {
+fn explored(&(model, set, network): &System, strategy: Strategy, depth: u32) -> Result<Query, String> {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let limits = Limits { depth, ..Limits::default() };
     let question = Question { set, network, limits, strategy, ..Question::default() };
-    let mut asked = find(model).unwrap().ask(&question)?;
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    Ok(asked)
+    let mut query = find(model).unwrap().ask(&question)?;
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    Ok(query)
 }
 
 fn reduced(symmetry: bool, por: bool) -> Strategy {
@@ -88,8 +88,8 @@ fn verdicts_are_the_same_with_every_reduction() {
         let mut row = format!("| {system:?} | {}", plain.distinct);
         for (symmetry, por) in [(true, false), (false, true), (true, true)] {
             match explored(system, reduced(symmetry, por), u32::MAX) {
-                Ok(asked) => {
-                    let report = asked.search.report();
+                Ok(query) => {
+                    let report = query.search.report();
                     row += &format!(" | {}", report.distinct);
                     assert_eq!(verdict(&report), verdict(&plain), "{system:?}, {symmetry}, {por}");
                     if plain.finished {
@@ -118,12 +118,12 @@ fn verdicts_are_the_same_with_every_reduction() {
 }
 
 /// What plays a story.
-type Play = fn(&Asked) -> Vec<&'static str>;
+type Play = fn(&Query) -> Vec<&'static str>;
 
 /// Plays what was found, and tells what broke in that run.
-fn played<P: Protocol>(asked: &Asked) -> Vec<&'static str> {
-    let found = asked.search.report().found.unwrap();
-    let scenario = asked.search.scenario(&found).unwrap();
+fn played<P: Protocol>(query: &Query) -> Vec<&'static str> {
+    let found = query.search.report().found.unwrap();
+    let scenario = query.search.scenario(&found).unwrap();
     let mut run = Run::<P>::start(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
@@ -141,9 +141,9 @@ fn what_a_reduced_search_finds_is_a_run_that_breaks() {
     ];
     for (system, play) in systems {
         for (symmetry, por) in [(true, false), (false, true), (true, true)] {
-            let Ok(asked) = explored(&BROKEN[system], reduced(symmetry, por), u32::MAX) else { continue };
-            let property = asked.search.report().found.unwrap().property;
-            assert!(play(&asked).contains(&property), "{:?}, {symmetry}, {por}", BROKEN[system]);
+            let Ok(query) = explored(&BROKEN[system], reduced(symmetry, por), u32::MAX) else { continue };
+            let property = query.search.report().found.unwrap().property;
+            assert!(play(&query).contains(&property), "{:?}, {symmetry}, {por}", BROKEN[system]);
         }
     }
 }
@@ -154,8 +154,8 @@ fn depth_first_meets_the_same_states() {
         let plain = explored(system, Strategy::default(), u32::MAX).unwrap().search.report();
         for (symmetry, por) in [(false, false), (true, false), (false, true), (true, true)] {
             let strategy = Strategy { order: Order::Depth, symmetry, por, threads: 1 };
-            let Ok(asked) = explored(system, strategy, u32::MAX) else { continue };
-            let report = asked.search.report();
+            let Ok(query) = explored(system, strategy, u32::MAX) else { continue };
+            let report = query.search.report();
             assert_eq!(verdict(&report), verdict(&plain), "{system:?}, {symmetry}, {por}");
             if !por {
                 assert_eq!(report.stand_for, plain.distinct, "{system:?}");

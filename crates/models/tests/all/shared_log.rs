@@ -6,9 +6,9 @@ use lightcone_models::{Question, find};
 fn report(model: &str, set: &[(&str, &str)]) -> Report {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
     let question = Question { set, network: Some(Network::Fifo), ..Question::default() };
-    let mut asked = find(model).unwrap().ask(&question).unwrap();
-    while asked.search.run(100_000).unwrap() == Progress::More {}
-    asked.search.report()
+    let mut query = find(model).unwrap().ask(&question).unwrap();
+    while query.search.run(100_000).unwrap() == Progress::More {}
+    query.search.report()
 }
 
 #[test]

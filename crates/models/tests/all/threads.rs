@@ -1,12 +1,12 @@
 //! Several threads come to the same report as one, by the same steps.
 
 use lightcone_explore::{Limits, Progress, Report, Strategy};
-use lightcone_models::{Asked, Question, find};
+use lightcone_models::{Query, Question, find};
 
 /// A system: its model, what is set, what is watched alone, and when it is given up.
 type System = (&'static str, &'static [(&'static str, u64)], Option<&'static str>, Limits);
 
-fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limits, threads: u16) -> Asked {
+fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limits, threads: u16) -> Query {
     let set = set.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect();
     let strategy = Strategy { threads, ..Strategy::default() };
     let property = property.map(str::to_owned);
@@ -14,9 +14,9 @@ fn search(model: &str, set: &[(&str, u64)], property: Option<&str>, limits: Limi
     find(model).unwrap().ask(&question).unwrap()
 }
 
-fn report(mut asked: Asked, slice: u64) -> Report {
-    while asked.search.run(slice).unwrap() == Progress::More {}
-    let report = asked.search.report();
+fn report(mut query: Query, slice: u64) -> Report {
+    while query.search.run(slice).unwrap() == Progress::More {}
+    let report = query.search.report();
     // How much room was taken beforehand is nothing that was found out.
     Report { bytes: 0, ..report }
 }

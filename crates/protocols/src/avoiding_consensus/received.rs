@@ -3,10 +3,10 @@
 //! servers that stay up all have the same messages in the end.
 
 use ecow::EcoString;
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Protocol, View};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 
 use crate::digest::digest;

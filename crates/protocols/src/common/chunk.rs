@@ -121,7 +121,7 @@ macro_rules! entry {
             $plain,
             with || {
                 static HERE: std::sync::OnceLock<ProtocolEntry> = std::sync::OnceLock::new();
-                HERE.get_or_init(ProtocolEntry::of::<connection::Connected<$protocol, connection::Asked>>)
+                HERE.get_or_init(ProtocolEntry::of::<connection::Connected<$protocol, connection::OnRequest>>)
             }
         )
     };
@@ -183,7 +183,7 @@ macro_rules! protocols {
             /// Leads into the chunk of the same over connections.
             #[wasm_split_helpers::wasm_split($link, fallible)]
             fn $link() -> Result<&'static ProtocolEntry, NotFetched> {
-                type Layered = connection::Connected<$first, connection::Asked>;
+                type Layered = connection::Connected<$first, connection::OnRequest>;
                 Ok(Box::leak(Box::new(ProtocolEntry::of::<Layered>())))
             }
 

@@ -27,11 +27,11 @@ pub(crate) fn signed(ns: LocalNs) -> String {
 pub(crate) struct RealTime<T> {
     /// The greatest that was acknowledged, and where.
     most: Option<(T, EventId)>,
-    clients: Map<NodeId, Asked<T>>,
+    clients: Map<NodeId, OpenCalls<T>>,
 }
 
 #[derive(Clone, Debug)]
-struct Asked<T> {
+struct OpenCalls<T> {
     /// Of each operation that it was asked for and has not been told of, oldest first: the greatest before it.
     before: List<Option<(T, EventId)>>,
     /// How many it has been told of.
@@ -71,8 +71,8 @@ impl<T: Clone + PartialOrd> RealTime<T> {
         before
     }
 
-    fn of(&mut self, client: NodeId) -> &mut Asked<T> {
-        self.clients.get_or_insert(client, Asked { before: List::new(), told: 0 })
+    fn of(&mut self, client: NodeId) -> &mut OpenCalls<T> {
+        self.clients.get_or_insert(client, OpenCalls { before: List::new(), told: 0 })
     }
 }
 

@@ -129,12 +129,12 @@ pub struct Client<V> {
     /// What it was asked to do.
     pub calls: Calls<Op>,
     /// What it was told last of each key.
-    pub told: Map<EcoString, Told<V>>,
+    pub told: Map<EcoString, LastAnswer<V>>,
 }
 
 /// What a client was told last of a key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Told<V> {
+pub struct LastAnswer<V> {
     /// How many of its operations on that key have ended.
     count: u32,
     /// Whether the last one was a read that was answered.
@@ -143,7 +143,7 @@ pub struct Told<V> {
     pub value: Option<(V, EcoString)>,
 }
 
-impl<V> Told<V> {
+impl<V> LastAnswer<V> {
     /// What it wrote, if the last thing that it heard is that this is written.
     pub fn written(&self) -> Option<&(V, EcoString)> {
         self.value.as_ref().filter(|_| !self.is_read)
@@ -196,7 +196,7 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
             _ => (false, None),
         };
         let count = self.told.get(op.key()).map_or(0, |told| told.count) + 1;
-        self.told.insert(op.key().clone(), Told { count, is_read, value: version.zip(value) });
+        self.told.insert(op.key().clone(), LastAnswer { count, is_read, value: version.zip(value) });
         ctx.reply(id, ret);
         self.next(ctx);
     }
@@ -297,6 +297,9 @@ where
         }
     }
 }
+
+#[doc(hidden)]
+pub use self::LastAnswer as Told;
 
 #[cfg(test)]
 mod tests {

@@ -11,12 +11,12 @@
 
 use std::cmp::Ordering;
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -122,7 +122,7 @@ impl BenOr {
     }
 
     /// Takes what came early and is due, and goes on for as long as it has heard enough.
-    fn go_on(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
+    fn proceed(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         while !process.is_out {
             if process.heard.len() >= self.enough() {
                 match process.phase {
@@ -248,7 +248,7 @@ impl Protocol for BenOr {
         }
         ctx.persist(|started| *started = true);
         self.say(&mut process, Some(value), ctx);
-        self.go_on(&mut process, ctx);
+        self.proceed(&mut process, ctx);
         process
     }
 
@@ -273,7 +273,7 @@ impl Protocol for BenOr {
             Ordering::Equal if process.heard.iter().any(|(other, _)| *other == from) => {}
             Ordering::Equal => {
                 self.hear(process, from, msg);
-                self.go_on(process, ctx);
+                self.proceed(process, ctx);
             }
         }
     }

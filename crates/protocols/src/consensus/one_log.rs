@@ -3,11 +3,11 @@
 //! A protocol says what a server shows of its log ([`OneLog`]). From that follow monitors for its runs, and properties for the
 //! search through all schedules.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{LogItem, LogView, Protocol, SharedUpTo};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::{Map, Set};
 
 use crate::raft::{Digest, Index, Log, Machine, command_text};

@@ -184,13 +184,13 @@ impl Protocol for Abd {
                     let Phase::Query(latest) = &mut one.phase else { return };
                     *latest = latest.take().max(found.clone());
                     one.answered.insert(from);
-                    self.go_on(running, *id, ctx);
+                    self.proceed(running, *id, ctx);
                 }
                 Msg::Kept(id, tag) => {
                     let Some(one) = running.get_mut(id) else { return };
                     if matches!(&one.phase, Phase::Propagation(tagged) if tagged.0 == *tag) {
                         one.answered.insert(from);
-                        self.go_on(running, *id, ctx);
+                        self.proceed(running, *id, ctx);
                     }
                 }
                 Msg::Answer(_) => {}
@@ -295,11 +295,11 @@ impl Abd {
         }
         let own = ctx.stable().registers.get(op.key()).cloned();
         running.insert(id, Running::begin(id, op.clone(), Phase::Query(own), ctx));
-        self.go_on(running, id, ctx);
+        self.proceed(running, id, ctx);
     }
 
     /// When a majority has answered, the next phase begins, or the client is told.
-    fn go_on(&self, running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
+    fn proceed(&self, running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
         while let Some(one) = running.get(&id).filter(|one| one.answered.len() > ctx.server_count() / 2) {
             let tagged = match (&one.phase, &one.op) {
                 (Phase::Query(latest), Op::Put(_, value)) => {

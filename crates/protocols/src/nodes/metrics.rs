@@ -100,7 +100,7 @@ impl Counting {
     }
 
     /// Goes on with a job: one increment, or all if they are to come at once.
-    fn go_on(jobs: &mut Map<u32, Job>, number: u32, ctx: &mut Ctx<'_, Counting>) {
+    fn proceed(jobs: &mut Map<u32, Job>, number: u32, ctx: &mut Ctx<'_, Counting>) {
         let Some(job) = jobs.get_mut(&number) else { return };
         loop {
             Counting::count(ctx);
@@ -168,9 +168,9 @@ impl Protocol for Counting {
                 *begun += 1;
                 let every = Ns(span.0 / u64::from(times));
                 jobs.insert(*begun, Job { op: id, left: times, times, every });
-                Counting::go_on(jobs, *begun, ctx);
+                Counting::proceed(jobs, *begun, ctx);
             }
-            (State::Source { jobs, .. }, Event::Timer(number)) => Counting::go_on(jobs, number, ctx),
+            (State::Source { jobs, .. }, Event::Timer(number)) => Counting::proceed(jobs, number, ctx),
             (State::Collector { count, late, highest }, Event::Message { from, msg: &number }) => {
                 *count += 1;
                 let highest = highest.or_default(from);

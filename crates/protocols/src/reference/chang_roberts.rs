@@ -3,12 +3,12 @@
 //!
 //! Which nodes begin is chance, and in an exploration every choice is gone through.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 
 use super::{NoParams, SOON, quiet};
 

@@ -1,12 +1,12 @@
 //! The echo algorithm: a wave through a network that leaves a spanning tree behind (Chang, *Echo Algorithms: Depth Parallel
 //! Operations on General Graphs*, 1982; Merz's specification `Echo`). Here every node is every other's neighbour.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 
 use super::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
 

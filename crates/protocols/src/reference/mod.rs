@@ -13,12 +13,12 @@ pub mod paxos_tla;
 pub mod tcommit;
 pub mod two_phase;
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, Protocol, Status, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 /// Nothing can be set.

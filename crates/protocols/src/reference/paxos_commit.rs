@@ -4,12 +4,12 @@
 //! The first servers are the resource managers, then come the acceptors, and the last is whoever leads: it sees at once what
 //! the acceptors say.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::sort;
 use serde::{Deserialize, Serialize};
 

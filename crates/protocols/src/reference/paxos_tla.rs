@@ -4,12 +4,12 @@
 //!
 //! The first servers are the acceptors; behind them stands one proposer for each ballot, ballot 0 first.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Names, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::sort;
 use serde::{Deserialize, Serialize};
 

@@ -5,12 +5,12 @@
 //! no two decide differently. Here each tells the others by messages: so in a run, where these take time, the rules are too
 //! weak, and that is what protocols for commitment are for.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes, TimerId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use super::{

@@ -3,12 +3,12 @@
 //!
 //! A is the transaction manager, all others are resource managers.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::single_step::Local;
 
 use super::{
     CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, bits, decided, enable, names,

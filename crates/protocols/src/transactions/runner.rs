@@ -236,7 +236,7 @@ where
     }
 
     /// Goes on with what was read.
-    fn go_on(&mut self, seen: Seen) {
+    fn proceed(&mut self, seen: Seen) {
         if let Some(program) = &mut self.parts().runner.program {
             program.answer(seen);
             self.run();

@@ -31,7 +31,7 @@ fn where_all_begin_alike_all_decide_that_in_the_first_round() {
         let count = inputs.len() as u16;
         assert_eq!(decisions(&story, count), vec![inputs[..1].to_owned(); inputs.len()], "{inputs}");
         assert_eq!(story.broken(), [""; 0]);
-        let proposals = story.said("proposal");
+        let proposals = story.labels_of("proposal");
         let wanted = format!("1: {}!", &inputs[..1]);
         assert!(
             proposals.iter().filter(|(_, label)| label.starts_with("1:")).all(|(_, label)| *label == wanted),
@@ -99,8 +99,12 @@ fn without_chance_two_that_swap_their_values_never_decide() {
     let scenario = with(with(processes("01"), "coin", "other"), "rounds", 20);
     let story = play::<BenOr>(scenario);
     assert_eq!(decisions(&story, 2), ["not yet", "not yet"]);
-    let said: Vec<String> =
-        story.said("report").into_iter().filter(|(node, _)| *node == A).map(|(_, label)| label).collect();
+    let said: Vec<String> = story
+        .labels_of("report")
+        .into_iter()
+        .filter(|(node, _)| *node == A)
+        .map(|(_, label)| label)
+        .collect();
     assert_eq!(said[..4], ["1: 0", "2: 1", "3: 0", "4: 1"]);
     assert_eq!(said.len(), 20);
 }
@@ -122,7 +126,7 @@ fn in_trouble_nobody_decides_otherwise_than_another_and_nothing_is_made_up() {
         let inputs = ["001", "010", "111", "00111"][seed as usize % 4];
         let story = play::<BenOr>(trouble(seed, processes(inputs), Ns::s(8)));
         assert_eq!(story.broken(), [""; 0], "{seed}: {:?}", story.findings());
-        decided += usize::from(story.said("proposal").len() > inputs.len());
+        decided += usize::from(story.labels_of("proposal").len() > inputs.len());
     }
     assert!(decided >= 20, "{decided} runs of 200 came to proposals");
 }

@@ -22,7 +22,7 @@ fn who_has(story: &Story, text: &str) -> Vec<NodeId> {
 }
 
 fn count(story: &Story, kind: &str, label: &str) -> usize {
-    story.said(kind).iter().filter(|(_, said)| said == label).count()
+    story.labels_of(kind).iter().filter(|(_, said)| said == label).count()
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn the_first_message_builds_the_tree_and_the_next_one_comes_to_each_once() {
 #[test]
 fn a_broken_tree_is_mended_by_those_who_have_heard_of_the_message() {
     let story = play::<Plumtree>(Plumtree::scenario(None));
-    assert!(!story.said("GRAFT").is_empty());
+    assert!(!story.labels_of("GRAFT").is_empty());
     assert_eq!((who_has(&story, "three").len(), who_has(&story, "four").len()), (7, 7));
     // Six for those who are up, and one from each neighbour of B, which nobody takes for dead.
     assert!((6..=9).contains(&count(&story, "GOSSIP", "four")));

@@ -39,7 +39,7 @@ fn who_is_blocked_sees_the_post_only_with_the_block() {
     let story = play::<Cerberus>(example::<Cerberus>(POSTS));
     assert_eq!(last(&story), "r ann1 1, r ann2 7", "{:?}", answers(&story));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
-    assert_eq!(story.said("newer").len(), 1);
+    assert_eq!(story.labels_of("newer").len(), 1);
     let unchecked = play::<Cerberus>(with(example::<Cerberus>(POSTS), "variant", "unchecked"));
     assert_eq!(last(&unchecked), "r ann1 nil, r ann2 7");
     assert_eq!(unchecked.broken(), ["no effect without its cause"]);

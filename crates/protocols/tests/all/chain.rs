@@ -37,7 +37,7 @@ fn a_write_visits_each_server_once_and_the_tail_answers() {
     assert_eq!(answers(&story), ["ok", "1"]);
     // Every message takes 10 ms: to the head, through three servers, and to the client.
     assert_eq!((answered(&story, 0), answered(&story, 1)), (Some(Ns::ms(540)), Some(Ns::ms(620))));
-    assert_eq!(story.said("Forward"), [(A, "x=1".to_owned()), (B, "x=1".to_owned())]);
+    assert_eq!(story.labels_of("Forward"), [(A, "x=1".to_owned()), (B, "x=1".to_owned())]);
     assert_eq!(roles(&story, Ns::s(1)), [Some("head"), Some("middle"), Some("tail")]);
 }
 
@@ -103,7 +103,7 @@ fn with_craq_a_server_asks_the_tail_about_a_dirty_version() {
     let story = play::<Chain>(scenario.clone());
     // The head has x=2, and the tail does not.
     assert_eq!(answers(&story), ["ok", "ok", "1", "2"]);
-    assert_eq!(story.said("Which"), [(A, "x?".to_owned())]);
+    assert_eq!(story.labels_of("Which"), [(A, "x?".to_owned())]);
     assert_eq!(answered(&story, 3), Some(Ns::ms(920)), "a clean version costs no question");
     let story = play::<Chain>(with(scenario, "variant", "dirty-reads"));
     assert_eq!(answers(&story), ["ok", "ok", "2", "2"]);

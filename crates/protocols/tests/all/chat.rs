@@ -35,7 +35,7 @@ fn a_line_comes_to_all_and_a_question_is_answered_by_all_others() {
         lines.sort();
         assert_eq!(lines, ["A: it rains", "A: yes", "B: lunch?", "C: yes"], "{node}");
     }
-    assert_eq!(story.said("answer").len(), 4, "two answer, to two others each");
+    assert_eq!(story.labels_of("answer").len(), 4, "two answer, to two others each");
     assert!(story.noted(A, "I think about it") && !story.noted(B, "I think about it"));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
 }
@@ -67,7 +67,7 @@ fn a_phone_keeps_its_lines_in_a_crash_and_forgets_what_it_thought_about() {
     scenario.push(Ns::ms(150), Action::Recover { node: B });
     let story = play::<Chat>(scenario);
     assert_eq!(lines(&story, B), ["A: lunch?", "C: yes"]);
-    assert_eq!(story.said("answer").iter().filter(|(from, _)| *from == B).count(), 0);
+    assert_eq!(story.labels_of("answer").iter().filter(|(from, _)| *from == B).count(), 0);
 }
 
 #[test]

@@ -187,7 +187,7 @@ fn berkeley_clocks_agree_but_for_half_the_round_trips_whatever_the_drift_and_del
         }
         let story = play::<Berkeley>(scenario);
         assert_eq!(story.findings(), [""; 0], "seed {seed}");
-        rounds += story.said("adjust").len();
+        rounds += story.labels_of("adjust").len();
     }
     assert!(rounds > 5_000, "{rounds} corrections were sent");
 }

@@ -47,7 +47,7 @@ fn the_examples_show_what_their_titles_say() {
     assert_eq!(story("Money moves between two ranges"), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
     assert_eq!(story("Uncertain: the reader's clock is behind"), ["w x 1", "r x 1"]);
     let uncertain = play::<Cockroach>(example::<Cockroach>("Uncertain: the reader's clock is behind"));
-    assert_eq!(uncertain.said("uncertain").len(), 1);
+    assert_eq!(uncertain.labels_of("uncertain").len(), 1);
     assert_eq!(story("A clock that is wrong by more than that: a stale read"), ["w x 1", "r x nil"]);
     assert_eq!(story("The later one is seen, the earlier one is not"), ["w x 1", "w y 2", "r x nil, r y 2"]);
 }

@@ -85,7 +85,7 @@ fn whoever_crashes_a_client_seals_the_rest_and_makes_a_new_projection() {
             (vec!["ok".into(), "12".into(), "ok".into()], vec![]),
             "{node}"
         );
-        assert!(!story.said("Seal").is_empty());
+        assert!(!story.labels_of("Seal").is_empty());
     }
 }
 

@@ -29,7 +29,7 @@ fn writes_to_two_keys_take_two_delays_whatever_their_order() {
     assert_eq!(story.findings(), Vec::<&str>::new());
     // The third answer has a longer way.
     assert_eq!(waits(&story), [Some(Ns::ms(22)); 2]);
-    assert_eq!(story.said("prepare"), []);
+    assert_eq!(story.labels_of("prepare"), []);
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn once_a_leader_has_prepared_a_command_costs_one_round_trip_to_a_quorum() {
     let event =
         trace.event(lightcone_sim::ids::EventId { node: NodeId::client(0), index: answered }).unwrap();
     assert_eq!(event.at(), Ns::ms(840));
-    assert_eq!(story.said("Prepare").len(), 4, "nobody prepares again");
+    assert_eq!(story.labels_of("Prepare").len(), 4, "nobody prepares again");
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn a_lease_saves_the_round_trip_of_a_read() {
         let first = leader(&play::<Multi>(scenario.clone()), Ns::ms(800)).unwrap();
         let story = play::<Multi>(with_script(scenario, [(Ns::ms(800), op(0, "get x", first))]));
         assert_eq!(story.answers(), [Some("nil".to_owned())]);
-        story.said("Accept").len()
+        story.labels_of("Accept").len()
     };
     assert_eq!((reads(0), reads(140_000_000)), (4, 0));
     for seed in 0..seeds(50) {

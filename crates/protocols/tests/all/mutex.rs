@@ -47,7 +47,7 @@ fn at_the_same_time_the_order_of_processes_decides_and_not_real_time() {
     // c2 asks C 15 ms before c1 asks A.
     scenario.script[1].at = Ns::ms(85);
     let story = play::<Mutex>(scenario);
-    assert_eq!(story.said("request")[2].1, "request 1:C");
+    assert_eq!(story.labels_of("request")[2].1, "request 1:C");
     let trace = story.session().trace();
     let sent = |node| trace.message(MsgId::new(node, 1)).map(|message| message.sent.0);
     assert!(sent(C) < sent(A), "in true time C asks first");

@@ -113,7 +113,7 @@ fn a_slow_node_handles_what_waits_in_order_a_step_apart() {
     scenario.push(Ns::ms(1), Action::Slow { node: B, step: Ns::ms(30) });
     let story = play::<Ping>(scenario.clone());
     assert_eq!(times(&story, B, EventKind::Message), [Ns::ms(60), Ns::ms(90), Ns::ms(120), Ns::ms(150)]);
-    let echoes: Vec<String> = story.said("echo").into_iter().map(|(_, label)| label).collect();
+    let echoes: Vec<String> = story.labels_of("echo").into_iter().map(|(_, label)| label).collect();
     assert_eq!(echoes, ["echo 1", "echo 2", "echo 3", "echo 4"]);
     // Quick again in the middle of a step: that one ends as it began, and what waits then takes no time.
     scenario.push(Ns::ms(70), Action::Slow { node: B, step: Ns::ZERO });

@@ -81,7 +81,7 @@ fn a_commander_who_equivocates_splits_those_who_do_not_compare() {
     assert_eq!(story.field(D, END, "order heard"), ["retreat"]);
     assert_eq!(story.broken(), ["IC1"]);
     // He himself did all as he should: his own record says what he meant.
-    assert_eq!(story.said("order").iter().filter(|(_, label)| label == "attack!").count(), 3);
+    assert_eq!(story.labels_of("order").iter().filter(|(_, label)| label == "attack!").count(), 3);
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn learned(story: &Story, node: NodeId, at: Ns) -> String {
 }
 
 fn ballots(story: &Story) -> BTreeSet<String> {
-    story.said("prepare").into_iter().map(|(_, label)| label).collect()
+    story.labels_of("prepare").into_iter().map(|(_, label)| label).collect()
 }
 
 #[test]
@@ -30,14 +30,14 @@ fn with_no_click_two_proposers_meet_and_one_value_is_chosen() {
     }
     let story = play::<Paxos>(Paxos::scenario(None));
     assert_eq!(ballots(&story), ["prepare 1.A", "prepare 1.C"].map(str::to_owned).into());
-    assert!(!story.said("nack").is_empty(), "one is turned down");
+    assert!(!story.labels_of("nack").is_empty(), "one is turned down");
 }
 
 #[test]
 fn duelling_proposers_spoil_one_anothers_ballots_until_chance_ends_it() {
     let story = play::<Paxos>(example::<Paxos>("Duelling proposers"));
     assert!(ballots(&story).len() >= 6, "{:?}", ballots(&story));
-    assert!(story.said("nack").len() >= 5);
+    assert!(story.labels_of("nack").len() >= 5);
     let answers: BTreeSet<_> = story.answers().into_iter().collect();
     assert_eq!(answers.len(), 1);
     assert!(answers.iter().all(Option::is_some));

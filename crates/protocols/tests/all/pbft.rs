@@ -41,7 +41,7 @@ fn executed(story: &Story, node: NodeId) -> Vec<String> {
 fn a_request_takes_three_phases_and_five_delays() {
     let story = play::<Pbft>(with_script(calm(4), [op(500, C1, "put x 1", A)]));
     assert_eq!((answers(&story), answered(&story, 0)), (vec!["ok".to_owned()], Some(Ns::ms(550))));
-    let count = |kind| story.said(kind).len();
+    let count = |kind| story.labels_of(kind).len();
     // With n replicas: n - 1, (n - 1)², n (n - 1) and n messages.
     let counts = ["PrePrepare", "Prepare", "Commit", "Reply", "Status"].map(count);
     assert_eq!(counts, [3, 9, 12, 4, 0]);

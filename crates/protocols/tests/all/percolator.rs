@@ -50,7 +50,7 @@ fn a_transaction_costs_as_many_requests_as_the_paper_counts() {
     let count = |conditional: bool| {
         let scenario = with_script(quiet::<Percolator>(), [(Ns::ms(100), op.clone())]);
         let story = play::<Percolator>(with(scenario, "conditional", conditional));
-        let mine = |kind| story.said(kind).iter().filter(|(node, _)| node.is_client()).count();
+        let mine = |kind| story.labels_of(kind).iter().filter(|(node, _)| node.is_client()).count();
         ["timestamp", "check", "prewrite", "commit"].map(mine)
     };
     assert_eq!(count(true), [2, 0, 3, 3]);

@@ -40,7 +40,7 @@ fn a_read_takes_one_round_unless_something_was_missed_and_small_always_takes_two
         };
         let script = [op(100, 0, "txn w x 1, w y 1"), op(300, 1, "txn r x, r y")];
         let story = play::<Ramp>(with(with_script(quiet::<Ramp>(), script), "algorithm", algorithm));
-        story.said("get").len() + story.said("get again").len()
+        story.labels_of("get").len() + story.labels_of("get again").len()
     };
     assert_eq!((rounds("fast"), rounds("small")), (2, 4));
 }

@@ -46,13 +46,13 @@ fn over_datagrams_the_same_network_loses_repeats_and_reorders() {
     let story = play::<Stream>(with(rough(), "transport", "datagrams"));
     assert!(story.broken().contains(&"at most once") && story.broken().contains(&"order"));
     assert!(story.answers().iter().any(Option::is_none), "a lost deposit is never answered");
-    assert!(story.said("SYN").is_empty() && story.said("ACK").is_empty());
+    assert!(story.labels_of("SYN").is_empty() && story.labels_of("ACK").is_empty());
 }
 
 #[test]
 fn a_handshake_of_three_opens_a_connection() {
     let story = play::<Stream>(calm());
-    let kinds = ["SYN", "SYN-ACK"].map(|kind| story.said(kind).len());
+    let kinds = ["SYN", "SYN-ACK"].map(|kind| story.labels_of(kind).len());
     assert_eq!(kinds, [1, 1]);
     assert!(story.noted(CLIENT, "We have a connection") && story.noted(A, "We have a connection"));
     assert!(last(&story, A, "connection").contains("ESTABLISHED"));
@@ -120,7 +120,7 @@ fn a_slow_reader_shuts_the_window_and_loses_nothing() {
     let mut scenario = with(with(calm(), "read", Ns::ms(120).0), "window", 2);
     scenario.workload.every = Ns::ms(20);
     let story = play::<Stream>(scenario);
-    assert!(story.said("ACK").iter().any(|(from, label)| *from == A && label.ends_with("full")));
+    assert!(story.labels_of("ACK").iter().any(|(from, label)| *from == A && label.ends_with("full")));
     assert!(story.noted(CLIENT, "wait here") && story.noted(A, "There is room again"));
     assert_eq!((story.broken(), last(&story, A, "balance")), (vec![], "200".to_owned()));
     let most = story.session().trace().messages().filter(|(id, _)| id.node == CLIENT).count();
@@ -144,7 +144,7 @@ fn a_server_that_has_crashed_resets_what_it_no_longer_knows() {
     scenario.push(Ns::ms(700), Action::Crash { node: A });
     scenario.push(Ns::ms(800), Action::Recover { node: A });
     let story = play::<Stream>(scenario);
-    assert_eq!(story.said("RST").len(), 1);
+    assert_eq!(story.labels_of("RST").len(), 1);
     assert!(story.noted(CLIENT, "has been reset"));
     assert_eq!((story.broken(), last(&story, A, "balance")), (vec![], "200".to_owned()));
 }

@@ -46,8 +46,8 @@ fn without_a_guard_the_bank_believes_what_it_reads() {
     let story = play::<Transfer>(scenario);
     assert_eq!((paid(&story), story.broken()), (vec!["900".to_owned()], vec!["integrity"]));
     // The client's record says what it really sent; what arrived is the form that entry 2 made.
-    let said = |copy| story.session().message(MsgId { node: C1, seq: 1, copy }).map(|told| told.label);
-    assert_eq!((said(1), said(4)), (Some("10 to 7".to_owned()), Some("900 to 7".to_owned())));
+    let label = |copy| story.session().message(MsgId { node: C1, seq: 1, copy }).map(|told| told.label);
+    assert_eq!((label(1), label(4)), (Some("10 to 7".to_owned()), Some("900 to 7".to_owned())));
 }
 
 #[test]

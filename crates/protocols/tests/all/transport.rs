@@ -90,7 +90,7 @@ fn paxos_and_two_phase_commit_decide_over_connections_on_a_rough_network() {
         for seed in 1..=10 {
             let story = run(Scenario { seed, ..rough(over_connections(protocol)) });
             assert_eq!(story.broken(), [""; 0], "{protocol} {seed}: {:?}", story.findings());
-            assert!(!story.said("SYN").is_empty() && !story.said("ACK").is_empty());
+            assert!(!story.labels_of("SYN").is_empty() && !story.labels_of("ACK").is_empty());
             found += story.answers().iter().flatten().filter(|answer| answer.contains(decided)).count();
         }
         assert!(found >= 5, "{protocol}: {found} times {decided}");
@@ -254,7 +254,7 @@ fn datagrams_in_so_many_words_are_what_they_are_without() {
         let (said, unsaid) = (run(with(usual(name), "transport", "datagrams")), run(usual(name)));
         assert_eq!(said.session().trace().order(), unsaid.session().trace().order());
         assert_eq!(said.answers(), unsaid.answers());
-        assert!(said.said("SYN").is_empty());
+        assert!(said.labels_of("SYN").is_empty());
     }
 }
 

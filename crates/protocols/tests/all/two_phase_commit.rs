@@ -111,14 +111,14 @@ fn one_no_aborts_for_all() {
     assert_eq!(log(&story, C, Ns::s(1)), ["abort t1"], "without waiting for anyone");
     assert_eq!(log(&story, B, Ns::s(1)), ["yes t1", "abort t1"]);
     assert_eq!(story.answers(), answers(&["aborted t1"]));
-    assert_eq!(story.said("vote").len(), 2);
+    assert_eq!(story.labels_of("vote").len(), 2);
 }
 
 #[test]
 fn votes_may_be_no_by_chance() {
     let usual = Scenario { until: Ns::s(100), ..TwoPhaseCommit::scenario(None) };
     let story = play::<TwoPhaseCommit>(with(usual, "no_vote_ppm", 500_000));
-    let votes = story.said("vote");
+    let votes = story.labels_of("vote");
     let no = votes.iter().filter(|(_, label)| label.starts_with("no ")).count();
     assert!((35..=80).contains(&no), "{no} of {}", votes.len());
 }
@@ -151,7 +151,7 @@ fn a_call_that_is_repeated_runs_once() {
     let mut scenario = example::<TwoPhaseCommit>("A participant votes no");
     scenario.push(Ns::ms(210), Action::Cut { from: A, to: NodeId::client(0), until: Some(Ns::ms(900)) });
     let story = play::<TwoPhaseCommit>(Scenario { until: Ns::s(3), ..scenario });
-    assert_eq!(story.said("run").len(), 2, "its first answer was lost");
+    assert_eq!(story.labels_of("run").len(), 2, "its first answer was lost");
     assert_eq!(story.answers(), answers(&["aborted t1"]));
 }
 

@@ -14,7 +14,7 @@
 //! are left out have none. It is consistent if whatever happened before one of its events is in it, too.
 
 pub mod cone;
-pub mod ghost;
+pub mod logical;
 pub mod stamp;
 pub mod vectors;
 
@@ -152,3 +152,6 @@ fn first(count: u32, is_so: impl Fn(u32) -> bool) -> u32 {
     }
     low
 }
+
+#[doc(hidden)]
+pub use self::logical as ghost;

@@ -105,7 +105,7 @@ impl Session for Engine {
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let told = self.said(id)?;
+        let told = self.named_view(id)?;
         let (label, sentence) = (self.scenario.named(told.label), self.scenario.named(told.sentence));
         Some(MsgView { label, sentence, ..told })
     }
@@ -204,7 +204,7 @@ impl Engine {
     }
 
     /// What a message says, by the nodes' own names.
-    fn said(&self, id: MsgId) -> Option<MsgView> {
+    fn named_view(&self, id: MsgId) -> Option<MsgView> {
         let index = self.trace.nodes.index(id.node)?;
         self.machine.message(index, id.into())
     }
@@ -244,7 +244,7 @@ impl Engine {
     fn headline(&self, event: EventId, kind: EventKind, cause: Cause) -> (String, String) {
         let node = event.node;
         match (kind, cause) {
-            (EventKind::Message, Cause::Message(id)) => match self.said(id) {
+            (EventKind::Message, Cause::Message(id)) => match self.named_view(id) {
                 Some(told) => (format!("{node} got {} from {}", told.label, id.node), told.sentence),
                 None => (format!("{node} got {id}"), String::new()),
             },

@@ -2,11 +2,11 @@
 
 use super::machine::Step;
 use super::{Activation, Engine, message_id};
-use crate::forge::Forger;
 use crate::ids::{EntryId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::network::{Decided, Decider, Sending, share};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::plan::TouchKind;
+use crate::rewrite::Rewriter;
 use crate::scenario::Timing;
 use crate::time::Ns;
 use crate::trace::{
@@ -368,10 +368,10 @@ impl Engine {
         let mut decided = Decided::default();
         let chance = self.chance_for_sending();
         let before = &self.trace.lanes[index].messages;
-        let mut forger = Forger { machine: &mut *self.machine, index, seq: id.seq, before, to };
+        let mut rewriter = Rewriter { machine: &mut *self.machine, index, seq: id.seq, before, to };
         let (links, plan, servers) = (&self.links, &self.plan, self.trace.nodes.servers);
         let mut record =
-            Decider { chance, links, plan, servers, forge: &mut forger }.decide(sending, &mut decided);
+            Decider { chance, links, plan, servers, rewrite: &mut rewriter }.decide(sending, &mut decided);
         if receiver.is_none() {
             record.fate.kind = FateKind::Dropped;
         }

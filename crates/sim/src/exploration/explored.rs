@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 
 pub use super::monitors::monitors;
-use crate::alone::Local;
 use crate::ids::{NodeId, Nodes};
 use crate::protocol::Protocol;
+use crate::single_step::Local;
 
 /// Something that has been so once, and so has been so for ever after.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -1,6 +1,6 @@
 //! What a search through every schedule needs of the simulation.
 
-pub mod alone;
+pub mod current;
 pub mod explored;
-pub mod here;
 mod monitors;
+pub mod single_step;

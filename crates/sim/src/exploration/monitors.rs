@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use super::alone::Local;
 use super::explored::{Broken, Explored, Milestone, World};
+use super::single_step::Local;
 use crate::ids::{EventId, NodeId};
 use crate::monitor::{Monitor, Report, Seen};
 use crate::sorted::{Map, Set};

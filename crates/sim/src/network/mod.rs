@@ -1,12 +1,12 @@
 //! What the network does with a message: how long it takes, and what befalls it on the way.
 
-pub(crate) mod forge;
 pub mod latency;
+pub(crate) mod rewrite;
 
 use crate::chance::{Chance, Draw, below};
-use crate::forge::{Forge, Lie};
 use crate::ids::{EntryId, MsgId, NodeId};
 use crate::plan::{Plan, Touch, TouchKind};
+use crate::rewrite::{Lie, Rewrites};
 use crate::scenario::{
     CHANCE_COPY, CHANCE_FORM, CutRule, How, Latency, Network, Place, Reorder, Timing, copy_number,
 };
@@ -153,7 +153,7 @@ pub(crate) struct Decider<'a> {
     pub links: &'a Links,
     pub plan: &'a Plan,
     pub servers: u16,
-    pub forge: &'a mut dyn Forge,
+    pub rewrite: &'a mut dyn Rewrites,
 }
 
 /// What leaves a node in the place of what it says.
@@ -192,7 +192,7 @@ impl Decider<'_> {
         };
         if self.chance.is_duplicated(id.node, to, n, link.duplicate_ppm) {
             if form != 1 {
-                self.forge.forge(form, CHANCE_COPY, Lie::Same);
+                self.rewrite.rewrite(form, CHANCE_COPY, Lie::Same);
             }
             self.copy(link, sending, (CHANCE_COPY, sent), decided);
         }
@@ -223,19 +223,19 @@ impl Decider<'_> {
             let number = copy_number(lying.entry);
             let lie = match lying.how {
                 How::Replay => {
-                    if self.forge.forge(1, number, Lie::Before) {
+                    if self.rewrite.rewrite(1, number, Lie::Before) {
                         self.copy(link, sending, (number, sent), decided);
                     }
                     continue;
                 }
                 _ => Lie::Fact { field: lying.field.as_deref(), value: lying.value },
             };
-            if self.forge.forge(copy, number, lie) {
+            if self.rewrite.rewrite(copy, number, lie) {
                 (copy, by_hand) = (number, by_hand || !lying.entry.is_chance());
             }
         }
         if let Some(draw) = self.chance.corrupts(id.node, to, n, link.corrupt_ppm) {
-            if !self.forge.forge(copy, CHANCE_FORM, Lie::Noise(draw)) {
+            if !self.rewrite.rewrite(copy, CHANCE_FORM, Lie::Noise(draw)) {
                 return Leaves::Garbage;
             }
             copy = CHANCE_FORM;
@@ -263,7 +263,7 @@ impl Decider<'_> {
         for touch in merged(self.plan, id, sent, natural) {
             match touch {
                 Change::HoldAll(at) => way.wait(at),
-                Change::GoOn(at) => way.go_on(at),
+                Change::GoOn(at) => way.release_all(at),
                 Change::Touch(touch) if touch.what == TouchKind::Rewrite => {
                     by_hand |= self.rewrite(sending, touch, &mut way, decided);
                 }
@@ -299,7 +299,7 @@ impl Decider<'_> {
         let copy = copy_number(touch.entry);
         let Some((field, value)) = self.plan.rewrites.get(&touch.entry) else { return false };
         let lie = Lie::Fact { field: Some(field), value: Some(*value) };
-        if touch.at <= sent || way.is_over(touch.at) || is_cut || !self.forge.forge(id.copy, copy, lie) {
+        if touch.at <= sent || way.is_over(touch.at) || is_cut || !self.rewrite.rewrite(id.copy, copy, lie) {
             return false;
         }
         let form = Sending { id: MsgId { copy, ..id }, sent: touch.at, ..sending };
@@ -408,7 +408,7 @@ impl Way {
     }
 
     /// Everything goes on, but for what was held for itself.
-    fn go_on(&mut self, at: Instant) {
+    fn release_all(&mut self, at: Instant) {
         if !self.is_over(at) && !self.is_held_by_hand {
             self.release(at);
         }

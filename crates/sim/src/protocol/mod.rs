@@ -14,12 +14,12 @@ use std::str::FromStr;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::alone::Answers;
 use crate::chance::Chance;
 use crate::clock::Reading;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::monitor::Monitor;
 use crate::scenario::Scenario;
+use crate::single_step::Answers;
 use crate::time::{LocalNs, Ns};
 
 /// A distributed protocol, all roles of it, its clients included. Immutable configuration lives in `&self`. All of it can be

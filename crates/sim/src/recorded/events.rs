@@ -7,7 +7,7 @@ use crate::validate::BadScenario;
 
 /// An event as a log tells of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Told<'a> {
+pub struct LoggedEvent<'a> {
     /// Whose: a place among the lanes.
     pub lane: u32,
     /// When, in ns by the clock of its host; `None`: the log does not say.
@@ -91,62 +91,62 @@ impl Recording {
     /// keeps its own order.
     pub fn new(
         lanes: Vec<String>,
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         messages: &[Message],
     ) -> Result<Recording, BadScenario> {
-        pauses::at_once(Recording::with_pauses(lanes, told, messages, &pauses::none))
+        pauses::at_once(Recording::with_pauses(lanes, logged, messages, &pauses::none))
     }
 
     /// The same, a portion at a time.
     pub async fn with_pauses(
         lanes: Vec<String>,
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         messages: &[Message],
         pause: &impl AsyncFn(),
     ) -> Result<Recording, BadScenario> {
-        Recording::with_clocks(lanes, told, messages, pause).await.map(|(recording, _)| recording)
+        Recording::with_clocks(lanes, logged, messages, pause).await.map(|(recording, _)| recording)
     }
 
     /// The same, and by how much the clock of each lane had to be set forward: [`Ns::ZERO`] where it was right, or where there
     /// are no times.
     pub async fn with_clocks(
         lanes: Vec<String>,
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         messages: &[Message],
         pause: &impl AsyncFn(),
     ) -> Result<(Recording, Vec<Ns>), BadScenario> {
-        Recording::with_details(lanes, told, &[], messages, pause).await
+        Recording::with_details(lanes, logged, &[], messages, pause).await
     }
 
     /// The same, with what is known of events beside their words. Without times there are no lengths.
     pub async fn with_details(
         lanes: Vec<String>,
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         details: &[Detail<'_>],
         messages: &[Message],
         pause: &impl AsyncFn(),
     ) -> Result<(Recording, Vec<Ns>), BadScenario> {
-        let bytes: usize = told.iter().map(|event| event.words.len()).sum();
+        let bytes: usize = logged.iter().map(|event| event.words.len()).sum();
         let more: usize = details.iter().map(|detail| detail.attributes.len()).sum();
         let fits = u16::try_from(lanes.len()).is_ok()
             && u32::try_from(bytes.max(more)).is_ok()
-            && u32::try_from(told.len()).is_ok();
+            && u32::try_from(logged.len()).is_ok();
         if !fits {
             return Err(BadScenario("this log is larger than can be held".to_owned()));
         }
-        let known = |&(from, to): &Message| (from.max(to) as usize) < told.len();
-        if told.iter().any(|event| event.lane as usize >= lanes.len()) || !messages.iter().all(known) {
+        let known = |&(from, to): &Message| (from.max(to) as usize) < logged.len();
+        if logged.iter().any(|event| event.lane as usize >= lanes.len()) || !messages.iter().all(known) {
             return Err(BadScenario(
                 "this log speaks of a host or an event that it does not have".to_owned(),
             ));
         }
-        let order = Order::of(lanes.len(), told, messages, pause).await?;
-        let (mut events, mut words) = (Vec::with_capacity(told.len()), String::with_capacity(bytes));
-        let mut places = vec![0; told.len()];
+        let order = Order::of(lanes.len(), logged, messages, pause).await?;
+        let (mut events, mut words) = (Vec::with_capacity(logged.len()), String::with_capacity(bytes));
+        let mut places = vec![0; logged.len()];
         for (&(event, at), place) in order.events.iter().zip(0..) {
             pauses::after(place as usize, pause).await;
             places[event as usize] = place;
-            let Told { lane, words: said, .. } = told[event as usize];
+            let LoggedEvent { lane, words: said, .. } = logged[event as usize];
             words.push_str(said);
             events.push(Event { lane: lane as u16, at, end: words.len() as u32 });
         }
@@ -185,15 +185,19 @@ impl Recording {
     }
 
     /// The same of a log without messages, of which some things lasted: calls of clients, or faults. They are drawn as bars.
-    pub fn of_spans(lanes: Vec<String>, told: &[Told<'_>], spans: &[Span]) -> Result<Recording, BadScenario> {
-        let mut recording = Recording::new(lanes, told, &[])?;
+    pub fn of_spans(
+        lanes: Vec<String>,
+        logged: &[LoggedEvent<'_>],
+        spans: &[Span],
+    ) -> Result<Recording, BadScenario> {
+        let mut recording = Recording::new(lanes, logged, &[])?;
         // Events of one lane stay in their order.
         let mut lines: Vec<Vec<u32>> = vec![Vec::new(); recording.lanes.len()];
         for (event, place) in recording.events.iter().zip(0..) {
             lines[usize::from(event.lane)].push(place);
         }
         let mut lines: Vec<_> = lines.into_iter().map(Vec::into_iter).collect();
-        let places: Vec<u32> = told.iter().filter_map(|event| lines[event.lane as usize].next()).collect();
+        let places: Vec<u32> = logged.iter().filter_map(|event| lines[event.lane as usize].next()).collect();
         let place = |event: u32| {
             let unknown = || BadScenario("this log speaks of an event that it does not have".to_owned());
             places.get(event as usize).copied().ok_or_else(unknown)

@@ -13,7 +13,7 @@ mod order;
 mod session;
 mod text;
 
-pub use self::events::{Detail, Message, Recording, STEP, Span, Told};
+pub use self::events::{Detail, LoggedEvent, Message, Recording, STEP, Span};
 pub use self::kept::{scenario, scenario_with_pauses, whole};
 
 use crate::ids::Nodes;
@@ -78,3 +78,6 @@ fn check(scenario: &Scenario, recording: &Recording) -> Result<(), BadScenario> 
         None => Ok(()),
     }
 }
+
+#[doc(hidden)]
+pub use self::LoggedEvent as Told;

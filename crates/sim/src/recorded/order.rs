@@ -1,7 +1,7 @@
 //! A total order, and times, that agree with what happened before what.
 
 use crate::pauses;
-use crate::recorded::events::{Message, STEP, Told};
+use crate::recorded::events::{LoggedEvent, Message, STEP};
 use crate::time::Ns;
 use crate::validate::BadScenario;
 
@@ -32,30 +32,30 @@ const ROUNDS: usize = 64;
 impl Order {
     pub async fn of(
         lanes: usize,
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         messages: &[Message],
         pause: &impl AsyncFn(),
     ) -> Result<Order, BadScenario> {
-        let causes = Causes::of(lanes, told, messages);
+        let causes = Causes::of(lanes, logged, messages);
         pause().await;
         let levels = causes.levels(messages, pause).await?;
-        let mut by_level: Vec<u32> = (0..told.len() as u32).collect();
+        let mut by_level: Vec<u32> = (0..logged.len() as u32).collect();
         by_level.sort_by_key(|&event| levels[event as usize]);
         pause().await;
-        let times: Option<Vec<u64>> = told.iter().map(|event| event.at).collect();
+        let times: Option<Vec<u64>> = logged.iter().map(|event| event.at).collect();
         let Some(times) = times.filter(|times| !times.is_empty()) else {
             // As the file has them, if that can be; else what is as deep in the past of others comes together.
             let in_file = messages.iter().all(|(from, to)| from < to);
-            let events = if in_file { (0..told.len() as u32).collect() } else { by_level };
+            let events = if in_file { (0..logged.len() as u32).collect() } else { by_level };
             let events = events.into_iter().zip(1..).map(|(event, place)| (event, Ns(STEP.0 * place)));
             let (moved, shifts) = (vec![0; lanes], Vec::new());
             return Ok(Order { events: events.collect(), is_timed: false, moved, shifts });
         };
         let first = times.iter().copied().min().unwrap_or(0);
         let times: Vec<u64> = times.into_iter().map(|at| at - first).collect();
-        let offsets = offsets(lanes, told, messages, &times);
+        let offsets = offsets(lanes, logged, messages, &times);
         pause().await;
-        let (settled, behind, moved) = causes.settle(&by_level, told, (&times, offsets), pause).await;
+        let (settled, behind, moved) = causes.settle(&by_level, logged, (&times, offsets), pause).await;
         let first = settled.iter().map(|&(at, _)| at).min().unwrap_or(0);
         let mut events = by_level;
         events.sort_by_key(|&event| settled[event as usize]);
@@ -67,16 +67,16 @@ impl Order {
             (event, Ns(at))
         });
         let events: Vec<(u32, Ns)> = one_by_one.collect();
-        let shifts = shifts(lanes, &events, told, &behind);
+        let shifts = shifts(lanes, &events, logged, &behind);
         Ok(Order { events, is_timed: true, moved, shifts })
     }
 }
 
 /// From when on each clock was behind, and by how much, given that for each event.
-fn shifts(lanes: usize, events: &[(u32, Ns)], told: &[Told<'_>], behind: &[u64]) -> Vec<Shift> {
+fn shifts(lanes: usize, events: &[(u32, Ns)], logged: &[LoggedEvent<'_>], behind: &[u64]) -> Vec<Shift> {
     let mut known = vec![None; lanes];
     let news = events.iter().filter_map(|&(event, at)| {
-        let (lane, by) = (told[event as usize].lane, behind[event as usize]);
+        let (lane, by) = (logged[event as usize].lane, behind[event as usize]);
         let before = &mut known[lane as usize];
         let is_new = before.map_or(by > 0, |before| by >= before + LEAST_SHIFT);
         // A clock that is wrong from its first event on was so before.
@@ -91,10 +91,10 @@ fn shifts(lanes: usize, events: &[(u32, Ns)], told: &[Told<'_>], behind: &[u64])
 
 /// By how much the clock of each lane is to be set forward so that no message arrives before it was sent, if it is enough
 /// to do that once.
-fn offsets(lanes: usize, told: &[Told<'_>], messages: &[Message], times: &[u64]) -> Vec<u64> {
+fn offsets(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message], times: &[u64]) -> Vec<u64> {
     let mut behind = std::collections::BTreeMap::new();
     for &(from, to) in messages {
-        let pair = (told[from as usize].lane as usize, told[to as usize].lane as usize);
+        let pair = (logged[from as usize].lane as usize, logged[to as usize].lane as usize);
         if pair.0 == pair.1 {
             continue;
         }
@@ -130,13 +130,13 @@ struct Causes {
 }
 
 impl Causes {
-    fn of(lanes: usize, told: &[Told<'_>], messages: &[Message]) -> Causes {
+    fn of(lanes: usize, logged: &[LoggedEvent<'_>], messages: &[Message]) -> Causes {
         let mut last = vec![None; lanes];
         let previous =
-            told.iter().zip(0..).map(|(event, place)| last[event.lane as usize].replace(place)).collect();
+            logged.iter().zip(0..).map(|(event, place)| last[event.lane as usize].replace(place)).collect();
         let mut heard = messages.to_vec();
         heard.sort_unstable_by_key(|&(from, to)| (to, from));
-        let begins = begins(told.len(), heard.iter().map(|&(_, to)| to));
+        let begins = begins(logged.len(), heard.iter().map(|&(_, to)| to));
         Causes { previous, heard, begins }
     }
 
@@ -187,14 +187,14 @@ impl Causes {
     async fn settle(
         &self,
         order: &[u32],
-        told: &[Told<'_>],
+        logged: &[LoggedEvent<'_>],
         (times, mut offsets): (&[u64], Vec<u64>),
         pause: &impl AsyncFn(),
     ) -> (Vec<(u64, u32)>, Vec<u64>, Vec<u64>) {
         let (mut settled, mut behind) = (vec![(0u64, 0u32); times.len()], vec![0; times.len()]);
         for (done, &event) in order.iter().enumerate() {
             pauses::after(done, pause).await;
-            let offset = &mut offsets[told[event as usize].lane as usize];
+            let offset = &mut offsets[logged[event as usize].lane as usize];
             let own = times[event as usize].saturating_add(*offset);
             let after = |cause: u32| {
                 let (at, number) = settled[cause as usize];

@@ -374,9 +374,9 @@ impl Session for Replayed {
         let words = |index| self.words(EventId { node: id.client, index });
         let asked = words(record.invoked)?;
         // `write x 1: ok`
-        let answer = |told: &str| told.strip_prefix(asked)?.strip_prefix(": ").map(str::to_owned);
-        let told = record.returned.and_then(words);
-        Some((asked.to_owned(), told.map(|told| answer(told).unwrap_or_else(|| told.to_owned()))))
+        let answer = |logged: &str| logged.strip_prefix(asked)?.strip_prefix(": ").map(str::to_owned);
+        let logged = record.returned.and_then(words);
+        Some((asked.to_owned(), logged.map(|logged| answer(logged).unwrap_or_else(|| logged.to_owned()))))
     }
 
     fn epoch_name(&self, _: u64) -> String {

@@ -8,8 +8,8 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
-use crate::ids::{BadId, EntryId, EventId, MsgId, NodeId, TimerId, excerpt};
-use crate::scenario::{DEEDS, Entry, How, kinds};
+use crate::ids::{BadId, EntryId, excerpt};
+use crate::scenario::{Entry, KINDS, kinds};
 use crate::time::Ns;
 
 /// The fields of what is written as one object, each until it has been read.
@@ -79,44 +79,6 @@ impl Fields {
         text.map(|text| text.parse().map_err(|bad: BadId| format!("`{name}`: {bad}"))).transpose()
     }
 
-    /// The node that the action is about.
-    pub fn node(&mut self) -> Read<NodeId> {
-        let node = self.id("node")?;
-        self.must("node", node)
-    }
-
-    pub fn message(&mut self) -> Read<MsgId> {
-        let message = self.id("message")?;
-        self.must("message", message)
-    }
-
-    pub fn timer(&mut self) -> Read<TimerId> {
-        let timer = self.id("timer")?;
-        self.must("timer", timer)
-    }
-
-    pub fn event(&mut self) -> Read<EventId> {
-        let event = self.id("event")?;
-        self.must("event", event)
-    }
-
-    pub fn groups(&mut self) -> Read<Vec<Vec<NodeId>>> {
-        let Some(value) = self.take("groups") else { return self.lacks("groups") };
-        let group = |group: &Value| -> Option<Vec<NodeId>> {
-            group.as_array()?.iter().map(|node| node.as_str()?.parse().ok()).collect()
-        };
-        let groups = value.as_array().and_then(|groups| groups.iter().map(group).collect());
-        groups.ok_or_else(|| format!("`groups` must be lists of nodes, not {}", shown(&value)))
-    }
-
-    pub fn how(&mut self) -> Read<How> {
-        let how = self.text("how")?;
-        let word = self.must("how", how)?;
-        let known = How::ALL.map(How::name).join(", ");
-        let found = How::ALL.into_iter().find(|how| how.name() == word);
-        found.ok_or_else(|| format!("`how` is `{}`; it must be one of {known}", excerpt(&word)))
-    }
-
     /// A text that there must be.
     pub fn words(&mut self, name: &str) -> Read<String> {
         let text = self.text(name)?;
@@ -142,7 +104,7 @@ impl Fields {
 }
 
 /// A value in an error: enough of it to be found.
-fn shown(value: &Value) -> String {
+pub(crate) fn shown(value: &Value) -> String {
     excerpt(&value.to_string())
 }
 
@@ -154,7 +116,7 @@ impl<'de> Deserialize<'de> for Entry {
             _ => {
                 return Err(serde::de::Error::custom(format!(
                     "an entry has `do`: one of {}",
-                    DEEDS.join(", ")
+                    KINDS.join(", ")
                 )));
             }
         };

@@ -20,8 +20,10 @@ use crate::ids::{EntryId, NodeId, Nodes};
 use crate::sorted;
 use crate::time::Ns;
 
-pub use self::action::{Action, How};
-pub use self::kinds::{DEEDS, Offer, Target, Words, offers};
+pub use self::action::How;
+#[doc(hidden)]
+pub use self::kinds::KINDS as DEEDS;
+pub use self::kinds::{Action, KINDS, Offer, Target, Words, kind_schemas, offers};
 pub use self::network::{CutRule, Latency, LinkSpec, Network, Reorder, Timing};
 pub use self::place::Place;
 

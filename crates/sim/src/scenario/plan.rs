@@ -5,8 +5,8 @@
 
 use crate::clock::{Change, Clock};
 use crate::engine::is_silent;
-use crate::forge::Lying;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
+use crate::rewrite::Lying;
 use crate::scenario::{Entry, How, Latency, Scenario};
 use crate::sorted::{Map, Set, sort_by_key};
 use crate::time::Ns;

@@ -212,15 +212,7 @@ fn check_entry(entry: &Entry) -> Result<(), BadScenario> {
     within(&format!("{name}: id"), entry.id.0, 1, u32::MAX - 16)?;
     within(&format!("{name}: rank"), entry.rank, 0, u32::MAX - 16)?;
     within(&format!("{name}: at"), entry.at, Ns::ZERO, MAX_UNTIL)?;
-    entry.action.look(|kind| kind.check(&name, entry.at))
-}
-
-pub(super) fn check_text(name: &str, what: &str, text: &str, least: usize) -> Result<(), BadScenario> {
-    within(&format!("{name}: length of `{what}`"), text.len(), least, MAX_TEXT)
-}
-
-pub(super) fn check_end(name: &str, from: Ns, until: Option<Ns>) -> Result<(), BadScenario> {
-    until.map_or(Ok(()), |until| within(&format!("{name}: until"), until, from, MAX_UNTIL))
+    entry.action.check(&name, entry.at)
 }
 
 pub(super) fn check_clock(name: &str, clock: &ClockSpec) -> Result<(), BadScenario> {

@@ -2,8 +2,8 @@
 
 mod card;
 mod onward;
-mod sight;
 mod thumbnail;
+mod viewport;
 
 use lightcone_labs::{CHAPTERS, Summary, course};
 use lightcone_protocols::all;

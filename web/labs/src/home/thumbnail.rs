@@ -14,7 +14,7 @@ use lightcone_web::store::run::Run;
 use yew::prelude::*;
 
 use crate::course::{Fetched, Known, use_lab};
-use crate::home::sight::use_in_sight;
+use crate::home::viewport::use_in_sight;
 use crate::shade::use_shade;
 
 /// The least room of a picture, in px; what is shown of it is smaller.

@@ -115,7 +115,7 @@ fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
             frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false, frame.size()));
         let (moment, pick) = match spot {
             Spot::Moment(at) => (Some(Key::end_of(at)), None),
-            Spot::Event(event) => (moment_of(&document.scenario, event, &code::here()), Some(event)),
+            Spot::Event(event) => (moment_of(&document.scenario, event, &code::loaded()), Some(event)),
             Spot::Search(question) => return frame.open(&stage::searching(&document, &question)),
         };
         if let Some(moment) = moment {

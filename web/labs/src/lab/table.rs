@@ -43,7 +43,7 @@ pub fn Table(props: &Props) -> Html {
                         self::table(&known, step, place).and_then(|table| table.cells().nth(answers.len()));
                     if let Some((_, _, cell)) = cell {
                         let mut now = (*answers).clone();
-                        now.push(cell.answer(&code::here()));
+                        now.push(cell.answer(&code::loaded()));
                         answers.set(now);
                     }
                 })

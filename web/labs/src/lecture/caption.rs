@@ -49,7 +49,7 @@ pub fn Caption(props: &Props) -> Html {
                 if *beat == Beat::Table {
                     <div class="tables">{ tables(known, *step, onrun) }</div>
                 } else {
-                    { said(of, *beat, &right, &deeds) }
+                    { content_of(of, *beat, &right, &deeds) }
                 }
             </div>
             { keys(lecturing) }
@@ -72,7 +72,7 @@ fn name(beat: Beat) -> &'static str {
     }
 }
 
-fn said(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
+fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
     match (beat, &step.prediction, &step.task) {
         (Beat::Ask, Some(question), _) => choices(question, None),
         (Beat::Answer, Some(question), _) => choices(question, Some(right)),

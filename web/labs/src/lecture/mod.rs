@@ -70,7 +70,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
         move |&step| {
             let mut to = heading.borrow_mut();
             // A quick hand is further on than what is rendered: then the address says so, and no press is lost.
-            let is_ahead = matches!(Place::here(), Place::Lab { step: there, .. } if there == to.0);
+            let is_ahead = matches!(Place::current(), Place::Lab { step: there, .. } if there == to.0);
             if to.0 != step && !is_ahead {
                 *to = (step, 0);
             }

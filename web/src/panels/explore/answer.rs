@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::panels::explore::job::{Outcome, Over, Story, Under};
 use crate::parts::button::Button;
@@ -58,7 +58,7 @@ pub struct AnswerProps {
     /// What was found out.
     pub told: Rc<Outcome>,
     /// Ways to change the stores.
-    pub desk: Desk,
+    pub actions: Actions,
     /// The number of the document.
     pub number: u32,
     /// What can be asked where there is no answer. What a link asks is left as it is.
@@ -89,7 +89,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
         <div ref={whole} class={classes!("explore-answer", class)} data-answer={class}>
             <p class="explore-head">{ head }</p>
             { match &told.story {
-                Some(story) => found(story, told, &props.desk),
+                Some(story) => found(story, told, &props.actions),
                 None => html! { <p>{ without(told) }</p> },
             } }
             { growth(told) }
@@ -176,7 +176,7 @@ fn sometimes(told: &Outcome) -> Html {
     html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
 }
 
-fn found(story: &Story, told: &Outcome, desk: &Desk) -> Html {
+fn found(story: &Story, told: &Outcome, actions: &Actions) -> Html {
     let at = told.at;
     let steps = match story.steps.len() {
         0 => "It is so from the beginning.".to_owned(),
@@ -186,10 +186,10 @@ fn found(story: &Story, told: &Outcome, desk: &Desk) -> Html {
     };
     let show = match &story.scenario {
         Ok(scenario) => {
-            let (desk, scenario) = (desk.clone(), scenario.clone());
+            let (actions, scenario) = (actions.clone(), scenario.clone());
             let show = Callback::from(move |_: MouseEvent| {
-                desk.apply(scenario.clone());
-                desk.go(Key::end_of(at.unwrap_or(Ns::ZERO)));
+                actions.apply(scenario.clone());
+                actions.go(Key::end_of(at.unwrap_or(Ns::ZERO)));
             });
             let hint = "In place of the run on the page; Undo brings that back";
             html! { <div class="row">{ Button::new(Sign::Go, "Show this run", show).worded().hint(hint).html() }</div> }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched};
-use lightcone_models::{Askable, Asking, few};
+use lightcone_models::{Askable, RunQuestion, few};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -121,7 +121,7 @@ impl Form {
     }
 
     /// The question, with the playhead here.
-    pub fn asking(&self, now: Key) -> Result<Asking, String> {
+    pub fn asking(&self, now: Key) -> Result<RunQuestion, String> {
         let watched = match self.what.as_str() {
             ALL => Watched::All,
             SHOWN if self.value.trim().is_empty() => {
@@ -153,7 +153,7 @@ impl Form {
         let calls = self.number(CALLS)?.unwrap_or(0) as u16;
         let strategy = Strategy { symmetry: self.symmetry, por: self.por, ..Strategy::default() };
         let (at, network) = ((self.from == From::Here).then_some(now.at), self.network);
-        Ok(Asking { at, calls, network, budgets, watched, limits, strategy })
+        Ok(RunQuestion { at, calls, network, budgets, watched, limits, strategy })
     }
 
     /// What is gone through: the scenario, or few of its servers.

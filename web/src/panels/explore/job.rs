@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use lightcone_explore::{Found, Growing, Progress, Report};
-use lightcone_models::{Asked, Asking, ask};
+use lightcone_models::{Query, RunQuestion, ask};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use yew::platform::spawn_local;
@@ -109,7 +109,7 @@ impl Job {
     pub fn begin(
         job: &Rc<RefCell<Job>>,
         scenario: Rc<Scenario>,
-        asking: Asking,
+        asking: RunQuestion,
         tell: UseStateSetter<Heard>,
     ) {
         Job::begin_by(job, scenario, asking, tell, ask);
@@ -119,9 +119,9 @@ impl Job {
     pub fn begin_by(
         job: &Rc<RefCell<Job>>,
         scenario: Rc<Scenario>,
-        asking: Asking,
+        asking: RunQuestion,
         tell: UseStateSetter<Heard>,
-        put: impl FnOnce(&Scenario, &Asking) -> Result<Asked, String> + 'static,
+        put: impl FnOnce(&Scenario, &RunQuestion) -> Result<Query, String> + 'static,
     ) {
         let number = {
             let mut job = job.borrow_mut();
@@ -147,8 +147,8 @@ impl Job {
 async fn search(
     job: &Rc<RefCell<Job>>,
     number: u32,
-    mut asked: Asked,
-    (scenario, asking): (&Scenario, &Asking),
+    mut asked: Query,
+    (scenario, asking): (&Scenario, &RunQuestion),
     tell: &UseStateSetter<Heard>,
 ) -> Option<Heard> {
     let (begin, mut told) = (dom::ms(), dom::ms());
@@ -207,7 +207,7 @@ fn growth(part: &Growing) -> String {
 }
 
 /// What was found, by the names that people see.
-fn story(asked: &Asked, found: &Found, scenario: &Scenario) -> Story {
+fn story(asked: &Query, found: &Found, scenario: &Scenario) -> Story {
     let steps = asked.search.story(found).into_iter();
     Story {
         text: scenario.named(found.text.clone()),

@@ -15,7 +15,7 @@ use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::lazy;
 use crate::store::look::Look;
@@ -40,8 +40,8 @@ const HERE: &str = ".explore-here";
 const PATIENCE: u32 = 200;
 
 /// Opens the panel, with the playhead as where to begin, wherever the window keeps it: put away, under a tab, or folded.
-pub fn explore_here(desk: &Desk) {
-    desk.pop.set(None);
+pub fn explore_here(actions: &Actions) {
+    actions.pop.set(None);
     unfold(Some(HERE));
 }
 

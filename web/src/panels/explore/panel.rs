@@ -3,7 +3,7 @@
 use lightcone_models::askable;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, Offer, Offers, progress};
@@ -20,7 +20,7 @@ pub const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/explore.css"));
 #[component]
 pub fn Explore(props: &ExploreProps) -> Html {
     style::adopt(CSS);
-    let desk = use_desk();
+    let actions = use_actions();
     let askable = askable(&props.scenario.protocol);
     let form = use_state_eq(|| Form::new(askable));
     let heard = use_state_eq(|| Heard::Nothing);
@@ -36,7 +36,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let seen = situation(&*props.run.session(), props.now);
     let begin = {
         let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), heard.setter());
-        let (now, work) = (props.now, desk.work.clone());
+        let (now, work) = (props.now, actions.work.clone());
         Callback::from(move |asked: Form| {
             // What is asked about stays where it is.
             work.dispatch(WorkAction::Pause);
@@ -77,7 +77,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
                     Heard::Nothing => Html::default(),
                     Heard::Refused(why) => html! { <p class="wrong small">{ format!("This cannot be asked: {why}.") }</p> },
                     Heard::Under(report) => progress(report),
-                    Heard::Answer(told) => html! { <Answer told={told.clone()} desk={desk.clone()} number={props.number} {offers} /> },
+                    Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} {offers} /> },
                 } }
             </div>
         </div>

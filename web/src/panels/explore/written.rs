@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, Strategy, Watched};
-use lightcone_models::{Asking, ask_written};
+use lightcone_models::{RunQuestion, ask_written};
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, progress};
@@ -20,8 +20,8 @@ use crate::style;
 const MEMORY: u64 = 600_000_000;
 
 /// How the answer is told: all properties are watched, from the start.
-fn asking() -> Asking {
-    Asking {
+fn asking() -> RunQuestion {
+    RunQuestion {
         at: None,
         calls: 0,
         network: Network::default(),
@@ -36,14 +36,14 @@ fn asking() -> Asking {
 #[component]
 pub fn Written(props: &ExploreProps) -> Html {
     style::adopt(CSS);
-    let desk = use_desk();
+    let actions = use_actions();
     let heard = use_state_eq(|| Heard::Nothing);
     let job = use_mut_ref(Job::default);
     let is_aside = use_state_eq(|| false);
     let words: Rc<str> = props.written.clone().unwrap_or_default();
     let start = {
         let (scenario, job, set) = (props.scenario.clone(), job.clone(), heard.setter());
-        let (work, words) = (desk.work.clone(), words.clone());
+        let (work, words) = (actions.work.clone(), words.clone());
         Callback::from(move |()| {
             work.dispatch(WorkAction::Pause);
             let (words, limits) = (words.clone(), Limits { bytes: MEMORY, ..Limits::default() });
@@ -88,7 +88,7 @@ pub fn Written(props: &ExploreProps) -> Html {
                     Heard::Nothing => Html::default(),
                     Heard::Refused(why) => html! { <p class="wrong small">{ format!("This cannot be asked: {why}.") }</p> },
                     Heard::Under(report) => progress(report),
-                    Heard::Answer(told) => html! { <Answer told={told.clone()} desk={desk.clone()} number={props.number} /> },
+                    Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} /> },
                 } }
             </div>
         </div>

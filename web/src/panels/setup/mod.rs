@@ -14,7 +14,7 @@ use lightcone_sim::scenario::Scenario;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
+use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::lazy;
 use crate::panels::setup::row::{Form, Wrong, small, whole};
@@ -45,19 +45,19 @@ pub struct SetupProps {
 #[component]
 pub fn Setup(props: &SetupProps) -> Html {
     style::adopt(CSS);
-    let desk = use_desk();
+    let actions = use_actions();
     let wrong = use_state(Vec::<Wrong>::new);
     let node = use_node_ref();
     use_effect_with(node.clone(), into_sight);
     let scenario = &props.scenario;
     let entry = protocol(&scenario.protocol);
-    let form = Form { desk: &desk, scenario, wrong: &wrong };
+    let form = Form { actions: &actions, scenario, wrong: &wrong };
     html! {
         <div class="setup" ref={node}>
             <p class="small">{ entry.map(|entry| entry.summary).unwrap_or_default() }</p>
             <div class="row">
-                { Button::new(Sign::Dice, "New seed", dice(&desk, scenario)).worded().html() }
-                { Button::new(Sign::Reset, "Reset", desk.working(WorkAction::Reset)).worded().html() }
+                { Button::new(Sign::Dice, "New seed", dice(&actions, scenario)).worded().html() }
+                { Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset)).worded().html() }
             </div>
             { run(&form) }
             <h3 hidden={entry.is_none_or(|entry| entry.params.is_empty())}>{ "Parameters" }</h3>

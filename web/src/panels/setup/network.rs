@@ -283,7 +283,7 @@ pub fn faults(form: &Form<'_>) -> Html {
             What::Byzantine,
             "lies every",
             "lies last up to",
-            "at one server, which equivocates or is silent to another",
+            "at one server, which tells nodes different things, or is silent",
         ),
     ];
     KINDS.into_iter().map(|(what, often, long, where_)| fault(form, what, (often, long), where_)).collect()

@@ -24,7 +24,7 @@ pub fn params(form: &Form<'_>, entry: &ProtocolEntry, params: &[Meaning]) -> Vec
 
 /// One parameter of the protocol, shown as what it is: a switch, a choice, a time, a number.
 fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'static str) -> Html {
-    let Form { desk, scenario, .. } = *form;
+    let Form { actions, scenario, .. } = *form;
     let value = scenario
         .params
         .get(name)
@@ -39,8 +39,8 @@ fn param(form: &Form<'_>, entry: &ProtocolEntry, name: &'static str, means: &'st
             changed
         }
     };
-    let (put, desk_too) = (with.clone(), desk.clone());
-    let set = move |value: Value| desk_too.apply(with(value));
+    let (put, actions_too) = (with.clone(), actions.clone());
+    let set = move |value: Value| actions_too.apply(with(value));
     let is_time = means.contains(" in ns");
     let label = name.replace('_', " ");
     match &value {

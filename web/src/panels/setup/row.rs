@@ -7,7 +7,7 @@ use lightcone_sim::scenario::Scenario;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::dom;
 use crate::parts::pick_list::PickList;
 use crate::store::run::protocol;
@@ -18,7 +18,7 @@ pub type Wrong = (&'static str, String, String);
 /// What the values of a set-up have in common.
 pub struct Form<'a> {
     /// Ways to change the stores.
-    pub desk: &'a Desk,
+    pub actions: &'a Actions,
     /// What runs.
     pub scenario: &'a Rc<Scenario>,
     /// What was refused.
@@ -53,11 +53,11 @@ impl Form<'_> {
     ) -> Html {
         let choices: Vec<(AttrValue, AttrValue)> =
             choices.iter().map(|&(value, words)| (value.into(), words.into())).collect();
-        let (desk, old) = (self.desk.clone(), self.scenario.clone());
+        let (actions, old) = (self.actions.clone(), self.scenario.clone());
         let onpick = Callback::from(move |chosen: String| {
             let mut new = (*old).clone();
             put(&mut new, &chosen);
-            desk.apply(new);
+            actions.apply(new);
         });
         html! { <div key={label}><PickList {label} {choices} {value} {onpick} name={label} /></div> }
     }
@@ -84,7 +84,7 @@ pub struct Row {
 impl Row {
     /// The field, with what is wrong with it.
     pub fn html(self, form: &Form<'_>) -> Html {
-        let Form { desk, scenario, wrong } = *form;
+        let Form { actions, scenario, wrong } = *form;
         let Row { name, label, hint, text, put } = self;
         let refused = wrong.iter().find(|refused| refused.0 == name).cloned();
         let is_wrong = refused.is_some();
@@ -106,14 +106,14 @@ impl Row {
             })
         };
         let onchange = {
-            let (desk, scenario, wrong, label) =
-                (desk.clone(), scenario.clone(), wrong.clone(), label.clone());
+            let (actions, scenario, wrong, label) =
+                (actions.clone(), scenario.clone(), wrong.clone(), label.clone());
             Callback::from(move |event: Event| {
                 let written = dom::value(&event);
                 let mut refused = others();
                 match put(&written).and_then(runs) {
                     Ok(changed) if changed == *scenario => {}
-                    Ok(changed) => desk.apply(changed),
+                    Ok(changed) => actions.apply(changed),
                     Err(why) => {
                         let why = why.trim_end_matches('.');
                         refused.push((name, written, format!("{label}: {why}. The run still has {text}.")));

@@ -6,7 +6,7 @@ use lightcone_sim::scenario::Scenario;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::Desk;
+use crate::actions::Actions;
 use crate::panels::setup::params;
 use crate::panels::setup::row::Form;
 use crate::parts::pick_list::PickList;
@@ -17,14 +17,14 @@ const CONNECTIONS: &str = "connections";
 
 /// The choice, where a protocol leaves it to the scenario, and the parameters of connections where these are chosen.
 pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
-    let Form { desk, scenario, .. } = *form;
+    let Form { actions, scenario, .. } = *form;
     let Some(connected) = entry.connected else { return vec![] };
     let is_connected = scenario.params.get(TRANSPORT).is_some_and(|transport| transport == CONNECTIONS);
     let choices = [
         (DATAGRAMS.into(), "datagrams: each by itself".into()),
         (CONNECTIONS.into(), "connections: in order".into()),
     ];
-    let (old, desk) = (scenario.clone(), desk.clone());
+    let (old, actions) = (scenario.clone(), actions.clone());
     let usual = entry.params;
     let onpick = Callback::from(move |chosen: String| {
         let mut new = (*old).clone();
@@ -33,7 +33,7 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
         } else {
             new.params.retain(|name, _| usual.iter().any(|(known, _)| known == name));
         }
-        apply(&desk, new);
+        apply(&actions, new);
     });
     let value = if is_connected { CONNECTIONS } else { DATAGRAMS };
     let mut rows = vec![html! {
@@ -49,15 +49,15 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
 }
 
 /// Runs a scenario once the code for it is here.
-fn apply(desk: &Desk, scenario: Scenario) {
+fn apply(actions: &Actions, scenario: Scenario) {
     if chunk::is_here(&scenario) {
-        return desk.apply(scenario);
+        return actions.apply(scenario);
     }
-    let desk = desk.clone();
+    let actions = actions.clone();
     spawn_local(async move {
         match chunk::fetch(&scenario).await {
-            Ok(()) => desk.apply(scenario),
-            Err(lost) => desk.work.dispatch(WorkAction::Complain(format!(
+            Ok(()) => actions.apply(scenario),
+            Err(lost) => actions.work.dispatch(WorkAction::Complain(format!(
                 "Connections could not be loaded: {lost}. Nothing else has changed."
             ))),
         }

@@ -123,7 +123,7 @@ impl Work {
     }
 
     /// A run that was stopped is computed further.
-    pub(super) fn go_on(&mut self) {
+    pub(super) fn resume(&mut self) {
         if self.run.is_done() || self.run.is_going_on() {
             return self.say("The run is still being computed.");
         }

@@ -10,7 +10,7 @@ use lightcone_sim::trace::Instant;
 
 use crate::store::gesture;
 use crate::store::run::Run;
-use crate::store::work::{Deed, Fault, Moment, Touch, Work};
+use crate::store::work::{Fault, Intervention, Moment, Touch, Work};
 use crate::words;
 
 impl Work {
@@ -46,9 +46,9 @@ impl Work {
         self.run = run;
     }
 
-    pub(super) fn act(&mut self, deed: Deed) {
-        let words = words::deed(&deed, &self.scenario, &*self.run.session());
-        let (scenario, goal) = self.resolve(deed);
+    pub(super) fn act(&mut self, intervention: Intervention) {
+        let words = words::intervention(&intervention, &self.scenario, &*self.run.session());
+        let (scenario, goal) = self.resolve(intervention);
         if self.edit(scenario) {
             match goal {
                 Some(goal) => {
@@ -78,44 +78,44 @@ impl Work {
     }
 
     /// The scenario in which a deed is done, and the instant that the playhead moves to.
-    fn resolve(&self, deed: Deed) -> (Scenario, Option<Instant>) {
+    fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
         let mut scenario = (*self.scenario).clone();
         let session = self.run.session();
         let here = gesture::here(&*session, &scenario.script, self.now);
-        let goal = match deed {
-            Deed::Now(action) => Some((here, action)),
-            Deed::Deliver(message) => {
+        let goal = match intervention {
+            Intervention::Now(action) => Some((here, action)),
+            Intervention::Deliver(message) => {
                 forget_arrivals(&mut scenario, message, self.now.at);
                 Some((self.next_instant(here), Action::Deliver { message }))
             }
-            Deed::Fire(timer) => Some((self.next_instant(here), Action::Fire { timer })),
-            Deed::Delay(message, by) => {
+            Intervention::Fire(timer) => Some((self.next_instant(here), Action::Fire { timer })),
+            Intervention::Delay(message, by) => {
                 let due = session.trace().message(message).map(|message| message.fate.at.0);
                 let due = due.filter(|&due| due != Ns::NEVER).unwrap_or(self.now.at);
                 self.reschedule(&mut scenario, message, due + by);
                 None
             }
-            Deed::Arrive(message, at) => {
+            Intervention::Arrive(message, at) => {
                 self.reschedule(&mut scenario, message, at);
                 None
             }
-            Deed::At(at, action) => {
+            Intervention::At(at, action) => {
                 self.add(&mut scenario, (at, 0), action);
                 None
             }
-            Deed::Span(node, fault, from, to) => {
+            Intervention::Span(node, fault, from, to) => {
                 for (at, action) in befalls(&scenario, node, fault, (from, to)) {
                     self.add(&mut scenario, (at, 0), action);
                 }
                 None
             }
-            Deed::Change(changed) => {
+            Intervention::Change(changed) => {
                 for entry in scenario.script.iter_mut().filter(|entry| entry.id == changed.id) {
                     *entry = changed.clone();
                 }
                 None
             }
-            Deed::Remove(id) => {
+            Intervention::Remove(id) => {
                 // What was to be late does not wait for ever.
                 let late = scenario.script.iter().find(|entry| entry.id == id);
                 if let Some(Action::Deliver { message }) = late.map(|entry| entry.action.clone()) {
@@ -124,7 +124,7 @@ impl Work {
                 scenario.script.retain(|entry| entry.id != id);
                 None
             }
-            Deed::Rename(node, name) => {
+            Intervention::Rename(node, name) => {
                 let name = name.trim();
                 if name.is_empty() || name == node.to_string() {
                     scenario.names.remove(&node);

@@ -18,8 +18,8 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::{AttrValue, Reducible};
 
-use crate::desk::Opening;
 use crate::dom;
+use crate::store::opening::Opening;
 use crate::store::run::Run;
 use crate::store::work::branches::Branches;
 
@@ -45,9 +45,9 @@ pub struct Work {
     /// Whether a lesson is told: then what lies ahead is hidden, and nothing comes after the run's end.
     pub is_lesson: bool,
     /// What was done last, in a sentence.
-    pub said: Said,
+    pub said: Announcement,
     /// What could not be done.
-    pub trouble: Option<Said>,
+    pub trouble: Option<Announcement>,
     /// The protocol whose code is on its way, for another document.
     pub awaited: Option<&'static str>,
     /// What could not be opened since the code of its protocol did not come.
@@ -75,16 +75,16 @@ pub struct Work {
 
 /// A sentence, and how many were said before it, so that the same sentence twice is said twice.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Said {
+pub struct Announcement {
     /// The sentence.
     pub text: AttrValue,
     /// How many came before.
     pub count: u32,
 }
 
-impl Said {
-    fn then(&self, text: impl Into<AttrValue>) -> Said {
-        Said { text: text.into(), count: self.count + 1 }
+impl Announcement {
+    fn then(&self, text: impl Into<AttrValue>) -> Announcement {
+        Announcement { text: text.into(), count: self.count + 1 }
     }
 }
 
@@ -120,7 +120,7 @@ pub struct History {
 
 /// What a person does to a run at the playhead.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Deed {
+pub enum Intervention {
     /// This happens now.
     Now(Action),
     /// This happens at a time of its own.
@@ -143,12 +143,12 @@ pub enum Deed {
     Rename(NodeId, String),
 }
 
-impl Deed {
+impl Intervention {
     /// This happens at a time, or else now.
-    pub fn at(at: Option<Ns>, action: Action) -> Deed {
+    pub fn at(at: Option<Ns>, action: Action) -> Intervention {
         match at {
-            Some(at) => Deed::At(at, action),
-            None => Deed::Now(action),
+            Some(at) => Intervention::At(at, action),
+            None => Intervention::Now(action),
         }
     }
 }
@@ -190,7 +190,7 @@ pub enum WorkAction {
     /// So much simulated time passed while playing.
     Tick(Ns),
     /// A person does something.
-    Do(Deed),
+    Do(Intervention),
     /// Another seed, size, parameter: another run of the same document.
     Apply(Box<Scenario>),
     /// One edit back.
@@ -265,7 +265,7 @@ impl Work {
             quiz,
             is_veiled: false,
             is_lesson: false,
-            said: Said::default(),
+            said: Announcement::default(),
             trouble: None,
             awaited: None,
             missed: None,
@@ -341,7 +341,7 @@ impl Reducible for Work {
         let mut work = (*base).clone();
         match action {
             WorkAction::Continue | WorkAction::Cancel => {}
-            WorkAction::GoOn => work.go_on(),
+            WorkAction::GoOn => work.resume(),
             WorkAction::Replace(other) => {
                 return Rc::new(Work { is_veiled: work.is_veiled, is_lesson: work.is_lesson, ..*other });
             }
@@ -369,7 +369,7 @@ impl Reducible for Work {
             WorkAction::Pause => work.playing = false,
             WorkAction::Tick(passed) if work.playing => work.tick(passed),
             WorkAction::Tick(_) => return base,
-            WorkAction::Do(deed) => work.act(deed),
+            WorkAction::Do(intervention) => work.act(intervention),
             WorkAction::Apply(scenario) => {
                 work.edit(*scenario);
             }

@@ -12,7 +12,7 @@ use lightcone_sim::trace::Trace;
 
 use crate::store::gesture;
 use crate::store::run::Run;
-use crate::store::work::{Deed, Work};
+use crate::store::work::{Intervention, Work};
 use crate::words;
 
 /// How much longer a run becomes when the playhead reaches its end.
@@ -53,11 +53,11 @@ impl Work {
             }
             return self.arrive(next);
         }
-        if let Some(deed) = self.waiting() {
-            return self.act(deed);
+        if let Some(intervention) = self.waiting() {
+            return self.act(intervention);
         }
         if !self.run.is_done() {
-            return self.go_on();
+            return self.resume();
         }
         let far = self.now.at + FAR;
         while self.run.is_done() && self.run.wanted() < far {
@@ -87,7 +87,7 @@ impl Work {
                 self.reach(next.at);
                 self.arrive(next);
             }
-            None if !self.run.is_done() => self.go_on(),
+            None if !self.run.is_done() => self.resume(),
             None => self.complain("This was the last highlight: nothing notable happens after it."),
         }
     }
@@ -118,7 +118,7 @@ impl Work {
     }
 
     /// Under “hold all”, a step lets the first of what waits happen.
-    fn waiting(&self) -> Option<Deed> {
+    fn waiting(&self) -> Option<Intervention> {
         let session = self.run.session();
         if !gesture::holds_all(&*session, self.now) {
             return None;
@@ -129,8 +129,8 @@ impl Work {
             PendingWhat::Timer(_) => true,
         };
         pending.iter().find(can_happen).map(|first| match first.what {
-            PendingWhat::Message { id, .. } => Deed::Deliver(id),
-            PendingWhat::Timer(id) => Deed::Fire(id),
+            PendingWhat::Message { id, .. } => Intervention::Deliver(id),
+            PendingWhat::Timer(id) => Intervention::Fire(id),
         })
     }
 

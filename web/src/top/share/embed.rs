@@ -10,7 +10,7 @@ use crate::icons::Sign;
 use crate::link;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
-use crate::store::look::{Habits, Shade};
+use crate::store::look::{Preferences, Shade};
 use crate::store::run::protocol;
 
 /// What is embedded.
@@ -132,7 +132,7 @@ pub fn Code(props: &CodeProps) -> Html {
     let host = use_state_eq(|| Host::Html);
     let told = use_state_eq(|| "");
     let field = use_node_ref();
-    let theme = match Habits::recall().shade {
+    let theme = match Preferences::recall().shade {
         Shade::Auto => "auto",
         Shade::Light => "light",
         Shade::Dark => "dark",

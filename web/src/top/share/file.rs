@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::ShareProps;
 use super::page::SavePage;
-use crate::desk::{Goes, use_desk};
+use crate::actions::{Goes, use_actions};
 use crate::dom;
 use crate::icons::Sign;
 use crate::link;
@@ -17,8 +17,8 @@ use crate::parts::file_field::FileField;
 /// Saves the document at work, and opens others.
 #[component]
 pub fn File(props: &ShareProps) -> Html {
-    let desk = use_desk();
-    let onfiles = Callback::from(move |files: Option<FileList>| desk.take(files, Goes::Here));
+    let actions = use_actions();
+    let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Here));
     let onsave = Callback::from({
         let document = link::document(&props.work, &props.look);
         move |_| {

@@ -4,25 +4,25 @@ use std::path::{Path, PathBuf};
 
 /// What a command said.
 #[derive(Debug)]
-pub struct Said {
+pub struct Printed {
     pub code: i32,
     pub out: String,
     pub err: String,
 }
 
 /// Calls `lightcone` with these words.
-pub fn lightcone(words: &[&str]) -> Said {
+pub fn lightcone(words: &[&str]) -> Printed {
     lightcone_reading("", words)
 }
 
 /// Calls `lightcone` with something on stdin.
-pub fn lightcone_reading(input: &str, words: &[&str]) -> Said {
+pub fn lightcone_reading(input: &str, words: &[&str]) -> Printed {
     let args = std::iter::once("lightcone").chain(words.iter().copied()).map(Into::into);
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let code =
         lightcone_cli::main_with(lightcone_protocols::all(), args, &mut input.as_bytes(), &mut out, &mut err);
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    Said { code, out: text(out), err: text(err) }
+    Printed { code, out: text(out), err: text(err) }
 }
 
 /// What a command that succeeds prints.

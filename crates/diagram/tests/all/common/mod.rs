@@ -3,7 +3,7 @@
 
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, Space, View};
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::{self, Recording, Told};
+use lightcone_sim::recorded::{self, LoggedEvent, Recording};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -91,8 +91,8 @@ pub fn log(lines: &[&str], messages: &[(u32, u32)]) -> Box<dyn Session> {
         }
     }
     let lane = |host: &str| hosts.iter().position(|known| known == host).expect("a known host") as u32;
-    let told: Vec<Told<'_>> =
-        lines.iter().map(|&(host, words)| Told { lane: lane(host), at: None, words }).collect();
+    let told: Vec<LoggedEvent<'_>> =
+        lines.iter().map(|&(host, words)| LoggedEvent { lane: lane(host), at: None, words }).collect();
     let recording = Recording::new(hosts.clone(), &told, messages).expect("a log in order");
     run(recorded::scenario(recording, ""))
 }

@@ -1,8 +1,8 @@
 //! Strong convergence, and a small system in which all schedules are searched.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::data::Type;
 use super::{Crdt, Form, Params, Variant};

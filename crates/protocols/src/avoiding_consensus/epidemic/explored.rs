@@ -3,9 +3,9 @@
 //! Which partner a site picks is part of a schedule, so the search tries each of them.
 
 use ecow::EcoString;
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Epidemic, Params, STAYS_DELETED, Stamp, Variant};
 use crate::digest::digest;

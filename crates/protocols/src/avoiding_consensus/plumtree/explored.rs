@@ -1,8 +1,8 @@
 //! What holds in every schedule, and a small system in which all of them are searched: two messages among three servers.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::super::received::{self, ONCE, all_agree};
 use super::{Params, Plumtree, Variant};

@@ -1,8 +1,8 @@
 //! Atomic reads, and a small system in which all schedules are searched.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 use crate::digest::digest;

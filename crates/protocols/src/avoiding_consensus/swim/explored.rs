@@ -3,9 +3,9 @@
 //! SWIM finds every crash. That it never takes a living member for dead, it can promise only where messages arrive in time:
 //! its small system is synchronous.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::members::Health;
 use super::{Params, Swim, Variant};

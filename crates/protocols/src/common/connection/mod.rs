@@ -29,7 +29,7 @@ use lightcone_sim::time::Ns;
 pub use end::End;
 pub use segment::{Number, Pair, Segment};
 use usual::MEANINGS;
-pub use usual::{Alone, Asked, Options, OrDatagrams, Settings, Transport, Usual};
+pub use usual::{Alone, OnRequest, Options, OrDatagrams, Settings, Transport, Usual};
 
 /// A protocol over connections, or over datagrams; `U` says what is usual.
 #[derive(Debug)]
@@ -198,3 +198,6 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
         self.monitors_inside()
     }
 }
+
+#[doc(hidden)]
+pub use self::OnRequest as Asked;

@@ -78,9 +78,9 @@ impl Usual for OrDatagrams {
 /// A protocol that is about something else, where a scenario asks for connections. It stands losses by itself, and says
 /// again what still matters: to send all that was unacknowledged on a new connection would only bring it what is stale.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Asked;
+pub struct OnRequest;
 
-impl Usual for Asked {
+impl Usual for OnRequest {
     const TRANSPORT: Transport = Transport::Datagrams;
     const RESEND: bool = false;
     const COLOURS: bool = false;

@@ -46,11 +46,11 @@ pub(super) enum Waits {
 impl Bully {
     /// Election: tries to become the coordinator.
     fn election(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
-        self.go_on(server, Step::LookAbove, None, ctx);
+        self.proceed(server, Step::LookAbove, None, ctx);
     }
 
     /// Makes the next call of a loop, after that to `last`; or does what follows the loop.
-    fn go_on(&self, server: &mut Server, step: Step, last: Option<NodeId>, ctx: &mut Ctx<'_, Bully>) {
+    fn proceed(&self, server: &mut Server, step: Step, last: Option<NodeId>, ctx: &mut Ctx<'_, Bully>) {
         let Some(to) = next(step, last, ctx) else { return self.finish(server, step, ctx) };
         ctx.send(to, Msg::Call(self.procedure(step, ctx)));
         self.wait(server, Waits::Answer(step, to), ctx);
@@ -79,7 +79,7 @@ impl Bully {
                     vector.halted_by = Some(me);
                     vector.up = Set::new();
                 });
-                self.go_on(server, Step::HaltOthers, None, ctx);
+                self.proceed(server, Step::HaltOthers, None, ctx);
             }
             Step::HaltOthers => {
                 let up = names(&ctx.stable().up);
@@ -88,7 +88,7 @@ impl Bully {
                     vector.coordinator = Some(me);
                     vector.standing = Standing::Reorganization;
                 });
-                self.go_on(server, Step::Announce, None, ctx);
+                self.proceed(server, Step::Announce, None, ctx);
             }
             Step::Announce => {
                 ctx.persist(|vector| {
@@ -97,7 +97,7 @@ impl Bully {
                 });
                 let task = names(&ctx.stable().task);
                 ctx.note(|| format!("The reorganization: {task} share the work from here on."));
-                self.go_on(server, Step::Reorganize, None, ctx);
+                self.proceed(server, Step::Reorganize, None, ctx);
             }
             Step::Reorganize => {
                 ctx.persist(|vector| vector.standing = Standing::Normal);
@@ -126,13 +126,13 @@ impl Bully {
                 ctx.persist(|vector| {
                     vector.up.insert(from);
                 });
-                self.go_on(server, step, Some(from), ctx);
+                self.proceed(server, step, Some(from), ctx);
             }
             Step::Check if !is_normal => {
                 ctx.note(|| format!("{from} is up and has no task: a new election gives it one."));
                 self.election(server, ctx);
             }
-            _ => self.go_on(server, step, Some(from), ctx),
+            _ => self.proceed(server, step, Some(from), ctx),
         }
     }
 
@@ -142,7 +142,7 @@ impl Bully {
         match step {
             Step::LookAbove | Step::HaltOthers | Step::Check => {
                 ctx.note(|| format!("{to} does not answer in time: it is down."));
-                self.go_on(server, step, Some(to), ctx);
+                self.proceed(server, step, Some(to), ctx);
             }
             Step::Announce | Step::Reorganize => {
                 ctx.note(|| format!("{to} has gone down since it halted for {me}: {me} begins again."));
@@ -161,7 +161,7 @@ impl Bully {
         match ctx.stable().follows().filter(|&coordinator| coordinator != server.me) {
             Some(coordinator) => {
                 ctx.note(|| format!("{me} has not heard from {coordinator} for long. Is it up?"));
-                self.go_on(server, Step::LookForCoordinator, None, ctx);
+                self.proceed(server, Step::LookForCoordinator, None, ctx);
             }
             None => {
                 ctx.note(|| format!("{me} still has no coordinator: it calls an election."));
@@ -262,7 +262,7 @@ impl Bully {
             }
             Event::Timer(_) => match std::mem::replace(&mut server.waits, Waits::Nothing) {
                 Waits::Answer(step, to) => self.on_no_answer(server, step, to, ctx),
-                Waits::Check => self.go_on(server, Step::Check, None, ctx),
+                Waits::Check => self.proceed(server, Step::Check, None, ctx),
                 Waits::Recovery => self.election(server, ctx),
                 Waits::Coordinator | Waits::Nothing => self.on_timeout(server, ctx),
             },

@@ -3,9 +3,9 @@
 //! It assumes that every message arrives in time (Assumption 8), so its system is synchronous. Where messages may take for ever
 //! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};

@@ -1,8 +1,8 @@
 //! What must hold in every state, and a small system in which all schedules are searched.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Commit, Params, Variant};
 use crate::two_phase_commit::messages::{Decision, Vote};
@@ -18,7 +18,7 @@ const COMMITTED: &str = "a transaction commits";
 const ABORTED: &str = "a transaction aborts";
 
 /// What a manager said of a transaction, as [`Milestone::about`] has it.
-fn said(txn: u64, manager: NodeId) -> u64 {
+fn vote_subject(txn: u64, manager: NodeId) -> u64 {
     txn << 16 | u64::from(manager.number())
 }
 
@@ -36,7 +36,7 @@ impl Explored for Commit {
         });
         let voted = local.stable.votes.iter().map(|(txn, vote)| Milestone {
             property: UNANIMITY,
-            about: said(txn.as_number(), me),
+            about: vote_subject(txn.as_number(), me),
             is: u64::from(*vote == Vote::Yes),
             text: format!("{me} said {vote} to {txn}"),
         });
@@ -47,7 +47,8 @@ impl Explored for Commit {
         let of = |property| world.milestones.iter().filter(move |milestone| milestone.property == property);
         for committed in of(ATOMICITY).filter(|decided| decided.is == 1) {
             let is_prepared = |manager: &NodeId| {
-                of(UNANIMITY).any(|vote| vote.is == 1 && vote.about == said(committed.about, *manager))
+                of(UNANIMITY)
+                    .any(|vote| vote.is == 1 && vote.about == vote_subject(committed.about, *manager))
             };
             if let Some(missing) = Commit::all(&self.managers).find(|manager| !is_prepared(manager)) {
                 let text = format!("{}, though {missing} was not prepared.", committed.text);

@@ -134,7 +134,7 @@ impl Step<'_, '_> {
         let request = Request { client: self.ctx.me(), serial: self.ctx.stable().serial, id, op };
         self.client.request = Some(Arc::new(request));
         self.client.goal = None;
-        self.go_on();
+        self.proceed();
     }
 
     /// Whether the sequencer's word is enough, and the request needs no entry.
@@ -147,12 +147,12 @@ impl Step<'_, '_> {
         self.client.repeats += 1;
         match self.client.phase.clone() {
             Phase::Write { position, command, place, fills } => self.write(position, command, place, fills),
-            _ => self.go_on(),
+            _ => self.proceed(),
         }
     }
 
     /// The next step of the request under way, after the projection has changed, too.
-    pub(super) fn go_on(&mut self) {
+    pub(super) fn proceed(&mut self) {
         let Some(request) = self.client.request.clone() else {
             self.client.phase = Phase::Idle;
             return self.ctx.cancel(Timer::Answer);
@@ -234,7 +234,7 @@ impl Step<'_, '_> {
             return self.write(position, found.clone(), place + 1, fills);
         }
         self.ctx.note(|| format!("Somebody has filled position {position}: I need another one."));
-        self.go_on();
+        self.proceed();
     }
 
     /// Reads the next entry.

@@ -1,8 +1,8 @@
 //! What must hold in every state, for whoever goes through all of them.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Corfu, Params, State, Variant};
 use crate::multi::command_text as text;

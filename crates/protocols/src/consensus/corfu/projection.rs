@@ -112,7 +112,7 @@ impl Step<'_, '_> {
                 self.client.heard = self.client.heard.max(projection.epoch);
                 self.client.projection = projection.clone();
                 self.client.repeats = 0;
-                self.go_on();
+                self.proceed();
             }
             Phase::Ask { is_known } => *is_known = true,
             Phase::Confirm => self.seal(projection.clone()),

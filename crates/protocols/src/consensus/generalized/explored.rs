@@ -1,8 +1,8 @@
 //! What must hold in every state, and a small system in which all schedules are searched.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Generalized, Params, State, Variant};
 use crate::digest::digest;

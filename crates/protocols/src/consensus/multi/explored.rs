@@ -2,9 +2,9 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Object};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::describe::text;
 use super::{Multi, Role, State};

@@ -1,8 +1,8 @@
 //! What must hold in every state, for whoever goes through all of them: agreement (§2.1).
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::messages::{Op, Ret, Value};

@@ -11,7 +11,7 @@ use lightcone_sim::sorted::Set;
 
 use super::Raft;
 use super::server::Step;
-use super::types::Role;
+use super::state::Role;
 use crate::consensus::quorum::{Vote, majority};
 
 impl Raft {

@@ -4,8 +4,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::Variant;
+use super::messages::{Command, Index, Msg, RequestVote, RequestVoteReply, Term, Timer};
 use super::server::Step;
-use super::types::{Command, Index, Msg, Progress, RequestVote, RequestVoteReply, Role, Term, Timer};
+use super::state::{Progress, Role};
 use crate::consensus::quorum::{Vote, majority};
 
 impl Step<'_, '_> {

@@ -1,14 +1,15 @@
 //! What Raft promises of every state (Figure 3), for whoever goes through all of them.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::single_step::Local;
 
 use super::Raft;
-use super::display::command_text;
+use super::describe::command_text;
 use super::log::Digest;
 use super::machine::{NIL, Op, Ret};
-use super::types::{Answer, Command, Index, Msg, Role, Serial, Server, Stable, State, Term};
+use super::messages::{Answer, Command, Index, Msg, Serial, Term};
+use super::state::{Role, Server, Stable, State};
 
 /// **Election Safety**: at most one leader can be elected in a given term (§5.2).
 const ELECTION_SAFETY: &str = "election safety";

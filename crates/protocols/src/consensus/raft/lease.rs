@@ -9,8 +9,8 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 
 use super::machine::Ret;
+use super::messages::Request;
 use super::server::Step;
-use super::types::Request;
 use super::{Index, Raft};
 
 impl Raft {

@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use super::machine::Op;
-use super::types::{Command, Entry, Index, Members, Snapshot, Term};
+use super::messages::{Command, Entry, Index, Members, Snapshot, Term};
 use crate::stack::Stack;
 
 /// A server's log. Copies share what they have in common; adding an entry takes constant time. Its beginning may have been

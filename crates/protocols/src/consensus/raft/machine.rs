@@ -9,7 +9,7 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Map;
 
 use super::config::Changes;
-use super::types::{Request, Serial};
+use super::messages::{Request, Serial};
 use crate::tree::TreeMap;
 
 /// How an absent value is written. No key can be set to it.

@@ -22,8 +22,9 @@ use lightcone_sim::sorted::Set;
 use super::config::{Config, Refused};
 use super::log::Log;
 use super::machine::Op;
+use super::messages::{Answer, Command, Index, Members, Msg, Reply, Request};
 use super::server::Step;
-use super::types::{Answer, Command, Index, Members, Msg, Reply, Request, Role};
+use super::state::Role;
 use super::{Raft, Variant};
 use crate::consensus::quorum::{majority, reached_by};
 

@@ -57,25 +57,26 @@
 //! Servers come and go (§4) when a client asks for it, with or without parameters.
 
 mod check_quorum;
+mod client;
 mod config;
-mod display;
+mod describe;
 mod election;
-mod examples;
 mod explored;
 mod lease;
 mod log;
 mod machine;
 mod membership;
+mod messages;
 mod monitors;
 mod params;
 mod prevote;
 mod read_index;
 mod replication;
+mod scenarios;
 mod server;
-mod session;
 mod snapshot;
+mod state;
 mod transfer;
-mod types;
 
 use std::sync::Arc;
 
@@ -85,20 +86,20 @@ use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, Vi
 use lightcone_sim::scenario::Scenario;
 
 pub use config::{Change, Changes, Config, Refused};
-pub(crate) use display::command_text;
+pub(crate) use describe::command_text;
 pub(crate) use explored::store;
 pub use log::{Digest, Log};
 pub use machine::{Machine, Op, Outcome, Ret};
-pub use params::{Params, Variant};
-pub use types::{
-    Answer, AppendEntries, AppendEntriesReply, Appended, Client, Command, Entry, Heartbeat, HeartbeatReply,
-    Index, InstallSnapshot, LastMembers, Lease, Members, Msg, Progress, Reads, Reply, Request, RequestVote,
-    RequestVoteReply, Role, Sent, Serial, Server, Snapshot, Stable, State, Term, TimeoutNow, Timer,
-    WaitingRead,
+pub use messages::{
+    Answer, AppendEntries, AppendEntriesReply, Appended, Command, Entry, Heartbeat, HeartbeatReply, Index,
+    InstallSnapshot, LastMembers, Members, Msg, Reply, Request, RequestVote, RequestVoteReply, Sent, Serial,
+    Snapshot, Term, TimeoutNow, Timer,
 };
+pub use params::{Params, Variant};
+pub use state::{Client, Lease, Progress, Reads, Role, Server, Stable, State, WaitingRead};
 
+use client::ClientStep;
 use server::Step;
-use session::ClientStep;
 
 /// The protocol, with its parameters.
 #[derive(Clone, Debug)]
@@ -146,11 +147,11 @@ impl Protocol for Raft {
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
-        examples::usual(nodes.unwrap_or(5))
+        scenarios::usual(nodes.unwrap_or(5))
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
-        examples::all()
+        scenarios::all()
     }
 
     fn disk(&self, node: NodeId) -> Stable {
@@ -198,19 +199,19 @@ impl Protocol for Raft {
     }
 
     fn status(&self, state: &State, stable: &Stable) -> Status {
-        display::status(state, stable)
+        describe::status(state, stable)
     }
 
     fn view(&self, state: &State, stable: &Stable) -> View {
-        display::view(self, state, stable)
+        describe::view(self, state, stable)
     }
 
     fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
-        Some(display::log(state, stable, before, count))
+        Some(describe::log(state, stable, before, count))
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
-        display::describe(msg)
+        describe::describe(msg)
     }
 
     fn facts(&self, msg: &Msg) -> Vec<(&'static str, i64)> {

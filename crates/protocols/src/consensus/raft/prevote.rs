@@ -13,8 +13,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
 use super::Variant;
+use super::messages::{Msg, RequestVote, RequestVoteReply};
 use super::server::Step;
-use super::types::{Msg, RequestVote, RequestVoteReply, Role};
+use super::state::Role;
 use crate::consensus::quorum::Vote;
 
 impl Step<'_, '_> {

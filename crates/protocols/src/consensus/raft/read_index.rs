@@ -13,8 +13,9 @@ use std::sync::Arc;
 use lightcone_sim::ids::NodeId;
 
 use super::machine::Outcome;
+use super::messages::{Answer, Heartbeat, HeartbeatReply, Msg, Reply, Request};
 use super::server::Step;
-use super::types::{Answer, Heartbeat, HeartbeatReply, Msg, Reply, Request, Role, WaitingRead};
+use super::state::{Role, WaitingRead};
 use super::{Raft, Variant};
 
 impl Raft {

@@ -3,10 +3,9 @@
 use lightcone_sim::ids::NodeId;
 
 use super::Variant;
+use super::messages::{AppendEntries, AppendEntriesReply, Appended, Command, Entry, Index, Msg, Sent, Timer};
 use super::server::Step;
-use super::types::{
-    AppendEntries, AppendEntriesReply, Appended, Command, Entry, Index, Msg, Progress, Role, Sent, Timer,
-};
+use super::state::{Progress, Role};
 
 /// The leader's side.
 impl Step<'_, '_> {

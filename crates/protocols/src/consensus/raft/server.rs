@@ -7,9 +7,8 @@ use lightcone_sim::protocol::Ctx;
 
 use super::log::Log;
 use super::machine::{Outcome, Ret};
-use super::types::{
-    Answer, Command, Entry, Index, Msg, Reads, Reply, Request, Role, Server, Stable, Term, Timer,
-};
+use super::messages::{Answer, Command, Entry, Index, Msg, Reply, Request, Term, Timer};
+use super::state::{Reads, Role, Server, Stable};
 use super::{Raft, Variant};
 
 /// One activation of a server: the protocol, the server's state, and its window on the world.

@@ -13,8 +13,10 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::Ns;
 
 use super::log::Log;
+use super::messages::{
+    AppendEntriesReply, Appended, InstallSnapshot, LastMembers, Msg, Sent, Snapshot, Timer,
+};
 use super::server::Step;
-use super::types::{AppendEntriesReply, Appended, InstallSnapshot, LastMembers, Msg, Sent, Snapshot, Timer};
 use super::{Raft, Variant};
 
 /// How long it takes to write a snapshot. Meanwhile the server goes on (dissertation, §5.1.1).

@@ -7,8 +7,9 @@
 
 use lightcone_sim::ids::NodeId;
 
+use super::messages::{Answer, Msg, TimeoutNow, Timer};
 use super::server::Step;
-use super::types::{Answer, Msg, Role, TimeoutNow, Timer};
+use super::state::Role;
 use super::{Raft, Variant};
 
 impl Raft {

@@ -1,8 +1,8 @@
 //! What must be so in every state.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::monitors::{AGREEMENT, DECIDABLE, NONTRIVIALITY, split};
 use super::{Client, State, Vote};

@@ -45,7 +45,7 @@ pub mod replica;
 use crate::register::{Op, Ret};
 use crate::tree::TreeSet;
 use client::Client;
-use replica::Asked;
+use replica::WaitingRequest;
 
 /// The store.
 #[derive(Debug)]
@@ -187,7 +187,7 @@ pub struct Disk {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// Of a replica: requests that wait for what they depend on.
-    Replica(Vec<Asked>),
+    Replica(Vec<WaitingRequest>),
     /// Of a client.
     Client(Client),
 }

@@ -9,7 +9,7 @@ use crate::register::{Op, Ret};
 
 /// A client's request that waits for what it depends on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Asked {
+pub struct WaitingRequest {
     client: NodeId,
     id: OpId,
     op: Op,
@@ -25,13 +25,13 @@ pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Causal>) {
 
 pub(super) fn on(
     params: &Params,
-    asked: &mut Vec<Asked>,
+    asked: &mut Vec<WaitingRequest>,
     event: Event<'_, Causal>,
     ctx: &mut Ctx<'_, Causal>,
 ) {
     match event {
         Event::Message { from: client, msg: Msg::Ask(id, op, context) } => {
-            let request = Asked { client, id: *id, op: op.clone(), context: context.clone() };
+            let request = WaitingRequest { client, id: *id, op: op.clone(), context: context.clone() };
             match ctx.stable().applied.lacks(context).filter(|_| params.dependencies) {
                 Some((_, key)) => {
                     ctx.note(|| format!("{client} has seen a {key} that I do not have yet: it must wait."));
@@ -47,7 +47,7 @@ pub(super) fn on(
                 .into_iter()
                 .partition(|request| ctx.stable().applied.lacks(&request.context).is_none());
             *asked = later;
-            let now: Vec<Asked> = now;
+            let now: Vec<WaitingRequest> = now;
             now.into_iter().for_each(|request| answer(params, request, ctx));
         }
         Event::Message { from, msg: Msg::Heard(id) } => heard(from, *id, ctx),
@@ -67,7 +67,11 @@ pub(super) fn on(
 }
 
 /// Answers from what is here. A write is applied here at once, and told to the others.
-fn answer(params: &Params, Asked { client, id, op, context }: Asked, ctx: &mut Ctx<'_, Causal>) {
+fn answer(
+    params: &Params,
+    WaitingRequest { client, id, op, context }: WaitingRequest,
+    ctx: &mut Ctx<'_, Causal>,
+) {
     let (key, value) = match op {
         Op::Put(key, value) => (key, value),
         Op::Get(key) => {

@@ -76,7 +76,7 @@ impl Client {
                 self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
                 self.start_next(params, ctx);
             }
-            Event::Timer(Timer::Think) => self.go_on(params, ctx),
+            Event::Timer(Timer::Think) => self.proceed(params, ctx),
             Event::Timer(_) => self.next_server(params, ctx),
             // One that was silent and answers after all may not know what the others do.
             Event::Message { from, msg: Msg::Found(id, place, found) } if from == self.calls.server() => {
@@ -92,12 +92,12 @@ impl Client {
             self.clock += 1;
             self.running = Some(Running::default());
             self.seen.clear();
-            self.go_on(params, ctx);
+            self.proceed(params, ctx);
         }
     }
 
     /// Takes the next step. Behind the last one it hands over what it has written.
-    fn go_on(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+    fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         while let Some(step) = call.op.steps.get(running.steps) {
             running.steps += 1;
@@ -194,7 +194,7 @@ impl Client {
             let Running { silent, asked, .. } = *running;
             self.seen.clear();
             self.running = Some(Running { silent, asked, ..Running::default() });
-            self.go_on(params, ctx);
+            self.proceed(params, ctx);
         } else {
             self.ask(ctx);
         }
@@ -221,7 +221,7 @@ impl Client {
         let seen = found.iter().chain(own).map(|write| (write.key.clone(), write.value.clone())).collect();
         running.did.push((items.clone(), Did::Read(seen)));
         self.seen.push((items, found));
-        self.go_on(params, ctx);
+        self.proceed(params, ctx);
     }
 
     fn installed(&mut self, params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
@@ -237,7 +237,7 @@ impl Client {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         running.waits = Waits::Nothing;
         if has_written && running.steps < call.op.steps.len() {
-            return self.go_on(params, ctx);
+            return self.proceed(params, ctx);
         }
         let ret = Ret::Done(std::mem::take(&mut running.did), call.op.is_single);
         self.finish(ret, ctx);

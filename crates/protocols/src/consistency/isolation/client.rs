@@ -63,11 +63,11 @@ impl Client {
     /// Its number is on disk before it is used: after a crash none is used twice.
     fn begin(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         ctx.persist(|disk| disk.started += 1);
-        self.go_on(params, ctx);
+        self.proceed(params, ctx);
     }
 
     /// Takes the next step. Behind the last one it commits.
-    fn go_on(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
+    fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let request = match running.progress.next(&call.op, ctx) {
             Next::Wait(span) => return ctx.set_timer(Timer::Think, span, span),
@@ -109,7 +109,7 @@ impl Client {
             Answer::Read(seen) => running.progress.record(asked, seen),
             Answer::Written => running.progress.record(asked, &Seen::new()),
         }
-        self.go_on(params, ctx);
+        self.proceed(params, ctx);
     }
 
     fn finish(&mut self, params: &Params, outcome: &Outcome, ctx: &mut Ctx<'_, TxnStore>) {
@@ -122,7 +122,7 @@ impl Client {
     /// It has thought, or has waited long enough for an answer.
     pub(super) fn on_timer(&mut self, params: &Params, timer: Timer, ctx: &mut Ctx<'_, TxnStore>) {
         match (timer, &self.running) {
-            (Timer::Think, _) => self.go_on(params, ctx),
+            (Timer::Think, _) => self.proceed(params, ctx),
             (_, Some(running)) => {
                 self.calls.try_next_server(ctx.server_count());
                 running.ask(params, self.calls.server(), ctx);

@@ -246,7 +246,7 @@ impl Step<'_, '_> {
             let Some(place) = schedule.free(is_mine).into_iter().find(|&place| self.can_go_on(place)) else {
                 return;
             };
-            self.go_on(place);
+            self.proceed(place);
         }
     }
 
@@ -264,7 +264,7 @@ impl Step<'_, '_> {
     }
 
     /// Reads for a transaction, and tells the others; or runs it, if all have told what they have read.
-    fn go_on(&mut self, place: usize) {
+    fn proceed(&mut self, place: usize) {
         let mine = self.mine();
         let waiting = self.ctx.stable().schedule.queue[place].clone();
         let (call, groups) = (waiting.task.call, self.groups(&waiting.task.op));

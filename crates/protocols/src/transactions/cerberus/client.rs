@@ -155,7 +155,7 @@ impl Step<'_, '_> {
             Answer::Values(seen, last) => {
                 self.client.txn.read.insert(store, last.clone());
                 if let Some((_, seen)) = self.add_values(seen) {
-                    self.go_on(seen);
+                    self.proceed(seen);
                 }
             }
             Answer::Written(vector) => {

@@ -143,7 +143,7 @@ impl Step<'_, '_> {
             Answer::Values(seen) => {
                 if let Some((items, seen)) = self.add_values(seen) {
                     self.client.txn.read.push((items, seen.clone()));
-                    self.go_on(seen);
+                    self.proceed(seen);
                 }
             }
             Answer::Uncertain(newer) => {

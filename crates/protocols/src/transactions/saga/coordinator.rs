@@ -38,7 +38,7 @@ impl Saga {
                 }
                 self.enter(*id, no, self.back(from), ctx);
             }
-            Event::Timer(()) => self.go_on(ctx),
+            Event::Timer(()) => self.proceed(ctx),
             Event::Message { .. } | Event::Op { .. } => {}
         }
     }
@@ -61,7 +61,7 @@ impl Saga {
     }
 
     /// Sends again what has no answer: the coordinator was down, or somebody is silent.
-    pub(super) fn go_on(&self, ctx: &mut Ctx<'_, Saga>) {
+    pub(super) fn proceed(&self, ctx: &mut Ctx<'_, Saga>) {
         let sagas = ctx.stable().sagas.clone();
         for (id, (no, phase)) in sagas.iter().filter(|(_, (_, phase))| !matches!(phase, Phase::Ended(_))) {
             send(*id, *no, *phase, ctx);

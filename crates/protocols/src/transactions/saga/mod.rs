@@ -276,7 +276,7 @@ impl Protocol for Saga {
             return State::Client(Calls::new(COORDINATOR));
         }
         if ctx.me() == COORDINATOR {
-            self.go_on(ctx);
+            self.proceed(ctx);
         }
         State::Server
     }

@@ -60,7 +60,7 @@ impl SingleWriter {
                 client.learn(database, &self.params.variant);
                 self.on_writer_known(client, Some(from), ctx);
             }
-            Event::Timer(Timer::Work) => self.go_on(client, ctx),
+            Event::Timer(Timer::Work) => self.proceed(client, ctx),
             Event::Timer(_) => self.ask_again(client, ctx),
             Event::Message { .. } => {}
         }
@@ -81,7 +81,7 @@ impl SingleWriter {
             return ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
         }
         running.snapshot.clone_from(&client.database);
-        self.go_on(client, ctx);
+        self.proceed(client, ctx);
     }
 
     /// The storage has answered: no later database can have been there when the transaction began.
@@ -94,11 +94,11 @@ impl SingleWriter {
         };
         running.snapshot.clone_from(&client.database);
         ctx.cancel(Timer::Patience);
-        self.go_on(client, ctx);
+        self.proceed(client, ctx);
     }
 
     /// Goes on with a transaction. What it reads is here; the writer does what writes, from there to the end.
-    fn go_on(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
+    fn proceed(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
         let op = &call.op;
         let outcome = loop {

@@ -177,7 +177,7 @@ impl Step<'_, '_> {
         };
         if let Some((items, seen)) = self.add_values(seen) {
             self.client.txn.snapshot.push((items, seen.clone()));
-            self.go_on(seen);
+            self.proceed(seen);
         }
     }
 

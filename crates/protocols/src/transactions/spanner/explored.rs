@@ -1,8 +1,8 @@
 //! What must hold at every moment, and a small system in which all schedules are searched.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::client::Client;
 use super::messages::Fate;

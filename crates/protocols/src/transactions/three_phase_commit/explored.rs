@@ -1,9 +1,9 @@
 //! What must hold at every moment, and a small system in which all schedules are searched. Messages arrive in time there: that is
 //! what the protocol assumes.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::{Params, Phase, ThreePhaseCommit, Variant};
 

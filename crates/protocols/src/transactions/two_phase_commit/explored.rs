@@ -1,8 +1,8 @@
 //! What must hold in every state, for whoever goes through all of them: AC1 to AC3 of §7.3.
 
-use lightcone_sim::alone::Local;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
 
 use super::messages::{Decision, Record};
 use super::{State, TwoPhaseCommit};

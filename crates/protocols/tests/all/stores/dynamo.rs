@@ -118,7 +118,7 @@ fn after_any_partition_hints_bring_all_copies_together() {
             }
         }
         let story = play::<Dynamo>(scenario);
-        kept += story.said("hinted handoff").len();
+        kept += story.labels_of("hinted handoff").len();
         assert_eq!(copies(&story, 3).len(), 1, "seed {seed}: {:?}", copies(&story, 3));
         let hints = [A, B, C, D, E].map(|node| story.field(node, Ns::s(5), "hint").len());
         assert_eq!(hints, [0; 5], "seed {seed}");
@@ -142,7 +142,7 @@ fn a_read_repairs_who_was_behind_and_so_does_an_exchange() {
     // With Merkle trees, only those speak of keys who differ.
     let story = play::<Dynamo>(with(Scenario { until: Ns::s(5), ..scenario }, "merkle", true));
     assert_eq!(copies(&story, 3).len(), 1);
-    let (hashes, differ) = (story.said("hashes").len(), story.said("differ").len());
+    let (hashes, differ) = (story.labels_of("hashes").len(), story.labels_of("differ").len());
     assert!(hashes > 40 && (1..=2).contains(&differ), "{hashes} and {differ}");
 }
 

@@ -84,7 +84,7 @@ impl Story {
     }
 
     /// The labels of all messages of one kind, by sender.
-    pub fn said(&self, kind: &str) -> Vec<(NodeId, String)> {
+    pub fn labels_of(&self, kind: &str) -> Vec<(NodeId, String)> {
         let said = self.0.trace().messages().filter_map(|(id, _)| Some((id.node, self.0.message(id)?)));
         said.filter(|(_, msg)| msg.kind == kind).map(|(node, msg)| (node, msg.label)).collect()
     }

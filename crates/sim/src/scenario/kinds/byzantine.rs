@@ -1,61 +1,40 @@
 //! Byzantine nodes: what leaves one is no longer what it says.
 
-use super::{Form, Kind, Offer, Target, Words, ending};
-use crate::entry::{Fields, Read};
-use crate::forge::Lying;
+use serde_json::{Value, json};
+
+use super::{Byzantine, Kind, Offer, Target, Words, ending};
 use crate::ids::NodeId;
 use crate::plan::Plan;
+use crate::rewrite::Lying;
 use crate::scenario::{Action, Entry, How};
-use crate::time::Ns;
 use crate::trace::NEVER;
-use crate::validate::{BadScenario, bad, check_end, check_text};
+use crate::validate::{BadScenario, bad};
 
-pub(super) struct Byzantine<'a> {
-    pub node: &'a NodeId,
-    pub how: &'a How,
-    pub to: &'a Option<NodeId>,
-    pub field: &'a Option<String>,
-    pub value: &'a Option<i64>,
-    pub until: &'a Option<Ns>,
-}
-
-impl Form for Byzantine<'_> {
-    const NAME: &'static str = "byzantine";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Byzantine {
-            node: fields.node()?,
-            how: fields.how()?,
-            to: fields.id("to")?,
-            field: fields.text("field")?,
-            value: fields.signed("value")?,
-            until: fields.time("until")?,
-        })
-    }
-
+impl Kind for Byzantine<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let lies = |how| Action::Byzantine { node, how, to: None, field: None, value: None, until: None };
         let choices = vec![
-            ("equivocates", lies(How::Equivocate)),
+            ("tells nodes different things", lies(How::Equivocate)),
             ("is silent", lies(How::Silent)),
             ("replays", lies(How::Replay)),
             ("is honest", lies(How::Honest)),
         ];
-        Some(Offer { name: "it lies", choices })
+        Some(Offer { name: "byzantine", choices })
     }
-}
 
-impl Kind for Byzantine<'_> {
     fn target(&self) -> Target {
         Target::NodeUntil(*self.node, *self.until)
     }
 
-    fn check(&self, name: &str, at: Ns) -> Result<(), BadScenario> {
+    fn check(&self, name: &str) -> Result<(), BadScenario> {
         if *self.how == How::Lie && (self.field.is_none() || self.value.is_none()) {
-            return bad(format!("{name}: who lies does so about a `field`, and says a `value`"));
+            return bad(format!("{name}: a lie needs a `field` and a `value`"));
         }
-        check_text(name, "field", self.field.as_deref().unwrap_or_default(), 0)?;
-        check_end(name, at, *self.until)
+        Ok(())
+    }
+
+    fn conditions() -> Value {
+        json!({ "if": { "properties": { "how": { "const": "lie" } } }, "then": { "required": ["field", "value"] } })
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {

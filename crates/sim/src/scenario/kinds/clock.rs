@@ -1,59 +1,29 @@
 //! Clocks that are set, drift, stop, or are believed to be more exact than they are.
 
-use super::{Form, Kind, Target, Words};
+use serde_json::{Value, json};
+
+use super::{Clock, Kind, Target, Words};
 use crate::clock::Change;
-use crate::entry::{Fields, Read};
-use crate::ids::NodeId;
 use crate::plan::Plan;
-use crate::scenario::{Action, ClockSpec, Entry};
+use crate::scenario::Entry;
 use crate::time::Ns;
 use crate::trace::EventKind;
-use crate::validate::{BadScenario, MAX_UNTIL, bad, check_clock, within};
-
-pub(super) struct Clock<'a> {
-    pub node: &'a NodeId,
-    pub offset: &'a Option<i64>,
-    pub over: &'a Option<Ns>,
-    pub drift_ppm: &'a Option<i64>,
-    pub rate_ppm: &'a Option<i64>,
-    pub uncertainty: &'a Option<Ns>,
-    pub uncertainty_ppm: &'a Option<u32>,
-}
-
-impl Form for Clock<'_> {
-    const NAME: &'static str = "clock";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Clock {
-            node: fields.node()?,
-            offset: fields.signed("offset")?,
-            over: fields.time("over")?,
-            drift_ppm: fields.signed("drift_ppm")?,
-            rate_ppm: fields.signed("rate_ppm")?,
-            uncertainty: fields.time("uncertainty")?,
-            uncertainty_ppm: fields.small("uncertainty_ppm")?,
-        })
-    }
-}
+use crate::validate::{BadScenario, bad};
 
 impl Kind for Clock<'_> {
     fn target(&self) -> Target {
         Target::Clock(*self.node)
     }
 
-    fn check(&self, name: &str, _at: Ns) -> Result<(), BadScenario> {
+    fn check(&self, name: &str) -> Result<(), BadScenario> {
         if self.offset.is_none() && self.over.is_some() {
             return bad(format!("{name}: `over` says how long an `offset` takes, and there is none"));
         }
-        within(&format!("{name}: over"), self.over.unwrap_or_default(), Ns::ZERO, MAX_UNTIL)?;
-        let spec = ClockSpec {
-            offset: self.offset.unwrap_or_default(),
-            drift_ppm: self.drift_ppm.unwrap_or_default(),
-            rate_ppm: self.rate_ppm.unwrap_or_default(),
-            uncertainty: self.uncertainty.unwrap_or_default(),
-            uncertainty_ppm: self.uncertainty_ppm.unwrap_or_default(),
-        };
-        check_clock(name, &spec)
+        Ok(())
+    }
+
+    fn conditions() -> Value {
+        json!({ "dependentRequired": { "over": ["offset"] } })
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {

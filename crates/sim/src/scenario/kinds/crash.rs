@@ -1,23 +1,9 @@
 //! Crashes, and the return from them.
 
-use super::{Form, Kind, Target, Words};
-use crate::entry::{Fields, Read};
-use crate::ids::{EventId, NodeId};
+use super::{Amnesia, Crash, CrashInside, Kind, Recover, Target, Words};
 use crate::plan::Plan;
-use crate::scenario::{Action, Entry};
+use crate::scenario::Entry;
 use crate::trace::EventKind;
-
-pub(super) struct Crash<'a> {
-    pub node: &'a NodeId,
-}
-
-impl Form for Crash<'_> {
-    const NAME: &'static str = "crash";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Crash { node: fields.node()? })
-    }
-}
 
 impl Kind for Crash<'_> {
     fn target(&self) -> Target {
@@ -30,20 +16,6 @@ impl Kind for Crash<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         format!("{} crashes", words.node(*self.node))
-    }
-}
-
-pub(super) struct CrashInside<'a> {
-    pub event: &'a EventId,
-    pub after: &'a u32,
-}
-
-impl Form for CrashInside<'_> {
-    const NAME: &'static str = "crash-inside";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        let (event, after) = (fields.event()?, fields.small("after")?);
-        Ok(Action::CrashInside { event, after: fields.must("after", after)? })
     }
 }
 
@@ -66,18 +38,6 @@ impl Kind for CrashInside<'_> {
     }
 }
 
-pub(super) struct Amnesia<'a> {
-    pub node: &'a NodeId,
-}
-
-impl Form for Amnesia<'_> {
-    const NAME: &'static str = "amnesia";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Amnesia { node: fields.node()? })
-    }
-}
-
 impl Kind for Amnesia<'_> {
     fn target(&self) -> Target {
         Target::Machine(*self.node)
@@ -89,18 +49,6 @@ impl Kind for Amnesia<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         format!("{} crashes and loses its disk", words.node(*self.node))
-    }
-}
-
-pub(super) struct Recover<'a> {
-    pub node: &'a NodeId,
-}
-
-impl Form for Recover<'_> {
-    const NAME: &'static str = "recover";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Recover { node: fields.node()? })
     }
 }
 

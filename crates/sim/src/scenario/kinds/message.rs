@@ -1,24 +1,8 @@
 //! What people do to one message on its way.
 
-use super::{Form, Kind, Target, Words};
-use crate::entry::{Fields, Read};
-use crate::ids::MsgId;
+use super::{Deliver, Drop, Duplicate, Hold, Kind, Release, Rewrite, Target, Words};
 use crate::plan::{Plan, TouchKind};
-use crate::scenario::{Action, Entry};
-use crate::time::Ns;
-use crate::validate::{BadScenario, check_text};
-
-pub(super) struct Drop<'a> {
-    pub message: &'a MsgId,
-}
-
-impl Form for Drop<'_> {
-    const NAME: &'static str = "drop";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Drop { message: fields.message()? })
-    }
-}
+use crate::scenario::Entry;
 
 impl Kind for Drop<'_> {
     fn target(&self) -> Target {
@@ -31,18 +15,6 @@ impl Kind for Drop<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         format!("{} is lost", words.message(*self.message))
-    }
-}
-
-pub(super) struct Deliver<'a> {
-    pub message: &'a MsgId,
-}
-
-impl Form for Deliver<'_> {
-    const NAME: &'static str = "deliver";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Deliver { message: fields.message()? })
     }
 }
 
@@ -60,18 +32,6 @@ impl Kind for Deliver<'_> {
     }
 }
 
-pub(super) struct Duplicate<'a> {
-    pub message: &'a MsgId,
-}
-
-impl Form for Duplicate<'_> {
-    const NAME: &'static str = "duplicate";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Duplicate { message: fields.message()? })
-    }
-}
-
 impl Kind for Duplicate<'_> {
     fn target(&self) -> Target {
         Target::Copy(*self.message)
@@ -83,18 +43,6 @@ impl Kind for Duplicate<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         format!("{} is copied", words.message(*self.message))
-    }
-}
-
-pub(super) struct Hold<'a> {
-    pub message: &'a MsgId,
-}
-
-impl Form for Hold<'_> {
-    const NAME: &'static str = "hold";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Hold { message: fields.message()? })
     }
 }
 
@@ -112,18 +60,6 @@ impl Kind for Hold<'_> {
     }
 }
 
-pub(super) struct Release<'a> {
-    pub message: &'a MsgId,
-}
-
-impl Form for Release<'_> {
-    const NAME: &'static str = "release";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Release { message: fields.message()? })
-    }
-}
-
 impl Kind for Release<'_> {
     fn target(&self) -> Target {
         Target::Message(*self.message)
@@ -138,28 +74,9 @@ impl Kind for Release<'_> {
     }
 }
 
-pub(super) struct Rewrite<'a> {
-    pub message: &'a MsgId,
-    pub field: &'a String,
-    pub value: &'a i64,
-}
-
-impl Form for Rewrite<'_> {
-    const NAME: &'static str = "rewrite";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        let (message, field, value) = (fields.message()?, fields.words("field")?, fields.signed("value")?);
-        Ok(Action::Rewrite { message, field, value: fields.must("value", value)? })
-    }
-}
-
 impl Kind for Rewrite<'_> {
     fn target(&self) -> Target {
         Target::Message(*self.message)
-    }
-
-    fn check(&self, name: &str, _at: Ns) -> Result<(), BadScenario> {
-        check_text(name, "field", self.field, 1)
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {

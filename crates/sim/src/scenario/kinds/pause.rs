@@ -1,25 +1,10 @@
 //! Nodes that stand still: a garbage collector stops the process, or the whole machine is suspended.
 
-use super::{Form, Kind, Target, Words};
+use super::{Kind, Pause, Resume, Target, Words};
 use crate::clock::Change;
-use crate::entry::{Fields, Read};
-use crate::ids::NodeId;
 use crate::plan::Plan;
-use crate::scenario::{Action, Entry};
+use crate::scenario::Entry;
 use crate::trace::EventKind;
-
-pub(super) struct Pause<'a> {
-    pub node: &'a NodeId,
-    pub vm: &'a bool,
-}
-
-impl Form for Pause<'_> {
-    const NAME: &'static str = "pause";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Pause { node: fields.node()?, vm: fields.truth("vm")?.unwrap_or(false) })
-    }
-}
 
 impl Kind for Pause<'_> {
     fn target(&self) -> Target {
@@ -36,18 +21,6 @@ impl Kind for Pause<'_> {
     fn sentence(&self, words: &dyn Words) -> String {
         let node = words.node(*self.node);
         if *self.vm { format!("{node}'s machine stands still") } else { format!("{node} stands still") }
-    }
-}
-
-pub(super) struct Resume<'a> {
-    pub node: &'a NodeId,
-}
-
-impl Form for Resume<'_> {
-    const NAME: &'static str = "resume";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Resume { node: fields.node()? })
     }
 }
 

@@ -1,41 +1,21 @@
 //! Slow nodes: each step takes time, and what comes meanwhile waits.
 
-use super::{Form, Kind, Offer, Target, Words};
-use crate::entry::{Fields, Read};
+use super::{Kind, Offer, Slow, Target, Words};
 use crate::ids::NodeId;
 use crate::plan::Plan;
 use crate::scenario::{Action, Entry};
 use crate::time::Ns;
 use crate::trace::EventKind;
-use crate::validate::{BadScenario, MAX_UNTIL, within};
 
-pub(super) struct Slow<'a> {
-    pub node: &'a NodeId,
-    pub step: &'a Ns,
-}
-
-impl Form for Slow<'_> {
-    const NAME: &'static str = "slow";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        let (node, step) = (fields.node()?, fields.time("step")?);
-        Ok(Action::Slow { node, step: fields.must("step", step)? })
-    }
-
+impl Kind for Slow<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let slow = |ms: u64| Action::Slow { node, step: Ns::ms(ms) };
         let choices = vec![("no time", slow(0)), ("5 ms", slow(5)), ("50 ms", slow(50))];
         Some(Offer { name: "a step takes", choices })
     }
-}
 
-impl Kind for Slow<'_> {
     fn target(&self) -> Target {
         Target::Node(*self.node)
-    }
-
-    fn check(&self, name: &str, _at: Ns) -> Result<(), BadScenario> {
-        within(&format!("{name}: step"), *self.step, Ns::ZERO, MAX_UNTIL)
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {

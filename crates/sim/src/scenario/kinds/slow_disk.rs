@@ -1,29 +1,14 @@
 //! Slow disks: each write takes time. What follows the write in its step waits for it, and so does all that comes to the node.
 //! A crash loses the write with all that follows it.
 
-use super::{Form, Kind, Offer, Target, Words};
-use crate::entry::{Fields, Read};
+use super::{Kind, Offer, SlowDisk, Target, Words};
 use crate::ids::NodeId;
 use crate::plan::Plan;
-use crate::scenario::written::latency;
 use crate::scenario::{Action, Entry, Latency};
 use crate::time::Ns;
 use crate::trace::EventKind;
-use crate::validate::{BadScenario, check_latency};
 
-pub(super) struct SlowDisk<'a> {
-    pub node: &'a NodeId,
-    pub write: &'a Option<Latency>,
-}
-
-impl Form for SlowDisk<'_> {
-    const NAME: &'static str = "slow-disk";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        let (node, write) = (fields.node()?, fields.take("write"));
-        Ok(Action::SlowDisk { node, write: write.map(|value| latency(&value)).transpose()? })
-    }
-
+impl Kind for SlowDisk<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let slow = |min: u64, max: u64| {
             let (min, max) = (Ns::ms(min), Ns::ms(max));
@@ -34,15 +19,9 @@ impl Form for SlowDisk<'_> {
         let choices = vec![("no time", quick), ("20 ms", slow(20, 20)), ("50 to 500 ms", slow(50, 500))];
         Some(Offer { name: "a write to disk takes", choices })
     }
-}
 
-impl Kind for SlowDisk<'_> {
     fn target(&self) -> Target {
         Target::Node(*self.node)
-    }
-
-    fn check(&self, name: &str, _at: Ns) -> Result<(), BadScenario> {
-        self.write.as_ref().map_or(Ok(()), |write| check_latency(&format!("{name}: write"), write))
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {

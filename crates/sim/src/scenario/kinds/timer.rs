@@ -1,22 +1,8 @@
 //! What people do to one timer.
 
-use super::{Form, Kind, Target, Words};
-use crate::entry::{Fields, Read};
-use crate::ids::TimerId;
+use super::{Fire, Kind, Suppress, Target, Words};
 use crate::plan::{Plan, TouchKind};
-use crate::scenario::{Action, Entry};
-
-pub(super) struct Fire<'a> {
-    pub timer: &'a TimerId,
-}
-
-impl Form for Fire<'_> {
-    const NAME: &'static str = "fire";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Fire { timer: fields.timer()? })
-    }
-}
+use crate::scenario::Entry;
 
 impl Kind for Fire<'_> {
     fn target(&self) -> Target {
@@ -29,18 +15,6 @@ impl Kind for Fire<'_> {
 
     fn sentence(&self, words: &dyn Words) -> String {
         format!("{} fires", words.timer(*self.timer))
-    }
-}
-
-pub(super) struct Suppress<'a> {
-    pub timer: &'a TimerId,
-}
-
-impl Form for Suppress<'_> {
-    const NAME: &'static str = "suppress";
-
-    fn read(fields: &mut Fields) -> Read<Action> {
-        Ok(Action::Suppress { timer: fields.timer()? })
     }
 }
 

@@ -6,7 +6,7 @@ use lightcone_sim::sorted::Map;
 
 use super::PerServer;
 use crate::raft::Raft;
-use crate::raft::types::Term;
+use crate::raft::messages::Term;
 
 /// Remembers who led each term.
 #[derive(Clone, Debug, Default)]

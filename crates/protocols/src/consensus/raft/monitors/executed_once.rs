@@ -5,7 +5,7 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Set;
 
 use crate::raft::Raft;
-use crate::raft::types::Serial;
+use crate::raft::messages::Serial;
 
 /// Remembers which requests were told to have been executed twice.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use super::PerServer;
 use crate::raft::Raft;
 use crate::raft::log::Digest;
-use crate::raft::types::Index;
+use crate::raft::messages::Index;
 
 /// Remembers where each log ended.
 #[derive(Clone, Debug, Default)]

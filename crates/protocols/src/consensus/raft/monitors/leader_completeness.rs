@@ -7,9 +7,9 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::PerServer;
 use crate::raft::Raft;
-use crate::raft::display::command_text;
+use crate::raft::describe::command_text;
 use crate::raft::log::{Digest, Log};
-use crate::raft::types::{Entry, Index, Term};
+use crate::raft::messages::{Entry, Index, Term};
 use crate::stack::Stack;
 
 /// Remembers what was committed in which term, and each leader's log at its election.

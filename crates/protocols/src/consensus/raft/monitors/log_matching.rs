@@ -8,7 +8,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::PerServer;
 use crate::raft::Raft;
 use crate::raft::log::{Digest, Log};
-use crate::raft::types::{Index, Term};
+use crate::raft::messages::{Index, Term};
 use crate::stack::Stack;
 
 /// Remembers what the log up to each (index, term) looked like where it was first seen.

@@ -21,7 +21,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Seen};
 
 use super::Raft;
-use super::types::{Role, Server, State};
+use super::state::{Role, Server, State};
 
 /// Fresh monitors for one run: the five in the order of Figure 3, one on clients' requests, one on changes of members, and
 /// those of extensions that are on.

@@ -6,7 +6,7 @@ use lightcone_sim::sorted::Set;
 
 use super::PerServer;
 use crate::raft::Raft;
-use crate::raft::types::Term;
+use crate::raft::messages::Term;
 
 /// Remembers which terms a candidate has begun.
 #[derive(Clone, Debug, Default)]

@@ -10,7 +10,7 @@ use lightcone_sim::sorted::Set;
 use super::PerServer;
 use crate::consensus::quorum::Vote;
 use crate::raft::Raft;
-use crate::raft::types::{Index, Members, Term};
+use crate::raft::messages::{Index, Members, Term};
 
 /// Remembers the last configuration that is known to be committed, and which ones leaders had.
 #[derive(Clone, Debug)]

@@ -9,7 +9,7 @@ use super::PerServer;
 use crate::raft::Raft;
 use crate::raft::log::Digest;
 use crate::raft::machine::Machine;
-use crate::raft::types::Index;
+use crate::raft::messages::Index;
 
 /// Remembers the first state that was seen after each log.
 #[derive(Clone, Debug, Default)]

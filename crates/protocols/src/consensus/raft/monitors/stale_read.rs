@@ -7,7 +7,8 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::PerServer;
 use crate::raft::Raft;
-use crate::raft::types::{Command, Index, Serial, State};
+use crate::raft::messages::{Command, Index, Serial};
+use crate::raft::state::State;
 
 /// Remembers how far the log was known to be executed when each request began.
 #[derive(Clone, Debug, Default)]

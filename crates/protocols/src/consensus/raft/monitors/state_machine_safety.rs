@@ -6,9 +6,9 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::PerServer;
 use crate::raft::Raft;
-use crate::raft::display::command_text;
+use crate::raft::describe::command_text;
 use crate::raft::log::Digest;
-use crate::raft::types::{Entry, Index};
+use crate::raft::messages::{Entry, Index};
 use crate::stack::Stack;
 
 /// Remembers what was first applied at each index.

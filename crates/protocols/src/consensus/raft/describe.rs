@@ -6,10 +6,11 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, Vie
 use super::Raft;
 use super::log::Log;
 use super::machine::Outcome;
-use super::types::{
-    Answer, AppendEntries, AppendEntriesReply, Appended, Client, Command, Entry, Index, Msg, Progress, Reply,
-    Request, RequestVote, RequestVoteReply, Role, Server, Stable, State,
+use super::messages::{
+    Answer, AppendEntries, AppendEntriesReply, Appended, Command, Entry, Index, Msg, Reply, Request,
+    RequestVote, RequestVoteReply,
 };
+use super::state::{Client, Progress, Role, Server, Stable, State};
 
 /// How many entries of a long log are shown.
 const LOG_SHOWN: u64 = 20;

@@ -12,11 +12,11 @@ use lightcone_check::runs::RunHistory;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::desk::{Desk, use_desk};
+use crate::actions::{Actions, use_actions};
 use crate::icons::Sign;
-use crate::panels::saw::file::bars::Bars;
-use crate::panels::saw::verdicts::Judged;
-use crate::panels::saw::{CSS, Chosen, SharedHistory};
+use crate::panels::consistency::file::bars::Bars;
+use crate::panels::consistency::verdicts::Judged;
+use crate::panels::consistency::{CSS, Chosen, SharedHistory};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::style;
@@ -36,18 +36,19 @@ pub struct FileProps {
 /// A history from a file. One that is none is refused in a sentence, and the page is as it was.
 #[component]
 pub fn File(props: &FileProps) -> Html {
-    let desk = use_desk();
-    let seen = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>)>);
+    let actions = use_actions();
+    let observed = use_state_eq(|| None::<(SharedHistory, Rc<Vec<Fault>>)>);
     use_effect_with(props.file.clone(), {
-        let (desk, set) = (desk.clone(), seen.setter());
+        let (actions, set) = (actions.clone(), observed.setter());
         move |file: &web_sys::File| {
-            desk.work.dispatch(WorkAction::Pause);
+            actions.work.dispatch(WorkAction::Pause);
             let file = file.clone();
             spawn_local(async move {
                 match opened(&file).await {
                     Ok((history, faults)) => {
-                        let seen = SharedHistory(Rc::new(RunHistory { history, ..RunHistory::default() }));
-                        set.set(Some((seen, Rc::new(faults))));
+                        let observed =
+                            SharedHistory(Rc::new(RunHistory { history, ..RunHistory::default() }));
+                        set.set(Some((observed, Rc::new(faults))));
                     }
                     Err(why) => {
                         let name = file.name();
@@ -55,19 +56,19 @@ pub fn File(props: &FileProps) -> Html {
                         let text = format!(
                             "{name} could not be opened as a history: {why}. Nothing else has changed."
                         );
-                        desk.work.dispatch(WorkAction::Complain(text));
-                        desk.pop.set(None);
+                        actions.work.dispatch(WorkAction::Complain(text));
+                        actions.pop.set(None);
                     }
                 }
             });
         }
     });
-    match &*seen {
+    match &*observed {
         None => {
             html! { <p key="reading" class="sheet" role="status">{ format!("Reading {}…", props.file.name()) }</p> }
         }
-        Some((seen, faults)) => {
-            html! { <View key="view" name={props.file.name()} seen={seen.clone()} faults={faults.clone()} text_px={props.text_px} /> }
+        Some((observed, faults)) => {
+            html! { <View key="view" name={props.file.name()} observed={observed.clone()} faults={faults.clone()} text_px={props.text_px} /> }
         }
     }
 }
@@ -92,14 +93,14 @@ async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>), String> {
 #[derive(Clone, Properties, PartialEq)]
 struct ViewProps {
     name: AttrValue,
-    seen: SharedHistory,
+    observed: SharedHistory,
     faults: Rc<Vec<Fault>>,
     text_px: f64,
 }
 
 #[component]
 fn View(props: &ViewProps) -> Html {
-    let desk = use_desk();
+    let actions = use_actions();
     let chosen = use_state_eq(|| None::<Chosen>);
     let onchoose = use_callback(chosen.setter(), |new: Option<Chosen>, set| set.set(new));
     let node = use_node_ref();
@@ -111,7 +112,7 @@ fn View(props: &ViewProps) -> Html {
             }
         }
     });
-    let history = &props.seen.0.history;
+    let history = &props.observed.0.history;
     let counted = |count: usize, word: &str| format!("{count} {word}{}", if count == 1 { "" } else { "s" });
     let (operations, clients) = (history.operations.len(), history.processes.len());
     let extent = format!("{} of {}", counted(operations, "operation"), counted(clients, "client"));
@@ -121,17 +122,17 @@ fn View(props: &ViewProps) -> Html {
             <header class="file-head">
                 <h1>{ props.name.clone() }</h1>
                 <span class="small">{ extent }</span>
-                { back(&desk) }
+                { back(&actions) }
             </header>
             <div class="file-main">
-                <Bars seen={props.seen.clone()} faults={props.faults.clone()} chosen={(*chosen).clone()} text_px={props.text_px} />
-                <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts"><Judged seen={props.seen.clone()} {onchoose} /></div>
+                <Bars observed={props.observed.clone()} faults={props.faults.clone()} chosen={(*chosen).clone()} text_px={props.text_px} />
+                <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts"><Judged observed={props.observed.clone()} {onchoose} /></div>
             </div>
         </div>
     }
 }
 
-fn back(desk: &Desk) -> Html {
-    let button = Button::new(Sign::Cross, "Back to the run", desk.popping(None)).worded().hint("Esc");
+fn back(actions: &Actions) -> Html {
+    let button = Button::new(Sign::Cross, "Back to the run", actions.popping(None)).worded().hint("Esc");
     html! { <div class="row">{ button.html() }</div> }
 }

@@ -7,7 +7,7 @@ use lightcone_check::availability::{Availability, Level, Tallies, Tally};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::panels::saw::panel::PanelProps;
+use crate::panels::consistency::panel::PanelProps;
 use crate::parts::pick_list::PickList;
 
 /// How far back to look, in seconds; 0: to the beginning.

@@ -14,9 +14,9 @@ use yew::prelude::*;
 use crate::diagram::layer::Layer;
 use crate::hooks::measure::use_size;
 use crate::icons::Sign;
-use crate::panels::saw::file::faults::Order;
-use crate::panels::saw::marks::{layer, proof};
-use crate::panels::saw::{Chosen, SharedHistory, said};
+use crate::panels::consistency::file::faults::Order;
+use crate::panels::consistency::marks::{layer, proof};
+use crate::panels::consistency::{Chosen, SharedHistory, labels};
 use crate::parts::button::Button;
 use crate::style;
 
@@ -27,7 +27,7 @@ const STEP: f64 = 256.0;
 #[derive(Clone, Properties, PartialEq)]
 pub struct BarsProps {
     /// The history.
-    pub seen: SharedHistory,
+    pub observed: SharedHistory,
     /// What was done to the system meanwhile.
     pub faults: Rc<Vec<Fault>>,
     /// The verdict that is looked into.
@@ -44,8 +44,8 @@ pub fn Bars(props: &BarsProps) -> Html {
     let (wide, high) = size.unwrap_or((1_000.0, 600.0));
     let order = use_memo(props.faults.clone(), |faults| Order::new(faults));
     let calls = use_memo(
-        (props.seen.clone(), props.faults.clone(), props.text_px, high),
-        |(seen, faults, text_px, high)| calls(seen, faults, &order, (*text_px, *high)),
+        (props.observed.clone(), props.faults.clone(), props.text_px, high),
+        |(observed, faults, text_px, high)| calls(observed, faults, &order, (*text_px, *high)),
     );
     let gutter = gutter(&calls, props.text_px);
     // As large as it was chosen, or as there is room for.
@@ -71,8 +71,8 @@ pub fn Bars(props: &BarsProps) -> Html {
             let reached = reach(&marks, &|place| calls.bar(place, zoom));
             if let (Some(element), Some((from, to))) = (node.cast::<Element>(), reached) {
                 let room = f64::from(element.client_width());
-                let seen = f64::from(element.scroll_left());
-                if from < seen || to > seen + room - gutter {
+                let observed = f64::from(element.scroll_left());
+                if from < observed || to > observed + room - gutter {
                     element.set_scroll_left(
                         (from - (room - gutter - (to - from)).max(40.0) / 2.0).max(0.0) as i32
                     );
@@ -164,20 +164,20 @@ fn use_scrolled(node: &NodeRef) -> (f64, f64) {
     *at
 }
 
-fn calls(seen: &SharedHistory, faults: &[Fault], order: &Order, room: (f64, f64)) -> Calls {
-    let history = &seen.0.history;
+fn calls(observed: &SharedHistory, faults: &[Fault], order: &Order, room: (f64, f64)) -> Calls {
+    let history = &observed.0.history;
     let call = |one: &Operation| Call {
         client: one.process,
         began: order.operation(one.began),
         ended: one.ended.map(|ended| order.operation(ended)),
-        words: said::operation(one),
+        words: labels::operation(one),
         fate: match one.outcome {
             Outcome::Ok => Fate::Ok,
             Outcome::Fail => Fate::Fail,
             Outcome::Unknown => Fate::Open,
         },
     };
-    let mut lanes: Vec<String> = history.processes.iter().map(|name| said::client(name)).collect();
+    let mut lanes: Vec<String> = history.processes.iter().map(|name| labels::client(name)).collect();
     let (bars, more) = order.bars(faults, lanes.len() as u32);
     let by = faults.first().map_or(String::new(), |fault| fault.by.to_string());
     lanes.extend((0..more).map(|_| by.clone()));

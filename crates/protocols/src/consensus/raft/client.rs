@@ -6,7 +6,8 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 
 use super::machine::{Op, Outcome};
-use super::types::{Answer, Client, Msg, Reply, Request, Timer};
+use super::messages::{Answer, Msg, Reply, Request, Timer};
+use super::state::Client;
 use super::{Raft, Variant};
 use crate::client::{Call, Calls};
 

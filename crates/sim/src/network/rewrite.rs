@@ -25,14 +25,14 @@ pub(crate) enum Lie<'a> {
 }
 
 /// Makes forms of one message.
-pub(crate) trait Forge {
+pub(crate) trait Rewrites {
     /// Makes form number `to` out of form `from` (1 is the message itself). Whether there is such a form: a message
     /// need not have that number, and a lie must differ from the truth.
-    fn forge(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool;
+    fn rewrite(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool;
 }
 
 /// Makes forms of one message of a node.
-pub(crate) struct Forger<'a> {
+pub(crate) struct Rewriter<'a> {
     pub machine: &'a mut dyn Machine,
     /// The node's lane.
     pub index: usize,
@@ -43,8 +43,8 @@ pub(crate) struct Forger<'a> {
     pub to: NodeId,
 }
 
-impl Forge for Forger<'_> {
-    fn forge(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool {
+impl Rewrites for Rewriter<'_> {
+    fn rewrite(&mut self, from: u32, to: u32, lie: Lie<'_>) -> bool {
         let [from, to] = [from, to].map(|copy| Form { seq: self.seq, copy });
         match lie {
             Lie::Fact { field, value } => self.lie(from, to, field, value),
@@ -59,7 +59,7 @@ impl Forge for Forger<'_> {
     }
 }
 
-impl Forger<'_> {
+impl Rewriter<'_> {
     fn lie(&mut self, from: Form, to: Form, field: Option<&str>, value: Option<i64>) -> bool {
         let facts = self.machine.facts(self.index, from);
         let fact = facts.iter().find(|(name, _)| field.is_none_or(|field| field == *name));

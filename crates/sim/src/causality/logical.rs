@@ -77,12 +77,12 @@ impl Ghosts {
         while self.stamps[lane].len() <= event.activation as usize && self.done < MAX_EVENTS {
             let next = *trace.order.get(self.done)?;
             self.done += 1;
-            self.go_on(trace, next);
+            self.proceed(trace, next);
         }
         self.stamps[lane].get(event.activation as usize)
     }
 
-    fn go_on(&mut self, trace: &Trace, id: EventId) {
+    fn proceed(&mut self, trace: &Trace, id: EventId) {
         let (Some(event), Some(lane)) = (trace.event(id), trace.nodes.index(id.node)) else { return };
         if !event.kind.is_activation() {
             return;

@@ -97,34 +97,34 @@ fn watched_among(properties: &[&'static str], watched: &Watched) -> Vec<&'static
 }
 
 /// A question, put to a model.
-pub struct Asked {
+pub struct Query {
     /// The search.
     pub search: Box<dyn Exploring>,
     /// What is assumed, in words.
     pub assumed: Vec<String>,
 }
 
-impl Asked {
+impl Query {
     pub(crate) fn new<P: Explored>(
         params: P::Params,
         assumptions: Assumptions<P>,
         is_synchronous: bool,
         limits: Limits,
         strategy: Strategy,
-    ) -> Result<Asked, String> {
+    ) -> Result<Query, String> {
         let mut base = Scenario::new(P::NAME, assumptions.nodes.servers);
         if let Ok(Value::Object(params)) = serde_json::to_value(&params) {
             base.params = params;
         }
         let protocol = P::new(params, assumptions.nodes)?;
-        let mut assumed = Asked::assumed(&assumptions);
+        let mut assumed = Query::assumed(&assumptions);
         let mut space = Space::new(protocol, assumptions).map_err(|error| error.to_string())?;
         if is_synchronous {
             space.assume_synchrony().map_err(|error| error.to_string())?;
             assumed
                 .push("messages arrive before any timer fires that was set after they were sent".to_owned());
         }
-        Asked::of(space, base, assumed, limits, strategy)
+        Query::of(space, base, assumed, limits, strategy)
     }
 
     /// What is assumed, in words.
@@ -140,9 +140,9 @@ impl Asked {
         assumed: Vec<String>,
         limits: Limits,
         strategy: Strategy,
-    ) -> Result<Asked, String> {
+    ) -> Result<Query, String> {
         let search = Search::with(space, limits, strategy).map_err(|error| error.to_string())?;
-        Ok(Asked { search: Box::new(Held { search, base, told: None }), assumed })
+        Ok(Query { search: Box::new(Held { search, base, told: None }), assumed })
     }
 }
 

@@ -8,7 +8,7 @@ use lightcone_check::{Evidence, Model, Report, Verdict};
 use yew::prelude::*;
 
 use crate::icons::icon;
-use crate::panels::saw::verdicts::sign;
+use crate::panels::consistency::verdicts::sign;
 
 /// Where a model stands, in eighths from the left and in rows from the top, and what it is called where there is little room.
 const fn spot(model: Model) -> ((u8, u8), &'static str) {

@@ -9,21 +9,21 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::lecture::state::Lecture;
-use crate::link;
-use crate::panels::saw::Chosen;
-use crate::store::look::{Habits, HabitsAction, Look, LookAction};
+use crate::panels::consistency::Chosen;
+use crate::store::look::{Look, LookAction, Preferences, PreferencesAction};
+use crate::store::opening::Opening;
 use crate::store::pick::Pick;
-use crate::store::work::{Deed, Work, WorkAction};
+use crate::store::work::{Intervention, Work, WorkAction};
 
 /// Ways to change the stores.
 #[derive(Clone, PartialEq)]
-pub struct Desk {
+pub struct Actions {
     /// The document at work.
     pub work: UseReducerDispatcher<Work>,
     /// How it is looked at.
     pub look: UseReducerDispatcher<Look>,
     /// What stays with the reader.
-    pub habits: UseReducerDispatcher<Habits>,
+    pub preferences: UseReducerDispatcher<Preferences>,
     /// How the page stands before an audience.
     pub lecture: UseReducerDispatcher<Lecture>,
     /// What is picked.
@@ -36,36 +36,9 @@ pub struct Desk {
     pub open: Callback<Opening>,
 }
 
-impl std::fmt::Debug for Desk {
+impl std::fmt::Debug for Actions {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Desk")
-    }
-}
-
-/// A document to be opened.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Opening {
-    /// This one.
-    Document(Box<Document>),
-    /// This one, with another scenario beside it; and what the two are called.
-    Compared(Box<Document>, Box<Scenario>, [String; 2]),
-    /// What this link opens: a protocol's name is one.
-    Link(String),
-    /// The one in this file.
-    File(String),
-    /// The file could not be read.
-    Unreadable(String),
-}
-
-impl Opening {
-    /// The document that it is, or why it is none.
-    pub fn document(&self) -> Result<Document, String> {
-        match self {
-            Opening::Document(document) | Opening::Compared(document, ..) => Ok((**document).clone()),
-            Opening::Link(text) => link::from_link(text),
-            Opening::File(text) => link::from_file(text),
-            Opening::Unreadable(why) => Err(why.clone()),
-        }
+        f.write_str("Actions")
     }
 }
 
@@ -103,31 +76,31 @@ pub enum Goes {
     Beside,
 }
 
-impl Desk {
+impl Actions {
     /// A person does something at the playhead.
-    pub fn act(&self, deed: Deed) {
-        self.work.dispatch(WorkAction::Do(deed));
+    pub fn act(&self, intervention: Intervention) {
+        self.work.dispatch(WorkAction::Do(intervention));
     }
 
     /// A callback by which a person does something.
-    pub fn acting(&self, deed: Deed) -> Callback<MouseEvent> {
-        let desk = self.clone();
-        Callback::from(move |_| desk.act(deed.clone()))
+    pub fn acting(&self, intervention: Intervention) -> Callback<MouseEvent> {
+        let actions = self.clone();
+        Callback::from(move |_| actions.act(intervention.clone()))
     }
 
     /// A callback by which something happens at the playhead.
     pub fn now(&self, action: Action) -> Callback<MouseEvent> {
-        self.acting(Deed::Now(action))
+        self.acting(Intervention::Now(action))
     }
 
     /// A callback by which something happens at a time, or else at the playhead, and what is open closes, so that it can
     /// be seen.
     pub fn at_and_close(&self, at: Option<Ns>, action: Action) -> Callback<MouseEvent> {
-        let desk = self.clone();
-        let deed = Deed::at(at, action);
+        let actions = self.clone();
+        let intervention = Intervention::at(at, action);
         Callback::from(move |_| {
-            desk.pop.set(None);
-            desk.act(deed.clone());
+            actions.pop.set(None);
+            actions.act(intervention.clone());
         })
     }
 
@@ -143,10 +116,10 @@ impl Desk {
         Callback::from(move |_| look.dispatch(action.clone()))
     }
 
-    /// A callback by which a habit changes.
-    pub fn habit(&self, action: HabitsAction) -> Callback<MouseEvent> {
-        let habits = self.habits.clone();
-        Callback::from(move |_| habits.dispatch(action.clone()))
+    /// A callback by which a preference changes.
+    pub fn preferring(&self, action: PreferencesAction) -> Callback<MouseEvent> {
+        let preferences = self.preferences.clone();
+        Callback::from(move |_| preferences.dispatch(action.clone()))
     }
 
     /// A callback that picks something, or nothing.
@@ -186,8 +159,8 @@ impl Desk {
     }
 }
 
-/// The desk, from anywhere below the app.
+/// The actions, from anywhere below the app.
 #[hook]
-pub fn use_desk() -> Desk {
-    use_context::<Desk>().expect("the app stands around every component")
+pub fn use_actions() -> Actions {
+    use_context::<Actions>().expect("the app stands around every component")
 }

@@ -15,17 +15,17 @@ use yew::prelude::*;
 use crate::diagram::layer::Layer;
 use crate::diagram::pane::Plan;
 use crate::diagram::scroll::{offset, room, scroll_to};
-use crate::panels::saw::{Chosen, said};
+use crate::panels::consistency::{Chosen, labels};
 use crate::style;
 
 /// What is drawn of a verdict. `along`: how far along a beginning or an end is.
 pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
-    let operations = &chosen.seen.0.history.operations;
+    let operations = &chosen.observed.0.history.operations;
     let ring = |place: u32| {
         let one = operations.get(place as usize)?;
         // As sentences about transactions call them.
         let tag = if one.f == "txn" { format!("T{}", one.index) } else { String::new() };
-        Some(Ring { operation: place, tag, title: said::whose(&chosen.seen.0.history, place) })
+        Some(Ring { operation: place, tag, title: labels::whose(&chosen.observed.0.history, place) })
     };
     match &*chosen.verdict {
         Verdict::Unknown(_) => Witness::default(),
@@ -46,7 +46,7 @@ pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
             });
             Witness {
                 rings: ringed.into_iter().filter_map(ring).collect(),
-                text: said::sentence(&evidence.text),
+                text: labels::sentence(&evidence.text),
                 edges: edges.collect(),
                 points: Vec::new(),
             }
@@ -130,11 +130,11 @@ pub fn Marks(props: &MarksProps) -> Html {
     let layout = &props.plan.0;
     let told = use_memo((props.chosen.clone(), props.plan.clone(), props.now), |(chosen, plan, now)| {
         let bars: Map<OpId, Extent> = plan.0.ops(*now).collect();
-        let seen = &chosen.seen.0;
-        let mut moments = vec![None; seen.history.times.len()];
+        let observed = &chosen.observed.0;
+        let mut moments = vec![None; observed.history.times.len()];
         // What its client was asked for early waits until it is free, and begins on its bar.
-        let mut free = vec![0.0_f64; seen.history.processes.len()];
-        for (one, id) in seen.history.operations.iter().zip(&seen.ids) {
+        let mut free = vec![0.0_f64; observed.history.processes.len()];
+        for (one, id) in observed.history.operations.iter().zip(&observed.ids) {
             let (Some(bar), Some(free)) = (bars.get(id), free.get_mut(one.process as usize)) else {
                 continue;
             };
@@ -153,7 +153,7 @@ pub fn Marks(props: &MarksProps) -> Html {
         let witness = proof(chosen, &|place| moments.get(place as usize).copied().flatten());
         (witness, bars)
     });
-    let ids = &props.chosen.seen.0.ids;
+    let ids = &props.chosen.observed.0.ids;
     let (told, bars) = &*told;
     let bar = |place: u32| bars.get(ids.get(place as usize)?).copied();
     let (flow, text_px) = (layout.view().flow, layout.view().text_px);

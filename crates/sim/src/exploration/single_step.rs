@@ -221,7 +221,7 @@ impl<P: Protocol> fmt::Debug for Local<P> {
 
 /// What sets a node going.
 #[derive(Debug)]
-pub enum Told<'a, P: Protocol> {
+pub enum Trigger<'a, P: Protocol> {
     /// It starts.
     Boot,
     /// A message arrives.
@@ -260,20 +260,20 @@ pub fn step<P: Protocol>(
     nodes: Nodes,
     me: NodeId,
     local: &mut Local<P>,
-    told: Told<'_, P>,
+    trigger: Trigger<'_, P>,
     answers: Answers,
     crash_after: Option<u32>,
 ) -> Done<P> {
     let (mut answers, mut effects) = (answers, Vec::new());
     answers.bounds.clear();
-    let event = match told {
-        Told::Boot => None,
-        Told::Message { from, msg } => Some(Event::Message { from, msg }),
-        Told::Timer(timer) => {
+    let event = match trigger {
+        Trigger::Boot => None,
+        Trigger::Message { from, msg } => Some(Event::Message { from, msg }),
+        Trigger::Timer(timer) => {
             local.unset(timer);
             Some(Event::Timer(timer.clone()))
         }
-        Told::Op { id, op } => Some(Event::Op { id, op: op.clone(), at: None }),
+        Trigger::Op { id, op } => Some(Event::Op { id, op: op.clone(), at: None }),
     };
     let wall = i64::try_from(local.clock.0).unwrap_or(i64::MAX);
     let own = Own {
@@ -309,3 +309,6 @@ pub fn step<P: Protocol>(
     }
     Done { effects, answers, effects_in_all }
 }
+
+#[doc(hidden)]
+pub use self::Trigger as Told;

@@ -6,10 +6,10 @@ use lightcone_check::runs::history_of;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::desk::use_desk;
-use crate::panels::saw::served::Served;
-use crate::panels::saw::verdicts::Judged;
-use crate::panels::saw::{CSS, Chosen, SharedHistory};
+use crate::actions::use_actions;
+use crate::panels::consistency::served::Served;
+use crate::panels::consistency::verdicts::Judged;
+use crate::panels::consistency::{CSS, Chosen, SharedHistory};
 use crate::store::run::Run;
 use crate::style;
 
@@ -30,16 +30,16 @@ pub struct PanelProps {
 /// What clients saw.
 #[component]
 pub fn Panel(props: &PanelProps) -> Html {
-    let desk = use_desk();
-    let seen = use_seen(props);
-    let onchoose = use_callback(desk.chosen.clone(), |chosen: Option<Chosen>, set| set.set(chosen));
-    if seen.0.history.operations.is_empty() {
+    let actions = use_actions();
+    let observed = use_history(props);
+    let onchoose = use_callback(actions.chosen.clone(), |chosen: Option<Chosen>, set| set.set(chosen));
+    if observed.0.history.operations.is_empty() {
         return html! { <p class="small">{ "No client has asked for anything before the playhead." }</p> };
     }
     style::adopt(CSS);
     html! {
         <div class="saw">
-            <Judged {seen} {onchoose} />
+            <Judged {observed} {onchoose} />
             <Served ..props.clone() />
         </div>
     }
@@ -47,18 +47,20 @@ pub fn Panel(props: &PanelProps) -> Html {
 
 /// The history up to the playhead; the very same as before while nobody has asked or heard more.
 #[hook]
-fn use_seen(props: &PanelProps) -> SharedHistory {
+fn use_history(props: &PanelProps) -> SharedHistory {
     let before = use_mut_ref(|| None::<SharedHistory>);
-    let seen = use_memo(props.clone(), |props| {
+    let observed = use_memo(props.clone(), |props| {
         let mut before = before.borrow_mut();
-        if let Some(seen) = before.as_ref().filter(|seen| props.playing && seen.0.ids.len() > MANY) {
-            return seen.clone();
+        if let Some(observed) =
+            before.as_ref().filter(|observed| props.playing && observed.0.ids.len() > MANY)
+        {
+            return observed.clone();
         }
         let new = history_of(&*props.run.session(), props.now);
-        let same = before.take().filter(|seen| *seen.0 == new);
-        let seen = same.unwrap_or_else(|| SharedHistory(Rc::new(new)));
-        *before = Some(seen.clone());
-        seen
+        let same = before.take().filter(|observed| *observed.0 == new);
+        let observed = same.unwrap_or_else(|| SharedHistory(Rc::new(new)));
+        *before = Some(observed.clone());
+        observed
     });
-    (*seen).clone()
+    (*observed).clone()
 }

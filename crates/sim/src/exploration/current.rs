@@ -1,11 +1,11 @@
 //! All that shapes the future at the moment which a run has reached: for whoever goes through every schedule from there.
 
-use crate::alone::Local;
 use crate::ids::NodeId;
 use crate::order::Key;
 use crate::protocol::Protocol;
 use crate::run::Run;
 use crate::session::{PendingWhat, Session};
+use crate::single_step::Local;
 
 /// The state of the whole, where a run has come to.
 pub struct Here<P: Protocol> {

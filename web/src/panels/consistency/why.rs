@@ -4,9 +4,9 @@ use lightcone_check::{Edge, Evidence, Point, Verdict};
 use yew::prelude::*;
 
 use crate::icons::Sign;
-use crate::panels::saw::marks::{label, tells_of_time};
-use crate::panels::saw::verdicts::sign;
-use crate::panels::saw::{Chosen, said};
+use crate::panels::consistency::marks::{label, tells_of_time};
+use crate::panels::consistency::verdicts::sign;
+use crate::panels::consistency::{Chosen, labels};
 use crate::parts::button::Button;
 
 /// More places of an order than this are not read.
@@ -40,10 +40,10 @@ fn violated(chosen: &Chosen, evidence: &Evidence) -> Html {
     let edge = |edge: &Edge| {
         html! { <li><span class="saw-edge">{ label(edge.relation, edge.key.as_deref()) }</span><span>{ &edge.text }</span></li> }
     };
-    let one = |&place: &u32| html! { <li>{ said::whose(&chosen.seen.0.history, place) }</li> };
+    let one = |&place: &u32| html! { <li>{ labels::whose(&chosen.observed.0.history, place) }</li> };
     html! {
         <>
-            <p>{ said::sentence(&evidence.text) }</p>
+            <p>{ labels::sentence(&evidence.text) }</p>
             { name.unwrap_or_default() }
             if evidence.cycle.is_empty() {
                 <ul class="saw-steps" aria-label="Operations that show it">{ for evidence.operations.iter().map(one) }</ul>
@@ -69,7 +69,7 @@ fn holds(chosen: &Chosen, points: &[Point]) -> Html {
             <p>{ words }</p>
             <details>
                 <summary>{ "The order" }</summary>
-                <ol class="saw-order">{ for points.iter().take(LONG).map(|point| html! { <li>{ said::whose(&chosen.seen.0.history, point.operation) }</li> }) }</ol>
+                <ol class="saw-order">{ for points.iter().take(LONG).map(|point| html! { <li>{ labels::whose(&chosen.observed.0.history, point.operation) }</li> }) }</ol>
                 <p class="small" hidden={rest == 0}>{ format!("… and {rest} more") }</p>
             </details>
         </>

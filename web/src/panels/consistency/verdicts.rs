@@ -8,17 +8,17 @@ use lightcone_check::{Data, Model, Verdict, runs};
 use yew::prelude::*;
 
 use crate::icons::{Sign, icon};
-use crate::panels::saw::judging::{FIRST_STEPS, MORE, use_judging};
-use crate::panels::saw::lattice::Lattice;
-use crate::panels::saw::why::why;
-use crate::panels::saw::{Chosen, SharedHistory};
+use crate::panels::consistency::judging::{FIRST_STEPS, MORE, use_judging};
+use crate::panels::consistency::lattice::Lattice;
+use crate::panels::consistency::why::why;
+use crate::panels::consistency::{Chosen, SharedHistory};
 use crate::parts::pick_list::PickList;
 
 /// What [`Judged`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct JudgedProps {
     /// The history.
-    pub seen: SharedHistory,
+    pub observed: SharedHistory,
     /// Told which verdict is looked into.
     pub onchoose: Callback<Option<Chosen>>,
 }
@@ -27,14 +27,14 @@ pub struct JudgedProps {
 #[component]
 pub fn Judged(props: &JudgedProps) -> Html {
     let by_hand = use_state_eq(|| None::<Data>);
-    let guess = use_memo(props.seen.clone(), |seen| runs::data(&seen.0.history));
+    let guess = use_memo(props.observed.clone(), |observed| runs::data(&observed.0.history));
     let data = by_hand.or(*guess);
     let steps = use_state_eq(|| FIRST_STEPS);
     let model = use_state_eq(|| None::<Model>);
-    let heard = use_judging(&props.seen, data, *steps);
+    let heard = use_judging(&props.observed, data, *steps);
     let chosen = model.and_then(|model| {
         let verdict = heard.of(model)?.clone();
-        Some(Chosen { seen: props.seen.clone(), model, verdict })
+        Some(Chosen { observed: props.observed.clone(), model, verdict })
     });
     use_effect_with((chosen.clone(), props.onchoose.clone()), |(chosen, onchoose)| {
         onchoose.emit(chosen.clone())

@@ -17,13 +17,13 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-use crate::asked::Asked;
 use crate::catalogue::find;
 use crate::own;
+use crate::query::Query;
 
 /// What is asked of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Asking {
+pub struct RunQuestion {
     /// The moment of its run to begin at; `None`: where all nodes start.
     pub at: Option<Ns>,
     /// How many operations each client may call beyond those that its script asks for, as its workload says.
@@ -40,7 +40,7 @@ pub struct Asking {
     pub strategy: Strategy,
 }
 
-impl Asking {
+impl RunQuestion {
     /// What is watched, in words, where a protocol has these properties.
     pub fn watched_among(&self, properties: &[&str]) -> Vec<String> {
         match &self.watched {
@@ -81,7 +81,7 @@ pub(crate) struct Entry {
     has_object: bool,
     timers: Option<u8>,
     calls: u16,
-    ask: fn(&Scenario, &Asking) -> Result<Asked, String>,
+    ask: fn(&Scenario, &RunQuestion) -> Result<Query, String>,
 }
 
 impl Entry {
@@ -164,7 +164,7 @@ pub fn few(scenario: &Scenario) -> Scenario {
 
 /// Puts a question to a scenario, or says in a sentence why it cannot be asked.
 #[inline(never)]
-pub fn ask(scenario: &Scenario, asking: &Asking) -> Result<Asked, String> {
+pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
     let entry = entries().find(|entry| entry.protocol == scenario.protocol);
     let Some(entry) = entry else {
         let names: Vec<&str> = entries().map(|entry| entry.protocol).collect();
@@ -173,20 +173,20 @@ pub fn ask(scenario: &Scenario, asking: &Asking) -> Result<Asked, String> {
     if scenario.params.contains_key(TRANSPORT) {
         return Err("what goes over connections cannot be gone through".to_owned());
     }
-    (entry.ask)(scenario, asking)
+    (entry.ask)(scenario, question)
 }
 
-fn ask_of<P: Explored>(scenario: &Scenario, asking: &Asking) -> Result<Asked, String> {
-    let Asking { network, budgets, ref watched, limits, strategy, .. } = *asking;
-    may_ask(asking)?;
-    may_stand(scenario, &asking.watched)?;
+fn ask_of<P: Explored>(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
+    let RunQuestion { network, budgets, ref watched, limits, strategy, .. } = *question;
+    may_ask(question)?;
+    may_stand(scenario, &question.watched)?;
     let nodes = scenario.node_set();
     let params: P::Params = serde_json::from_value(Value::Object(scenario.params.clone()))
         .map_err(|error| format!("the parameters: {error}"))?;
-    let start = asking.at.map(|at| Start::<P>::of(scenario, at)).transpose()?;
+    let start = question.at.map(|at| Start::<P>::of(scenario, at)).transpose()?;
     let mut ops = Vec::new();
     for client in (0..nodes.clients).map(NodeId::client) {
-        let mut texts = calls(scenario, client, asking);
+        let mut texts = calls(scenario, client, question);
         let waits = start.as_ref().and_then(|start| start.asking().get(usize::from(client.number())));
         if waits == Some(&true) && !texts.is_empty() {
             // It stands for the call that is under way.
@@ -202,30 +202,30 @@ fn ask_of<P: Explored>(scenario: &Scenario, asking: &Asking) -> Result<Asked, St
     let mut base = scenario.clone();
     base.script.clear();
     let protocol = P::new(params, nodes)?;
-    let assumed = assumed(asking, Asked::assumed(&assumptions));
+    let assumed = assumed(question, Query::assumed(&assumptions));
     let mut space = Space::new(protocol, assumptions).map_err(|error| error.to_string())?;
     start.into_iter().for_each(|start| space.begin_at(start));
-    Asked::of(space, base, assumed, limits, strategy)
+    Query::of(space, base, assumed, limits, strategy)
 }
 
 /// What is assumed, and what the question adds to it.
-fn assumed(asking: &Asking, mut assumed: Vec<String>) -> Vec<String> {
-    if let Some(at) = asking.at {
+fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
+    if let Some(at) = question.at {
         assumed.insert(0, format!("from {} ms of this run on", at.0 / 1_000_000));
     }
-    if asking.strategy.symmetry {
+    if question.strategy.symmetry {
         assumed.push("states that differ only in the names of interchangeable nodes are one".to_owned());
     }
-    if asking.strategy.por {
+    if question.strategy.por {
         assumed.push("what commutes is not tried in every order".to_owned());
     }
     assumed
 }
 
 /// Says in a sentence what cannot be asked.
-fn may_ask(asking: &Asking) -> Result<(), String> {
-    may_reduce(asking)?;
-    if asking.watched.is_only(LINEARIZABLE) && asking.at.is_some() {
+fn may_ask(question: &RunQuestion) -> Result<(), String> {
+    may_reduce(question)?;
+    if question.watched.is_only(LINEARIZABLE) && question.at.is_some() {
         return Err("what clients saw before this moment is not known: begin at the start".to_owned());
     }
     Ok(())
@@ -251,15 +251,15 @@ fn may_stand(scenario: &Scenario, watched: &Watched) -> Result<(), String> {
 }
 
 /// Says in a sentence where partial-order reduction would leave nothing out; symmetry is judged where it is used.
-fn may_reduce(asking: &Asking) -> Result<(), String> {
+fn may_reduce(question: &RunQuestion) -> Result<(), String> {
     let refused = |why: &str| Err(format!("no partial-order reduction: {why}"));
-    match asking {
-        Asking { strategy: Strategy { por: false, .. }, .. } => Ok(()),
-        Asking { watched: Watched::Shown(_), .. } => refused("any step may change what servers show"),
-        Asking { watched, .. } if watched.is_only(LINEARIZABLE) => {
+    match question {
+        RunQuestion { strategy: Strategy { por: false, .. }, .. } => Ok(()),
+        RunQuestion { watched: Watched::Shown(_), .. } => refused("any step may change what servers show"),
+        RunQuestion { watched, .. } if watched.is_only(LINEARIZABLE) => {
             refused("what clients see depends on the order of all their calls")
         }
-        Asking { network: Network::Shared, .. } => {
+        RunQuestion { network: Network::Shared, .. } => {
             refused("where all see at once what is written, nothing commutes")
         }
         _ => Ok(()),
@@ -267,8 +267,8 @@ fn may_reduce(asking: &Asking) -> Result<(), String> {
 }
 
 /// What a client may yet call: what the script asks of it after the moment, then what its workload does.
-fn calls(scenario: &Scenario, client: NodeId, asking: &Asking) -> Vec<String> {
-    let scripted = scenario.script.iter().filter(|entry| asking.at.is_none_or(|at| entry.at > at));
+fn calls(scenario: &Scenario, client: NodeId, question: &RunQuestion) -> Vec<String> {
+    let scripted = scenario.script.iter().filter(|entry| question.at.is_none_or(|at| entry.at > at));
     let mut scripted: Vec<_> = scripted
         .filter_map(|entry| match &entry.action {
             Action::Op { client: caller, op, .. } if *caller == client => Some((entry.at, op.clone())),
@@ -277,7 +277,7 @@ fn calls(scenario: &Scenario, client: NodeId, asking: &Asking) -> Vec<String> {
         .collect();
     scripted.sort_by_key(|&(at, _)| at);
     let workload = &scenario.workload;
-    let drawn = (0..asking.calls).filter_map(|n| {
+    let drawn = (0..question.calls).filter_map(|n| {
         let op = workload.ops.get(usize::from(n) % workload.ops.len().max(1))?;
         Some(op.op.replace("{n}", &(n + 1).to_string()).replace("{c}", &(client.number() + 1).to_string()))
     });

@@ -5,10 +5,10 @@
 
 mod file;
 mod judging;
+mod labels;
 mod lattice;
 mod marks;
 mod panel;
-mod said;
 mod served;
 mod verdicts;
 mod why;
@@ -22,17 +22,17 @@ use yew::prelude::*;
 
 use crate::diagram::pane::Plan;
 use crate::lazy;
-use crate::panels::saw::file::{File, FileProps};
-use crate::panels::saw::marks::{Marks, MarksProps};
-use crate::panels::saw::panel::{Panel, PanelProps};
+use crate::panels::consistency::file::{File, FileProps};
+use crate::panels::consistency::marks::{Marks, MarksProps};
+use crate::panels::consistency::panel::{Panel, PanelProps};
 use crate::store::run::Run;
 
 /// The look of all of it.
-const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/saw.css"));
+const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));
 
 /// Which part of it is shown.
 #[derive(Clone, PartialEq)]
-pub enum Saw {
+pub enum Consistency {
     /// The panel beside the diagram.
     Panel(PanelProps),
     /// What is chosen there, on the diagram.
@@ -41,29 +41,29 @@ pub enum Saw {
     File(FileProps),
 }
 
-impl Saw {
+impl Consistency {
     /// The panel beside the diagram, of a run up to the playhead.
-    pub fn panel(run: Run, now: Key, playing: bool) -> Saw {
-        Saw::Panel(PanelProps { run, now, playing })
+    pub fn panel(run: Run, now: Key, playing: bool) -> Consistency {
+        Consistency::Panel(PanelProps { run, now, playing })
     }
 
     /// What is chosen there, on a layout around the playhead, as far as that is in sight.
-    pub fn marks(chosen: Chosen, plan: Plan, now: Key, window: Option<(f64, f64)>) -> Saw {
-        Saw::Marks(MarksProps { chosen, plan, now, window })
+    pub fn marks(chosen: Chosen, plan: Plan, now: Key, window: Option<(f64, f64)>) -> Consistency {
+        Consistency::Marks(MarksProps { chosen, plan, now, window })
     }
 
     /// A history from a file.
-    pub fn file(file: web_sys::File, text_px: f64) -> Saw {
-        Saw::File(FileProps { file, text_px })
+    pub fn file(file: web_sys::File, text_px: f64) -> Consistency {
+        Consistency::File(FileProps { file, text_px })
     }
 }
 
 lazy::chunk! {
     /// What clients saw, judged.
-    pub static SAW: saw(Saw) = |saw| match saw {
-        Saw::Panel(props) => html! { <Panel ..props.clone() /> },
-        Saw::Marks(props) => html! { <Marks ..props.clone() /> },
-        Saw::File(props) => html! { <File ..props.clone() /> },
+    pub static CONSISTENCY: consistency(Consistency) = |consistency| match consistency {
+        Consistency::Panel(props) => html! { <Panel ..props.clone() /> },
+        Consistency::Marks(props) => html! { <Marks ..props.clone() /> },
+        Consistency::File(props) => html! { <File ..props.clone() /> },
     };
 }
 
@@ -81,7 +81,7 @@ impl PartialEq for SharedHistory {
 #[derive(Clone, Debug)]
 pub struct Chosen {
     /// The history.
-    pub seen: SharedHistory,
+    pub observed: SharedHistory,
     /// What it was held to.
     pub model: Model,
     /// What came of it.
@@ -90,6 +90,8 @@ pub struct Chosen {
 
 impl PartialEq for Chosen {
     fn eq(&self, other: &Chosen) -> bool {
-        self.seen == other.seen && self.model == other.model && Rc::ptr_eq(&self.verdict, &other.verdict)
+        self.observed == other.observed
+            && self.model == other.model
+            && Rc::ptr_eq(&self.verdict, &other.verdict)
     }
 }

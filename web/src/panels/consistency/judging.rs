@@ -9,7 +9,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::dom;
-use crate::panels::saw::SharedHistory;
+use crate::panels::consistency::SharedHistory;
 
 /// Steps of a search that take about a tenth of a second.
 pub const FIRST_STEPS: u64 = 100_000;
@@ -49,15 +49,15 @@ impl Heard {
 
 /// Judges a history, and again whenever it is another one or more may be spent. What was known before is shown meanwhile.
 #[hook]
-pub fn use_judging(seen: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
+pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
     let heard = use_state(Rc::<Heard>::default);
     let latest = use_mut_ref(Rc::<Heard>::default);
-    use_effect_with((seen.clone(), data, steps), {
+    use_effect_with((observed.clone(), data, steps), {
         let set = heard.setter();
-        move |(seen, data, steps)| {
+        move |(observed, data, steps)| {
             let is_wanted = Rc::new(Cell::new(true));
             if let Some(data) = *data {
-                let (about, steps, is_wanted) = ((seen.clone(), data), *steps, is_wanted.clone());
+                let (about, steps, is_wanted) = ((observed.clone(), data), *steps, is_wanted.clone());
                 spawn_local(async move {
                     let known = latest.borrow().settled(&about);
                     let tell = move |heard: Heard| {
