@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::Protocol;
+use lightcone_sim::protocol::{Protocol, View};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
@@ -192,7 +192,10 @@ impl Shown {
         if self.field == ROLE {
             return protocol.status(state, &local.stable).role == self.value;
         }
-        let view = protocol.view(state, &local.stable);
+        self.is_in(&protocol.view(state, &local.stable))
+    }
+
+    fn is_in(&self, view: &View) -> bool {
         view.fields.iter().any(|field| field.name == self.field && field.value == self.value)
     }
 

@@ -37,6 +37,6 @@ pub use self::assumptions::{
     ASKED_FOR, Assumptions, Budgets, Narrowed, Network, ROLE, Shown, Ticks, Watched,
 };
 pub use self::choice::{Choice, Intervention, Intervention as Deed};
-pub use self::search::{Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
-pub use self::space::{NEVER_STUCK, Space, TooBig};
+pub use self::search::{AnySearch, Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
+pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig};
 pub use self::start::Start;

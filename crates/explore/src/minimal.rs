@@ -13,8 +13,12 @@ use crate::space::{Batch, NEVER_STUCK, Space, StateSpace};
 
 /// What was found, as short as it can be and in causal order.
 pub fn minimised<P: Explored>(space: &mut Space<P>, found: &Found) -> Found {
-    let short = shorten(space.states_mut(), found);
-    order(space.states_mut(), &short)
+    minimise(space.states_mut(), found)
+}
+
+pub(crate) fn minimise(space: &mut StateSpace, found: &Found) -> Found {
+    let short = shorten(space, found);
+    order(space, &short)
 }
 
 /// The same with all deeds dropped that it does not need: no single one can be left out of what remains.

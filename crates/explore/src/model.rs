@@ -3,6 +3,8 @@
 //! A model keeps nodes' states, messages, timers and answers, and names each by a number. What it works out is kept in
 //! [`Tables`], so that it is asked once for each new thing, and not once for each state of the whole system.
 
+use std::any::Any;
+
 use lightcone_sim::explored::{Broken, Contents, Milestone, Names};
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::Scenario;
@@ -72,7 +74,7 @@ pub(crate) struct Reached {
 }
 
 /// A protocol, with all of its things that have been met.
-pub(crate) trait Model: Send + Sync {
+pub(crate) trait Model: Any + Send + Sync {
     /// A node before it first starts. Its clocks go on by so much at a time, if they do.
     fn first_local(
         &mut self,

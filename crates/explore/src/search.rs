@@ -1,5 +1,6 @@
 //! Through all states, a slice at a time: breadth first, depth first, or by random walks.
 
+mod any;
 mod back;
 mod exploration;
 mod growth;
@@ -11,6 +12,7 @@ mod walk;
 
 use lightcone_sim::explored::Explored;
 
+pub use self::any::AnySearch;
 use self::exploration::Exploration;
 pub use self::growth::Growing;
 use crate::choice::Choice;

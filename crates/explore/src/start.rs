@@ -2,7 +2,7 @@
 
 use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Explored, Milestone};
-use lightcone_sim::run::Run;
+use lightcone_sim::run::{Run, Starter};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
@@ -32,14 +32,19 @@ impl<P: Explored> Start<P> {
     /// A scenario's run at a moment, once all of that moment has happened; or one sentence on why schedules without time
     /// cannot go on from there.
     pub fn of(scenario: &Scenario, at: Ns) -> Result<Start<P>, String> {
+        Start::with_starter(scenario, at, Run::start)
+    }
+
+    /// The same for a protocol whose runs another crate has compiled.
+    pub fn with_starter(scenario: &Scenario, at: Ns, starter: Starter<P>) -> Result<Start<P>, String> {
         let base = up_to(scenario, at)?;
-        let mut run = Run::<P>::start(base.clone()).map_err(|error| error.to_string())?;
+        let mut run = starter(base.clone()).map_err(|error| error.0)?;
         let mut milestones = Vec::new();
         while run.run_until(at, 1) == Progress::More {
-            let last = run.trace().order().last().map(|event| event.node);
-            let local = last.and_then(|node| Some((node, run.local(node)?)));
-            if let Some((node, local)) = local {
-                milestones.extend(run.protocol().milestones(node, &local));
+            if let Some(last) = run.trace().order().last()
+                && let Some(local) = run.local(last.node)
+            {
+                milestones.extend(run.protocol().milestones(last.node, &local));
             }
             milestones.sort_unstable();
             milestones.dedup();

@@ -52,7 +52,7 @@ pub fn scenario<P: Explored>(space: &Space<P>, base: &Scenario, found: &Found) -
     tell(space.states(), base, found)
 }
 
-fn tell(space: &StateSpace, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
+pub(crate) fn tell(space: &StateSpace, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
     if let Some(start) = &space.start {
         return Teller::going_on(space, start).tell(found);
     }

@@ -1,5 +1,5 @@
 //! A protocol's own types behind the numbers of a [`Model`]. This is compiled once for each protocol: what does not need the types
-//! stands elsewhere.
+//! stands elsewhere, and loops are plain ones, because iterator adapters would be compiled for each protocol too.
 
 use std::fmt::Debug;
 
@@ -7,8 +7,8 @@ use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, World};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId, OpSource, TimerId};
 use lightcone_sim::order::Key;
-use lightcone_sim::protocol::Effect;
-use lightcone_sim::run::Run;
+use lightcone_sim::protocol::{Effect, View};
+use lightcone_sim::run::{Run, Starter};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Pending, Session};
 use lightcone_sim::single_step::{Answers, Local, Trigger, step};
@@ -35,6 +35,7 @@ pub(crate) struct Typed<P: Explored> {
     nodes: Nodes,
     ops: Vec<Vec<P::Op>>,
     narrowed: Option<Narrowed<P>>,
+    starter: Starter<P>,
     /// Where it begins, if not where all nodes start.
     pub start: Option<Here<P>>,
     /// Nodes' states, each with its node's place.
@@ -45,9 +46,15 @@ pub(crate) struct Typed<P: Explored> {
 }
 
 impl<P: Explored> Typed<P> {
-    pub fn new(protocol: P, nodes: Nodes, ops: Vec<Vec<P::Op>>, narrowed: Option<Narrowed<P>>) -> Typed<P> {
+    pub fn new(
+        protocol: P,
+        nodes: Nodes,
+        ops: Vec<Vec<P::Op>>,
+        narrowed: Option<Narrowed<P>>,
+        starter: Starter<P>,
+    ) -> Typed<P> {
         let (locals, letters, timers, rets) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        Typed { protocol, nodes, ops, narrowed, start: None, locals, letters, timers, rets }
+        Typed { protocol, nodes, ops, narrowed, starter, start: None, locals, letters, timers, rets }
     }
 
     /// What the protocol says once and for all.
@@ -71,8 +78,10 @@ impl<P: Explored> Typed<P> {
 
     /// A state of the whole, with the protocol's types.
     pub fn world<'a>(&'a self, locals: &[u32], milestones: Vec<&'a Milestone>) -> World<'a, P> {
-        let nodes = locals.iter().enumerate();
-        let nodes = nodes.map(|(place, &local)| (self.nodes.at(place), self.local(local))).collect();
+        let mut nodes = Vec::with_capacity(locals.len());
+        for (place, &local) in locals.iter().enumerate() {
+            nodes.push((self.nodes.at(place), self.local(local)));
+        }
         World { protocol: &self.protocol, nodes, milestones }
     }
 
@@ -105,15 +114,13 @@ impl<P: Explored> Typed<P> {
             Watched::Shown(shown) => shown.is_shown(protocol, me, local),
             _ => false,
         };
-        let true_of_it = protocol.sometimes(me, local);
-        let named = P::SOMETIMES.iter().zip(0..32).filter(|(name, _)| true_of_it.contains(name));
         let about = About {
             is_up: local.state.is_some(),
             is_within: protocol.is_within(me, local),
             has_milestones: false,
             shows,
             ticks: local.ticks.map_or(0, |unit| (local.clock.0 / unit.0) as u8),
-            sometimes: named.fold(0, |all, (_, bit)| all | 1_u32 << bit),
+            sometimes: bits(P::SOMETIMES, &protocol.sometimes(me, local)),
         };
         tables.describe_local(about, timers, milestones);
     }
@@ -149,12 +156,13 @@ impl<P: Explored> Model for Typed<P> {
 
     fn start(&mut self, tables: &mut Tables) -> Option<Reached> {
         let start = self.start.take()?;
-        let nodes = start.nodes.iter().cloned().enumerate();
-        let locals = nodes.map(|(place, local)| self.number_local(tables, place, local)).collect();
-        let mut letters = Vec::new();
-        for (from, to, msg) in start.under_way.iter().cloned() {
+        let (mut locals, mut letters) = (Vec::new(), Vec::new());
+        for local in &start.nodes {
+            locals.push(self.number_local(tables, locals.len(), local.clone()));
+        }
+        for &(from, to, ref msg) in &start.under_way {
             let place = self.nodes.index(from).unwrap_or_default();
-            letters.push(self.number_letter(tables, place, Letter { from, to, msg }));
+            letters.push(self.number_letter(tables, place, Letter { from, to, msg: msg.clone() }));
         }
         self.start = Some(start);
         Some(Reached { locals, letters })
@@ -163,7 +171,7 @@ impl<P: Explored> Model for Typed<P> {
     fn step(&mut self, tables: &mut Tables, wanted: Step, answers: Answers) -> Stepped {
         let me = self.nodes.at(wanted.place);
         let mut local = self.local(wanted.local).clone();
-        let told = match wanted.input {
+        let trigger = match wanted.input {
             // What befalls a node is no step of its own.
             Input::Boot | Input::Crash | Input::Amnesia | Input::Tick => Trigger::Boot,
             Input::Message(number) | Input::AtOnce(number) => {
@@ -176,7 +184,7 @@ impl<P: Explored> Model for Typed<P> {
                 op: &self.ops[usize::from(me.number())][number as usize],
             },
         };
-        let done = step(&self.protocol, self.nodes, me, &mut local, told, answers, wanted.crash_after);
+        let done = step(&self.protocol, self.nodes, me, &mut local, trigger, answers, wanted.crash_after);
         let (mut sends, mut replies, mut told) = (Vec::new(), 0, Vec::new());
         for effect in done.effects {
             match effect {
@@ -231,7 +239,8 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn between(&self, before: Whole<'_>, after: Whole<'_>) -> Option<Broken> {
-        let [before, after] = [before, after].map(|whole| self.world(whole.locals, whole.milestones));
+        let before = self.world(before.locals, before.milestones);
+        let after = self.world(after.locals, after.milestones);
         self.protocol.between(&before, &after).err()
     }
 
@@ -263,8 +272,8 @@ impl<P: Explored> Model for Typed<P> {
 
     fn lie_of(&self, letter: u32, lie: u32) -> Option<(&'static str, i64)> {
         let (truth, lie) = (&self.letter(letter).msg, &self.letter(lie).msg);
-        let makes_it =
-            |&(name, value): &(&str, i64)| self.protocol.with_fact(truth, name, value).as_ref() == Some(lie);
+        let makes_it: &dyn Fn(&(&str, i64)) -> bool =
+            &|&(name, value)| self.protocol.with_fact(truth, name, value).as_ref() == Some(lie);
         one_off(self.protocol.facts(truth)).into_iter().find(makes_it)
     }
 
@@ -292,11 +301,7 @@ impl<P: Explored> Model for Typed<P> {
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
         let (place, local) = &self.locals[local as usize];
         let view = local.state.as_ref().map(|state| self.protocol.view(state, &local.stable));
-        let mut fields = Vec::new();
-        for field in view.unwrap_or_default().fields {
-            fields.push((field.name, field.value));
-        }
-        (usize::from(*place), fields)
+        (usize::from(*place), fields_of(view))
     }
 
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone> {
@@ -331,7 +336,7 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn play(&self, scenario: Scenario, until: Ns) -> Result<Box<dyn Played + '_>, String> {
-        let mut run = Run::<P>::start(scenario).map_err(|error| error.to_string())?;
+        let mut run = (self.starter)(scenario).map_err(|error| error.0)?;
         run.run_until(until, u64::MAX);
         Ok(Box::new(Replay { run, model: self }))
     }
@@ -342,6 +347,15 @@ impl<P: Explored> Model for Typed<P> {
             + self.timers.capacity() * size_of::<P::Timer>()
             + self.rets.capacity() * size_of::<P::Ret>()) as u64
     }
+}
+
+/// One bit for each of `all` that is among `some`.
+fn bits(all: &[&str], some: &[&str]) -> u32 {
+    all.iter().zip(0..32).filter(|(name, _)| some.contains(name)).fold(0, |bits, (_, bit)| bits | 1 << bit)
+}
+
+fn fields_of(view: Option<View>) -> Vec<(&'static str, String)> {
+    view.unwrap_or_default().fields.into_iter().map(|field| (field.name, field.value)).collect()
 }
 
 /// Each of these numbers, one less and one more.
@@ -390,6 +404,10 @@ impl<P: Explored> Played for Replay<'_, P> {
     }
 
     fn is_explained(&self) -> bool {
+        // A constant condition: for most protocols the rest is not compiled.
+        if const { P::OBJECT.is_none() } {
+            return false;
+        }
         P::OBJECT.is_some_and(|object| first_unexplained(object, &history(&self.run)).is_none())
     }
 }

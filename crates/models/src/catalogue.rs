@@ -2,141 +2,20 @@
 
 use std::sync::LazyLock;
 
-use lightcone_explore::{Assumptions, NEVER_STUCK, Narrowed, Network, Watched};
+use lightcone_explore::Network;
+use lightcone_protocols::Registered;
 use lightcone_protocols::reference::{
     NoParams, chang_roberts, echo, lamport_mutex, paxos_commit, paxos_tla, tcommit, two_phase,
 };
 use lightcone_protocols::{ben_or, multi, paxos, raft, transactions, two_generals, two_phase_commit, vote};
-use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
-use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
 
+use crate::model::Model;
 use crate::narrowed;
 use crate::own;
-use crate::query::Query;
-use crate::settings::{FAULTS, Question, Setting, Settings, UNIT};
-
-/// A system that can be explored by name.
-#[derive(Clone, Copy, Debug)]
-pub struct Model {
-    /// Its name.
-    pub name: &'static str,
-    /// One sentence on what it is.
-    pub summary: &'static str,
-    /// The network that it is made for.
-    pub network: Network,
-    /// Its own settings.
-    pub settings: &'static [Setting],
-    /// Settings that break a property, and the property, where the model says so.
-    pub broken_by: &'static [(&'static [(&'static str, u64)], &'static str)],
-    ask: fn(Context<'_>) -> Result<Query, String>,
-}
-
-impl Model {
-    /// The small system that a protocol brings, whether or not it is registered.
-    pub const fn of<P: Modelled>() -> Model {
-        Model {
-            name: P::NAME,
-            summary: P::SUMMARY,
-            network: Network::Multiset,
-            settings: P::SETTINGS,
-            broken_by: P::BROKEN_BY,
-            ask: |context| {
-                let set = |name: &str| context.number(name).unwrap_or_default();
-                let System { params, servers, calls } = P::system(&set)?;
-                let servers =
-                    u16::try_from(servers).map_err(|_| format!("there cannot be {servers} servers"))?;
-                context.with_clients::<P>(params, servers, &calls)
-            },
-        }
-    }
-
-    /// The usual value of a setting.
-    pub(crate) fn usual(&self, setting: &str) -> u64 {
-        let settings = self.settings.iter().chain(FAULTS);
-        settings.into_iter().find(|(name, ..)| *name == setting).map_or(0, |(_, _, usual)| *usual)
-    }
-
-    /// Puts a question to it, or says in a sentence what is wrong with the question.
-    pub fn ask(&self, question: &Question) -> Result<Query, String> {
-        let settings = Settings::new(&question.set, self.settings)?;
-        (self.ask)(Context { settings, network: question.network.unwrap_or(self.network), question })
-    }
-}
-
-/// A question with its settings read.
-struct Context<'a> {
-    settings: Settings<'a>,
-    network: Network,
-    question: &'a Question,
-}
-
-impl Context<'_> {
-    /// The setting of this name.
-    fn number<T: TryFrom<u64> + std::fmt::Display>(&self, name: &str) -> Result<T, String> {
-        self.settings.number(name)
-    }
-
-    /// The variant whose number is set.
-    fn variant<T: Copy>(&self, variants: &[T]) -> Result<T, String> {
-        let number: usize = self.number("variant")?;
-        variants.get(number).copied().ok_or_else(|| format!("there are variants 0 to {}", variants.len() - 1))
-    }
-
-    /// The search, for so many servers and no clients.
-    fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Query, String> {
-        self.with_clients::<P>(params, servers, &[])
-    }
-
-    /// The search, for so many servers and a client for each of these lists of operations.
-    fn with_clients<P: Explored>(
-        &self,
-        params: P::Params,
-        servers: u16,
-        ops: &[Vec<String>],
-    ) -> Result<Query, String> {
-        self.narrowed::<P>(params, servers, ops, false, None)
-    }
-
-    /// The same, with what is left out; and whether clients' clocks go on as those of servers do.
-    fn narrowed<P: Explored>(
-        &self,
-        params: P::Params,
-        servers: u16,
-        ops: &[Vec<String>],
-        clocks_of_clients: bool,
-        narrowed: Option<Narrowed<P>>,
-    ) -> Result<Query, String> {
-        let nodes = Nodes { servers, clients: ops.len() as u16 };
-        let budgets = self.settings.budgets()?;
-        let read = |text: &String| text.parse::<P::Op>().map_err(|error| error.to_string());
-        let ops = ops.iter().map(|ops| ops.iter().map(read).collect()).collect::<Result<_, _>>()?;
-        let watched = watched(self.question, P::PROPERTIES, P::SOMETIMES, P::OBJECT.is_some())?;
-        let (network, idle_waits) = (self.network, self.number::<u64>("idle")? == 0);
-        let ticks = self.settings.ticks(clocks_of_clients)?;
-        let assumptions = Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed };
-        let is_synchronous = self.number::<u64>("synchronous")? != 0;
-        Query::new::<P>(params, assumptions, is_synchronous, self.question.limits, self.question.strategy)
-    }
-}
-
-/// What a question watches among all that a protocol can break or show, or a sentence on what there is.
-fn watched(
-    question: &Question,
-    properties: &[&str],
-    sometimes: &[&str],
-    has_object: bool,
-) -> Result<Watched, String> {
-    let Some(name) = &question.property else { return Ok(Watched::All) };
-    let linearizable = has_object.then_some(LINEARIZABLE);
-    let all = properties.iter().chain(sometimes).copied().chain(linearizable).chain([NEVER_STUCK]);
-    let all: Vec<&str> = all.collect();
-    if all.contains(&name.as_str()) {
-        return Ok(Watched::Only(name.clone()));
-    }
-    Err(format!("`{name}` is not watched here: there are {}", all.join(", ")))
-}
+use crate::settings::UNIT;
 
 /// Every model, in the order in which it is offered. (Never inlined, or every caller would compile all of them again.)
 #[inline(never)]
@@ -274,7 +153,13 @@ const MODELS: &[Model] = &[
             let removals = removed.map(|server| vec![format!("remove-server {server}")]);
             let ops: Vec<Vec<String>> = (1..=clients).map(calls).chain(removals).collect();
             let narrowed = Some(narrowed::RAFT).filter(|_| context.number("narrow") != Ok(0_u64));
-            context.narrowed::<raft::Raft>(params, context.number("nodes")?, &ops, false, narrowed)
+            context.narrowed::<raft::Raft>(
+                params,
+                context.number("nodes")?,
+                &ops,
+                narrowed,
+                raft::Raft::start_run,
+            )
         },
     },
     Model {

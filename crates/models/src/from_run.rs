@@ -1,6 +1,7 @@
 //! Questions about a scenario that is being looked at: from its beginning, or from where its run has come to.
 
-use lightcone_explore::{Assumptions, Budgets, Limits, Network, Space, Start, Strategy, Watched};
+use lightcone_explore::{Budgets, Limits, Network, Start, Strategy, Watched};
+use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::reference::{
     chang_roberts::ChangRoberts, echo::Echo, lamport_mutex::LamportMutex, paxos_commit::PaxosCommit,
@@ -19,7 +20,7 @@ use serde_json::Value;
 
 use crate::catalogue::find;
 use crate::own;
-use crate::query::Query;
+use crate::query::{Query, Setup};
 
 /// What is asked of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,12 +87,12 @@ pub(crate) struct Entry {
 
 impl Entry {
     /// A protocol that brings a small system of its own.
-    pub(crate) const fn of<P: Modelled>() -> Entry {
+    pub(crate) const fn of<P: Modelled + Registered>() -> Entry {
         entry::<P>(P::NAME, None, 0)
     }
 }
 
-const fn entry<P: Explored>(model: &'static str, timers: Option<u8>, calls: u16) -> Entry {
+const fn entry<P: Explored + Registered>(model: &'static str, timers: Option<u8>, calls: u16) -> Entry {
     let has_object = P::OBJECT.is_some();
     let (protocol, properties, ask) = (P::NAME, P::PROPERTIES, ask_of::<P>);
     Entry { protocol, model, properties, has_object, timers, calls, ask }
@@ -173,39 +174,54 @@ pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String>
     if scenario.params.contains_key(TRANSPORT) {
         return Err("what goes over connections cannot be gone through".to_owned());
     }
-    (entry.ask)(scenario, question)
-}
-
-fn ask_of<P: Explored>(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
-    let RunQuestion { network, budgets, ref watched, limits, strategy, .. } = *question;
     may_ask(question)?;
     may_stand(scenario, &question.watched)?;
+    let query = (entry.ask)(scenario, question)?;
+    Ok(Query { assumed: assumed(question, query.assumed), ..query })
+}
+
+fn ask_of<P: Explored + Registered>(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
+    let protocol = P::configured(scenario).map_err(|error| error.0)?;
+    let start = question.at.map(|at| Start::with_starter(scenario, at, P::start_run)).transpose()?;
+    let setup = setup(scenario, question, P::PROPERTIES, start.as_ref().map_or(&[], Start::asking));
+    let mut space = setup.space(protocol, None, P::start_run)?;
+    if let Some(start) = start {
+        space.begin_at(start);
+    }
+    setup.query(space.into(), None)
+}
+
+/// `waiting` says of each client whether a call of it is under way.
+fn setup(
+    scenario: &Scenario,
+    question: &RunQuestion,
+    properties: &'static [&'static str],
+    waiting: &[bool],
+) -> Setup {
+    let RunQuestion { network, budgets, limits, strategy, .. } = *question;
     let nodes = scenario.node_set();
-    let params: P::Params = serde_json::from_value(Value::Object(scenario.params.clone()))
-        .map_err(|error| format!("the parameters: {error}"))?;
-    let start = question.at.map(|at| Start::<P>::of(scenario, at)).transpose()?;
-    let mut ops = Vec::new();
-    for client in (0..nodes.clients).map(NodeId::client) {
-        let mut texts = calls(scenario, client, question);
-        let waits = start.as_ref().and_then(|start| start.asking().get(usize::from(client.number())));
-        if waits == Some(&true) && !texts.is_empty() {
+    let calls_of = |client: u16| {
+        let mut texts = calls(scenario, NodeId::client(client), question);
+        if waiting.get(usize::from(client)) == Some(&true) && !texts.is_empty() {
             // It stands for the call that is under way.
             texts.insert(0, texts[0].clone());
         }
-        let read = |text: &String| text.parse::<P::Op>().map_err(|_| format!("`{text}` is no operation"));
-        ops.push(texts.iter().map(read).collect::<Result<Vec<_>, _>>()?);
+        texts
+    };
+    Setup {
+        base: Scenario { script: Vec::new(), ..scenario.clone() },
+        nodes,
+        network,
+        budgets,
+        calls: (0..nodes.clients).map(calls_of).collect(),
+        watched: question.watched.clone(),
+        properties,
+        idle_waits: false,
+        ticks: None,
+        is_synchronous: false,
+        limits,
+        strategy,
     }
-    let watched = watched.clone();
-    let (ticks, narrowed) = (None, None);
-    let assumptions =
-        Assumptions { nodes, network, budgets, ops, watched, idle_waits: false, ticks, narrowed };
-    let mut base = scenario.clone();
-    base.script.clear();
-    let protocol = P::new(params, nodes)?;
-    let assumed = assumed(question, Query::assumed(&assumptions));
-    let mut space = Space::new(protocol, assumptions).map_err(|error| error.to_string())?;
-    start.into_iter().for_each(|start| space.begin_at(start));
-    Query::of(space, base, assumed, limits, strategy)
 }
 
 /// What is assumed, and what the question adds to it.

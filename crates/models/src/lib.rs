@@ -6,14 +6,16 @@
 
 mod catalogue;
 mod from_run;
+mod model;
 mod narrowed;
 mod own;
 mod query;
 mod settings;
 mod written;
 
-pub use self::catalogue::{Model, all, find};
+pub use self::catalogue::{all, find};
 pub use self::from_run::{Askable, RunQuestion, ask, askable, few};
+pub use self::model::Model;
 pub use self::query::{Exploring, Query};
 pub use self::settings::{FAULTS, Question, Setting, Settings};
 pub use self::written::ask_written;

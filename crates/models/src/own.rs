@@ -1,12 +1,12 @@
 //! Protocols that bring a small system of their own ([`lightcone_sim::explored::Modelled`]): one line each.
 
-use crate::catalogue::Model;
 use crate::from_run::Entry;
+use crate::model::Model;
 
 macro_rules! systems {
     ($($protocol:ty,)*) => {
         /// What `lightcone explore` knows by their names.
-        pub(crate) const MODELS: &[Model] = &[$(Model::of::<$protocol>()),*];
+        pub(crate) const MODELS: &[Model] = &[$(Model::registered::<$protocol>()),*];
         /// What the page can ask about their runs.
         pub(crate) const ENTRIES: &[Entry] = &[$(Entry::of::<$protocol>()),*];
     };

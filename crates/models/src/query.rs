@@ -1,15 +1,14 @@
 //! A question on its way to an answer.
 
-use lightcone_explore::minimal::minimised;
-use lightcone_explore::story::{self, Untold};
+use lightcone_explore::story::Untold;
 use lightcone_explore::{
-    ASKED_FOR, Assumptions, Budgets, Choice, Found, Growing, Intervention, Limits, NEVER_STUCK, Network,
-    Progress, Report, Search, Space, Strategy, Ticks, TooBig, Watched,
+    ASKED_FOR, AnySearch, AnySpace, Assumptions, Budgets, Choice, Found, Growing, Intervention, Limits,
+    NEVER_STUCK, Narrowed, Network, Progress, Report, Space, Strategy, Ticks, TooBig, Watched,
 };
 use lightcone_sim::explored::{Explored, LINEARIZABLE};
 use lightcone_sim::ids::Nodes;
+use lightcone_sim::run::Starter;
 use lightcone_sim::scenario::Scenario;
-use serde_json::Value;
 
 /// A search, its protocol forgotten.
 pub trait Exploring {
@@ -35,27 +34,19 @@ pub trait Exploring {
 }
 
 /// A search, and the scenario whose protocol it goes through.
-struct Held<P: Explored> {
-    search: Search<P>,
+struct Held {
+    search: AnySearch,
     base: Scenario,
-    /// What was found, as it is told.
-    told: Option<Found>,
+    properties: Vec<&'static str>,
 }
 
-impl<P: Explored> Exploring for Held<P> {
+impl Exploring for Held {
     fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
-        let progress = self.search.run(states)?;
-        if self.told.is_none()
-            && let Some(found) = self.search.report().found
-        {
-            self.told = Some(minimised(self.search.space_mut(), &found));
-        }
-        Ok(progress)
+        self.search.run(states)
     }
 
     fn report(&self) -> Report {
-        let report = self.search.report();
-        Report { found: self.told.clone().or(report.found.clone()), ..report }
+        self.search.report()
     }
 
     fn growing(&self) -> Vec<Growing> {
@@ -63,16 +54,15 @@ impl<P: Explored> Exploring for Held<P> {
     }
 
     fn story(&self, found: &Found) -> Vec<String> {
-        let space = self.search.space();
-        lines(&found.path, &|deed| space.words(deed))
+        lines(&found.path, &|step| self.search.words(step))
     }
 
     fn scenario(&self, found: &Found) -> Result<Scenario, Untold> {
-        story::scenario(self.search.space(), &self.base, found)
+        self.search.scenario(&self.base, found)
     }
 
     fn properties(&self) -> Vec<&'static str> {
-        watched_among(P::PROPERTIES, self.search.space().watched())
+        self.properties.clone()
     }
 }
 
@@ -104,55 +94,67 @@ pub struct Query {
     pub assumed: Vec<String>,
 }
 
-impl Query {
-    pub(crate) fn new<P: Explored>(
-        params: P::Params,
-        assumptions: Assumptions<P>,
-        is_synchronous: bool,
-        limits: Limits,
-        strategy: Strategy,
-    ) -> Result<Query, String> {
-        let mut base = Scenario::new(P::NAME, assumptions.nodes.servers);
-        if let Ok(Value::Object(params)) = serde_json::to_value(&params) {
-            base.params = params;
+/// All of a question that needs none of the protocol's types.
+pub(crate) struct Setup {
+    /// The scenario from which a path that was found is played.
+    pub base: Scenario,
+    pub nodes: Nodes,
+    pub network: Network,
+    pub budgets: Budgets,
+    /// The operations of each client.
+    pub calls: Vec<Vec<String>>,
+    pub watched: Watched,
+    /// All properties of the protocol.
+    pub properties: &'static [&'static str],
+    pub idle_waits: bool,
+    pub ticks: Option<Ticks>,
+    pub is_synchronous: bool,
+    pub limits: Limits,
+    pub strategy: Strategy,
+}
+
+impl Setup {
+    /// The states to search. Only this is compiled for each protocol.
+    pub fn space<P: Explored>(
+        &self,
+        protocol: P,
+        narrowed: Option<Narrowed<P>>,
+        starter: Starter<P>,
+    ) -> Result<Space<P>, String> {
+        let mut ops = Vec::new();
+        for calls in &self.calls {
+            let mut parsed = Vec::new();
+            for call in calls {
+                parsed.push(call.parse::<P::Op>().map_err(|why| no_operation(call, &why))?);
+            }
+            ops.push(parsed);
         }
-        let protocol = P::new(params, assumptions.nodes)?;
-        let mut assumed = Query::assumed(&assumptions);
-        let mut space = Space::new(protocol, assumptions).map_err(|error| error.to_string())?;
-        if is_synchronous {
+        let Setup { nodes, network, budgets, idle_waits, ticks, .. } = *self;
+        let watched = self.watched.clone();
+        let assumptions = Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed };
+        Space::with_starter(protocol, assumptions, starter).map_err(|error| error.to_string())
+    }
+
+    /// The search through these states. `narrowed` says which schedules are left out.
+    pub fn query(self, mut space: AnySpace, narrowed: Option<&str>) -> Result<Query, String> {
+        let mut assumed = in_words(&self, narrowed);
+        if self.is_synchronous {
             space.assume_synchrony().map_err(|error| error.to_string())?;
             assumed
                 .push("messages arrive before any timer fires that was set after they were sent".to_owned());
         }
-        Query::of(space, base, assumed, limits, strategy)
-    }
-
-    /// What is assumed, in words.
-    pub(crate) fn assumed<P: Explored>(assumptions: &Assumptions<P>) -> Vec<String> {
-        let &Assumptions { nodes, network, budgets, ticks, narrowed, .. } = assumptions;
-        in_words(nodes, network, budgets, ticks, narrowed.map(|narrowed| narrowed.words))
-    }
-
-    /// A search through a space.
-    pub(crate) fn of<P: Explored>(
-        space: Space<P>,
-        base: Scenario,
-        assumed: Vec<String>,
-        limits: Limits,
-        strategy: Strategy,
-    ) -> Result<Query, String> {
-        let search = Search::with(space, limits, strategy).map_err(|error| error.to_string())?;
-        Ok(Query { search: Box::new(Held { search, base, told: None }), assumed })
+        let search = AnySearch::new(space, self.limits, self.strategy).map_err(|error| error.to_string())?;
+        let properties = watched_among(self.properties, &self.watched);
+        Ok(Query { search: Box::new(Held { search, base: self.base, properties }), assumed })
     }
 }
 
-fn in_words(
-    nodes: Nodes,
-    network: Network,
-    budgets: Budgets,
-    ticks: Option<Ticks>,
-    narrowed: Option<&str>,
-) -> Vec<String> {
+fn no_operation(text: &str, why: &dyn std::fmt::Display) -> String {
+    format!("`{text}` is no operation: {why}")
+}
+
+fn in_words(setup: &Setup, narrowed: Option<&str>) -> Vec<String> {
+    let Setup { nodes, network, budgets, ticks, .. } = *setup;
     let mut assumed = vec![
         format!("{}, {}", counted(nodes.servers, "server"), counted(nodes.clients, "client")),
         format!("the network is {}", network.words()),

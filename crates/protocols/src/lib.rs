@@ -3,7 +3,11 @@
 //! A new protocol is a new module here and one line in `protocols!` below. Where a scenario is to be able to carry its
 //! messages over connections, the line says that, too: `run_NAME + connections: module::Type`.
 
+use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::run::Run;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::validate::BadScenario;
 
 pub mod avoiding_consensus;
 pub mod clocks;
@@ -98,6 +102,15 @@ chunk::protocols! {
     run_lamport_mutex: reference::lamport_mutex::LamportMutex,
     run_chang_roberts: reference::chang_roberts::ChangRoberts,
     run_echo: reference::echo::Echo,
+}
+
+/// A protocol of the list above.
+pub trait Registered: Protocol {
+    /// [`Run::start`] as this crate has compiled it. Other crates call this to save compiling it again.
+    fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario>;
+
+    /// The protocol with the parameters of a scenario, compiled here for the same reason.
+    fn configured(scenario: &Scenario) -> Result<Self, BadScenario>;
 }
 
 /// Every protocol, in the order in which it is offered.

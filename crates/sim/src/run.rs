@@ -15,6 +15,10 @@ use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::BadScenario;
 
+/// [`Run::start`] of one protocol. Each crate that calls that function compiles the protocol's part of the engine; a crate
+/// that is handed this pointer does not.
+pub type Starter<P> = fn(Scenario) -> Result<Run<P>, BadScenario>;
+
 /// One run of a scenario under a protocol.
 pub struct Run<P: Protocol> {
     pub(crate) engine: Engine,

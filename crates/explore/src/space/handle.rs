@@ -1,7 +1,11 @@
 //! The states of a protocol, for those who know its types.
 
+use std::any::Any;
+use std::marker::PhantomData;
+
 use lightcone_sim::explored::{Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::run::{Run, Starter};
 
 use super::{Rules, StateSpace, TooBig};
 use crate::assumptions::{Assumptions, Network, Ticks, Watched};
@@ -9,73 +13,21 @@ use crate::choice::Intervention;
 use crate::start::Start;
 use crate::typed::Typed;
 
+const OWN_MODEL: &str = "a space has the model of its own protocol";
+
 /// A protocol with all that is assumed of its world, and all of its states that have been met.
 pub struct Space<P: Explored> {
-    states: StateSpace<Typed<P>>,
+    any: AnySpace,
+    protocol: PhantomData<fn() -> P>,
 }
 
-impl<P: Explored> Space<P> {
-    /// The states of a protocol, or why they cannot be gone through.
-    pub fn new(protocol: P, assumptions: Assumptions<P>) -> Result<Space<P>, TooBig> {
-        let Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed } = assumptions;
-        let (is_narrowed, traits) = (narrowed.is_some(), Typed::<P>::traits());
-        let rules = Rules { network, budgets, idle_waits, ticks, is_synchronous: false, is_narrowed, traits };
-        let calls = ops.iter().map(Vec::len).collect();
-        let states = StateSpace::without_model(nodes, rules, calls, watched)?;
-        let mut space = Space { states: states.with(Typed::new(protocol, nodes, ops, narrowed)) };
-        space.states_mut().prepare();
-        Ok(space)
-    }
+/// A [`Space`] without its protocol's type. Code that uses it is compiled once for all protocols.
+pub struct AnySpace(pub(crate) Box<StateSpace>);
 
-    /// The same for those who need no types.
-    pub(crate) fn states(&self) -> &StateSpace {
-        &self.states
-    }
-
-    /// The same for those who need no types.
-    pub(crate) fn states_mut(&mut self) -> &mut StateSpace {
-        &mut self.states
-    }
-
-    /// What is watched.
-    pub fn watched(&self) -> &Watched {
-        &self.states.tables.watched
-    }
-
-    /// Who is there.
-    pub fn nodes(&self) -> Nodes {
-        self.states.tables.nodes
-    }
-
-    /// What the network does.
-    pub fn network(&self) -> Network {
-        self.states.rules.network
-    }
-
-    /// How clocks go on.
-    pub fn ticks(&self) -> Option<Ticks> {
-        self.states.rules.ticks
-    }
-
-    /// The protocol.
-    pub fn protocol(&self) -> &P {
-        &self.states.model.protocol
-    }
-
-    /// Begins where a run has come to instead of where all nodes start.
-    pub fn begin_at(&mut self, start: Start<P>) {
-        self.states.model.start = Some(start.here);
-        self.states_mut().begin_at(start.moment);
-    }
-
-    /// Assumes a synchronous network, before a search begins: a message, and all that it sets off, arrives before any timer
-    /// fires that was set after the message was sent.
-    ///
-    /// Time goes on only while no message is under way, and a timer may fire once time has gone on since it was set. How long
-    /// timers are does not matter, so any that has waited once may be the next; clocks show no time. Or a sentence on why
-    /// messages would keep time from going on for ever.
+impl AnySpace {
+    /// See [`Space::assume_synchrony`].
     pub fn assume_synchrony(&mut self) -> Result<(), TooBig> {
-        let rules = &mut self.states_mut().rules;
+        let rules = &mut self.0.rules;
         let refused = |why: &str| Err(TooBig(format!("no synchronous network: {why}")));
         if rules.ticks.is_some() {
             return refused("clocks go on by themselves here (`ticks`)");
@@ -89,17 +41,105 @@ impl<P: Explored> Space<P> {
         rules.is_synchronous = true;
         Ok(())
     }
+}
+
+impl<P: Explored> From<Space<P>> for AnySpace {
+    fn from(space: Space<P>) -> AnySpace {
+        space.any
+    }
+}
+
+impl<P: Explored> Space<P> {
+    /// The states of a protocol, or why they cannot be explored.
+    pub fn new(protocol: P, assumptions: Assumptions<P>) -> Result<Space<P>, TooBig> {
+        Space::with_starter(protocol, assumptions, Run::start)
+    }
+
+    /// The same for a protocol whose runs another crate has compiled.
+    pub fn with_starter(
+        protocol: P,
+        assumptions: Assumptions<P>,
+        starter: Starter<P>,
+    ) -> Result<Space<P>, TooBig> {
+        let Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed } = assumptions;
+        let (is_narrowed, traits) = (narrowed.is_some(), Typed::<P>::traits());
+        let rules = Rules { network, budgets, idle_waits, ticks, is_synchronous: false, is_narrowed, traits };
+        let mut calls = Vec::new();
+        for of_client in &ops {
+            calls.push(of_client.len());
+        }
+        let model = Box::new(Typed::new(protocol, nodes, ops, narrowed, starter));
+        let states = StateSpace::new(model, nodes, rules, calls, watched)?;
+        Ok(Space { any: AnySpace(Box::new(states)), protocol: PhantomData })
+    }
+
+    fn typed(&self) -> &Typed<P> {
+        let model: &dyn Any = &*self.any.0.model;
+        model.downcast_ref().expect(OWN_MODEL)
+    }
+
+    /// The same for those who need no types.
+    pub(crate) fn states(&self) -> &StateSpace {
+        &self.any.0
+    }
+
+    /// The same for those who need no types.
+    pub(crate) fn states_mut(&mut self) -> &mut StateSpace {
+        &mut self.any.0
+    }
+
+    /// What is watched.
+    pub fn watched(&self) -> &Watched {
+        &self.states().tables.watched
+    }
+
+    /// Who is there.
+    pub fn nodes(&self) -> Nodes {
+        self.states().tables.nodes
+    }
+
+    /// What the network does.
+    pub fn network(&self) -> Network {
+        self.states().rules.network
+    }
+
+    /// How clocks go on.
+    pub fn ticks(&self) -> Option<Ticks> {
+        self.states().rules.ticks
+    }
+
+    /// The protocol.
+    pub fn protocol(&self) -> &P {
+        &self.typed().protocol
+    }
+
+    /// Begins where a run has come to instead of where all nodes start.
+    pub fn begin_at(&mut self, start: Start<P>) {
+        let model: &mut dyn Any = &mut *self.any.0.model;
+        model.downcast_mut::<Typed<P>>().expect(OWN_MODEL).start = Some(start.here);
+        self.states_mut().begin_at(start.moment);
+    }
+
+    /// Assumes a synchronous network, before a search begins: a message, and all that it sets off, arrives before any timer
+    /// fires that was set after the message was sent.
+    ///
+    /// Time goes on only while no message is under way, and a timer may fire once time has gone on since it was set. How long
+    /// timers are does not matter, so any that has waited once may be the next; clocks show no time. Or a sentence on why
+    /// messages would keep time from going on for ever.
+    pub fn assume_synchrony(&mut self) -> Result<(), TooBig> {
+        self.any.assume_synchrony()
+    }
 
     /// A state, to be looked at.
     pub fn world(&self, state: &[u32]) -> World<'_, P> {
         let states = self.states();
-        self.states.model.world(states.locals(state), states.milestones(state))
+        self.typed().world(states.locals(state), states.milestones(state))
     }
 
     /// The message that arrives: from whom, to whom, and what it says.
     pub fn letter(&self, deed: Intervention) -> Option<(NodeId, NodeId, &P::Msg)> {
         let Intervention::Deliver(message) = deed else { return None };
-        let letter = self.states.model.letter(message);
+        let letter = self.typed().letter(message);
         Some((letter.from, letter.to, &letter.msg))
     }
 

@@ -20,7 +20,7 @@ use lightcone_sim::explored::{Broken, Milestone};
 use lightcone_sim::ids::{NodeId, Nodes};
 
 pub(crate) use self::batch::Batch;
-pub use self::handle::Space;
+pub use self::handle::{AnySpace, Space};
 use self::history::{Explanations, History};
 use self::symmetry::Symmetry;
 use crate::assumptions::{ASKED_FOR, Budgets, Kind, Network, Ticks, Watched};
@@ -85,7 +85,7 @@ impl Rules {
 
 /// All states of a protocol that have been met, and all that has been worked out about it. Compiled once for all protocols: what
 /// knows their types is the model.
-pub(crate) struct StateSpace<M: ?Sized = dyn Model> {
+pub(crate) struct StateSpace {
     pub tables: Tables,
     pub rules: Rules,
     /// Whether steps can be told as what they change.
@@ -106,7 +106,7 @@ pub(crate) struct StateSpace<M: ?Sized = dyn Model> {
     symmetry: Option<Symmetry>,
     /// Room for states that are being changed.
     spare: Vec<Vec<u32>>,
-    pub model: M,
+    pub model: Box<dyn Model>,
 }
 
 /// Bits that one kind of budget takes in a word.
@@ -115,16 +115,17 @@ const BITS: u32 = 4;
 /// No clock goes on more often.
 const MOST_TICKS: u8 = 100;
 
-impl StateSpace<()> {
-    /// The states of a protocol that is still to be given, or why they cannot be gone through.
-    pub fn without_model(
+impl StateSpace {
+    /// The states of a protocol, or why they cannot be explored.
+    pub fn new(
+        model: Box<dyn Model>,
         nodes: Nodes,
         rules: Rules,
         calls: Vec<usize>,
         watched: Watched,
-    ) -> Result<StateSpace<()>, TooBig> {
+    ) -> Result<StateSpace, TooBig> {
         rules.check(nodes, &calls)?;
-        Ok(StateSpace {
+        let mut space = StateSpace {
             tables: Tables::new(nodes, rules.network, calls, watched),
             rules,
             changes_simply: false,
@@ -138,38 +139,14 @@ impl StateSpace<()> {
             start: None,
             symmetry: None,
             spare: Vec::new(),
-            model: (),
-        })
-    }
-
-    /// The same with the protocol.
-    pub fn with<M: Model>(self, model: M) -> StateSpace<M> {
-        let StateSpace {
-            tables, rules, changes_simply, is_endless, arrives_memo, histories, history, ..
-        } = self;
-        let StateSpace { history_memo, orders, orders_memo, start, symmetry, spare, .. } = self;
-        StateSpace {
-            tables,
-            rules,
-            changes_simply,
-            is_endless,
-            arrives_memo,
-            histories,
-            history,
-            history_memo,
-            orders,
-            orders_memo,
-            start,
-            symmetry,
-            spare,
             model,
-        }
+        };
+        space.prepare();
+        Ok(space)
     }
-}
 
-impl StateSpace {
     /// Makes ready what every state needs.
-    pub fn prepare(&mut self) {
+    fn prepare(&mut self) {
         for place in 0..self.len() {
             let sees =
                 self.rules.network == Network::Shared || self.model.sees_at_once(self.tables.nodes.at(place));

@@ -139,11 +139,29 @@ macro_rules! entry {
     }};
 }
 
+/// Implements [`crate::Registered`].
+macro_rules! registered {
+    ($($protocol:ty),*) => {$(
+        impl Registered for $protocol {
+            #[inline(never)]
+            fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario> {
+                Run::start(scenario)
+            }
+
+            #[inline(never)]
+            fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
+                lightcone_sim::validate::protocol(scenario)
+            }
+        }
+    )*};
+}
+
 /// Registers the protocols: first the one that is never in a chunk, with the name of the chunk of the same over connections,
 /// then each with the name of its chunk, which is `run_` and the protocol's name. One that can be had over connections as
 /// well says so (`+ connections`), and has both in its chunk.
 macro_rules! protocols {
     ($link:ident: $first:ty, $($chunk:ident $(+ $connections:ident)?: $protocol:ty,)*) => {
+        chunk::registered!($first $(, $protocol)*);
         #[cfg(not(any(feature = "split", test)))]
         const ALL: &[ProtocolEntry] = &[
             chunk::entry!(ProtocolEntry::of::<$first>(), connections $first),
@@ -234,4 +252,4 @@ macro_rules! protocols {
 
 #[cfg(any(feature = "split", not(test)))]
 pub(crate) use entry;
-pub(crate) use protocols;
+pub(crate) use {protocols, registered};

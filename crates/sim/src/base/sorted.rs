@@ -1,6 +1,6 @@
 //! Sorting, and maps and sets that are sorted vectors.
 //!
-//! The standard library's sorts and trees are compiled anew for every type, some kB each, and the page must be small.
+//! The standard library's sorts and trees are compiled anew for every type, and every protocol has types of its own.
 //! What stands here is small for each type: one sort works on places, whatever stands there, and a map is a vector. An
 //! insertion at the end of a map costs little; one in the midst moves all that is behind it, so what grows large out of
 //! order is better collected and sorted once.
@@ -31,34 +31,32 @@ pub fn sort_by<T>(items: &mut [T], less: impl Fn(&T, &T) -> bool) {
     settle(places, &mut |one, other| items.swap(one, other));
 }
 
-/// The places of so many things in their order. It merges the runs that there are, so that what is nearly in order costs
-/// little.
+/// The places of so many things in their order. The library's sort is compiled here, once.
 fn order(count: usize, less: &dyn Fn(usize, usize) -> bool) -> Vec<usize> {
     let mut places: Vec<usize> = (0..count).collect();
-    // Where runs begin, and behind the last of them the end.
-    let mut bounds: Vec<usize> = (0..count).filter(|&place| place == 0 || less(place, place - 1)).collect();
-    bounds.push(count);
-    let mut merged = Vec::new();
-    while bounds.len() > 2 {
-        merged.clear();
-        for pair in bounds.windows(3).step_by(2) {
-            let (mut one, mut other) = (pair[0], pair[1]);
-            while one < pair[1] && other < pair[2] {
-                let takes = if less(places[other], places[one]) { &mut other } else { &mut one };
-                merged.push(places[*takes]);
-                *takes += 1;
-            }
-            merged.extend_from_slice(&places[one..pair[1]]);
-            merged.extend_from_slice(&places[other..pair[2]]);
-        }
-        // A run that has no partner stays as it is.
-        let rest = merged.len();
-        merged.extend_from_slice(&places[rest..]);
-        std::mem::swap(&mut places, &mut merged);
-        bounds = bounds.into_iter().step_by(2).filter(|&bound| bound < count).collect();
-        bounds.push(count);
-    }
     places
+        .sort_by(|&one, &other| if less(one, other) { Ordering::Less } else { less(other, one).cmp(&false) });
+    places
+}
+
+/// The same with repeats at the end, and how many places come before those. Of equal things, the last is no repeat.
+fn order_unique(count: usize, less: &dyn Fn(usize, usize) -> bool) -> (Vec<usize>, usize) {
+    let mut places = order(count, less);
+    let mut unique = 0;
+    for next in 0..count {
+        if next + 1 == count || less(places[next], places[next + 1]) {
+            places.swap(unique, next);
+            unique += 1;
+        }
+    }
+    (places, unique)
+}
+
+/// Sorts, and keeps only the last of equal items.
+fn sort_unique<T>(items: &mut Vec<T>, less: fn(&T, &T) -> bool) {
+    let (places, unique) = order_unique(items.len(), &|one, other| less(&items[one], &items[other]));
+    settle(places, &mut |one, other| items.swap(one, other));
+    items.truncate(unique);
 }
 
 /// Moves what stands at these places to the front, in their order.
@@ -275,15 +273,10 @@ impl<'a, K, V> IntoIterator for &'a Map<K, V> {
 impl<K: Ord, V> Extend<(K, V)> for Map<K, V> {
     /// Takes many at once: all is sorted once. Of two with the same key the later counts.
     fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, items: I) {
-        self.items.extend(items);
-        sort_by(&mut self.items, |one, other| one.0 < other.0);
-        self.items.dedup_by(|later, earlier| {
-            let same = later.0 == earlier.0;
-            if same {
-                std::mem::swap(later, earlier);
-            }
-            same
-        });
+        for item in items {
+            self.items.push(item);
+        }
+        sort_unique(&mut self.items, |one, other| one.0 < other.0);
     }
 }
 
@@ -425,10 +418,12 @@ impl<T: Ord> Extend<T> for Set<T> {
 impl<T: Ord> FromIterator<T> for Set<T> {
     /// Sorts once.
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Set<T> {
-        let mut items: Vec<T> = items.into_iter().collect();
-        sort(&mut items);
-        items.dedup();
-        Set { items }
+        let mut set = Set::new();
+        for item in items {
+            set.items.push(item);
+        }
+        sort_unique(&mut set.items, T::lt);
+        set
     }
 }
 

@@ -39,16 +39,19 @@ pub(crate) struct Memory<P: Protocol> {
 
 // Derived, this would ask `P: Clone`, which nothing needs.
 impl<P: Protocol> Clone for Memory<P> {
+    #[inline(never)]
     fn clone(&self) -> Self {
         Memory { state: self.state.clone(), stable: self.stable.clone(), unfinished: self.unfinished.clone() }
     }
 }
 
 impl<P: Protocol> Memory<P> {
+    #[inline(never)]
     fn before_start(protocol: &P, node: NodeId) -> Memory<P> {
         Memory { state: None, stable: protocol.disk(node), unfinished: None }
     }
 
+    #[inline(never)]
     fn lose(&mut self, with_disk: bool) {
         self.state = None;
         if let Some(unfinished) = self.unfinished.take() {
@@ -150,6 +153,7 @@ struct Kept<P: Protocol> {
     monitors: Vec<Box<dyn Monitor<P>>>,
 }
 
+#[inline(never)]
 fn copied<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Box<dyn Monitor<P>>> {
     let mut copies = Vec::with_capacity(monitors.len());
     for monitor in monitors {
@@ -159,6 +163,7 @@ fn copied<P: Protocol>(monitors: &[Box<dyn Monitor<P>>]) -> Vec<Box<dyn Monitor<
 }
 
 /// The first of these, with room for as many more. (A plain loop compiles to a tenth of what the library's copying does.)
+#[inline(never)]
 fn beginning<T: Clone>(all: &[T], count: usize) -> Vec<T> {
     let mut beginning = Vec::with_capacity(all.len());
     for item in &all[..count] {
@@ -197,6 +202,7 @@ impl<P: Protocol> Adapter<P> {
     }
 
     /// A form of a node's message becomes this.
+    #[inline(never)]
     fn make(&mut self, index: usize, form: Form, says: P::Msg) {
         let line = &mut self.lines[index];
         line.forms.add(form, line.forged.len());
@@ -222,12 +228,12 @@ fn event<P: Protocol>(lines: &[Line<P>], index: usize, input: Input) -> Option<E
 /// Runs one handler. `effects` receives what happened, in order. Live and derived again, it is this very code.
 #[inline(never)]
 fn handle<P: Protocol>(
-    protocol: &P,
+    handler: &Handler<'_, P>,
     memory: &mut Memory<P>,
     around: &Around,
-    event: Option<Event<'_, P>>,
     effects: &mut Vec<EffectOf<P>>,
 ) {
+    let (protocol, event) = (handler.protocol, event(handler.lines, handler.index, handler.input));
     let mut ctx = Ctx { own: around.own(), stable: &mut memory.stable, effects, lost: None, disks: None };
     match (&mut memory.state, event) {
         (Some(state), Some(event)) => protocol.on(state, event, &mut ctx),
@@ -238,34 +244,50 @@ fn handle<P: Protocol>(
     }
 }
 
-/// Lets a node take a step, as far as to the next write to a slow disk. Whether there is one: the rest is to follow.
+/// A handler with its input.
+struct Handler<'a, P: Protocol> {
+    protocol: &'a P,
+    lines: &'a [Line<P>],
+    /// The node's place.
+    index: usize,
+    input: Input,
+}
+
+/// Lets a node take a step, up to the next write to a slow disk. Returns whether it waits for such a write.
 fn step<P: Protocol>(
-    (protocol, lines, index): (&P, &[Line<P>], usize),
+    handler: &Handler<'_, P>,
     memory: &mut Memory<P>,
-    (around, input): (&Around, Input),
+    around: &Around,
     effects: &mut Vec<EffectOf<P>>,
 ) -> bool {
-    if !around.is_disk_slow && memory.unfinished.is_none() {
-        handle(protocol, memory, around, event(lines, index, input), effects);
-        return false;
+    if around.is_disk_slow || memory.unfinished.is_some() {
+        return step_to_write(handler, memory, around, effects);
     }
-    // The handler runs as a whole, from where the step began. So the first time tells where it writes, and the second
-    // time leaves the disk as it is before that write.
+    handle(handler, memory, around, effects);
+    false
+}
+
+/// A handler cannot stop in its middle, so it runs twice from where the step began. The first run finds the next write, and
+/// the second leaves the disk as it is before that write.
+#[cold]
+fn step_to_write<P: Protocol>(
+    handler: &Handler<'_, P>,
+    memory: &mut Memory<P>,
+    around: &Around,
+    effects: &mut Vec<EffectOf<P>>,
+) -> bool {
     let done = memory.unfinished.take().map(|unfinished| unfinished.1);
-    let begun = memory.clone();
-    let run = |memory: &mut Memory<P>, effects: &mut Vec<EffectOf<P>>, crash| {
-        effects.clear();
-        memory.clone_from(&begun);
-        handle(protocol, memory, &Around { crash, ..*around }, event(lines, index, input), effects);
-    };
-    run(memory, effects, None);
+    let mut changed = memory.clone();
+    handle(handler, &mut changed, &Around { crash: None, ..*around }, effects);
     let mut kinds = Vec::with_capacity(effects.len());
     for effect in &*effects {
         kinds.push(EffectKind::of(effect));
     }
     let part = Part::of(&kinds, done, around);
     if let Some(after) = part.stops_after {
-        run(memory, effects, Some((after, EntryId::CHANCE)));
+        effects.clear();
+        changed = memory.clone();
+        handle(handler, &mut changed, &Around { crash: Some((after, EntryId::CHANCE)), ..*around }, effects);
     }
     effects.truncate(part.to);
     let count = effects.len().saturating_sub(part.from);
@@ -273,9 +295,9 @@ fn step<P: Protocol>(
         effects.swap(place, part.from + place);
     }
     effects.truncate(count);
-    if let Some(write) = part.waits_for {
-        let disk = std::mem::replace(memory, begun).stable;
-        memory.unfinished = Some(Box::new((disk, write)));
+    match part.waits_for {
+        Some(write) => memory.unfinished = Some(Box::new((changed.stable, write))),
+        None => *memory = changed,
     }
     part.waits_for.is_some()
 }
@@ -286,8 +308,8 @@ impl<P: Protocol> Machine for Adapter<P> {
     }
 
     fn activate(&mut self, index: usize, node: &mut Node, around: &Around, input: Input, done: &mut Done) {
-        let node_of = (&self.protocol, &self.lines[..], index);
-        done.writes = step(node_of, &mut self.nodes[index], (around, input), &mut self.effects);
+        let handler = Handler { protocol: &self.protocol, lines: &self.lines, index, input };
+        done.writes = step(&handler, &mut self.nodes[index], around, &mut self.effects);
         let line = &mut self.lines[index];
         for effect in &mut self.effects {
             match std::mem::replace(effect, Effect::Persist) {
@@ -398,7 +420,8 @@ impl<P: Protocol> Machine for Adapter<P> {
     fn repeat(&self, past: &mut dyn Any, index: usize, node: &mut Node, around: &Around, input: Input) {
         let Some(Past { memory, effects }) = past.downcast_mut::<Past<P>>() else { return };
         effects.clear();
-        step((&self.protocol, &self.lines, index), memory, (around, input), effects);
+        let handler = Handler { protocol: &self.protocol, lines: &self.lines, index, input };
+        step(&handler, memory, around, effects);
         for effect in &*effects {
             match effect {
                 Effect::SetTimer { timer, .. } => {

@@ -1,6 +1,7 @@
-//! All that shapes the future at the moment which a run has reached: for whoever goes through every schedule from there.
+//! The state of the whole system at the moment that a run has reached. The explorer can start from there.
 
-use crate::ids::NodeId;
+use crate::engine::Engine;
+use crate::ids::{MsgId, NodeId};
 use crate::order::Key;
 use crate::protocol::Protocol;
 use crate::run::Run;
@@ -24,20 +25,38 @@ impl<P: Protocol> Run<P> {
     pub fn local(&self, node: NodeId) -> Option<Local<P>> {
         let index = self.trace().nodes().index(node)?;
         let (memory, line) = (&self.typed().nodes[index], &self.typed().lines[index]);
-        let set = self.engine.nodes[index].node.timers.iter();
         let mut local = Local::new(self.protocol(), node);
         local.state = memory.state.clone();
         local.stable = memory.stable.clone();
-        local.timers = set.map(|&seq| line.timers[seq as usize - 1].clone()).collect();
+        for &seq in &self.engine.nodes[index].node.timers {
+            local.timers.push(line.timers[seq as usize - 1].clone());
+        }
         Some(local)
     }
 
-    /// All that shapes the future at the moment that the run has reached, or in a sentence what there is that knows no
-    /// schedules without time.
+    /// The state of the whole at the moment that the run has reached, or why the explorer cannot start from it.
     pub fn here(&self) -> Result<Here<P>, String> {
-        let (trace, nodes) = (self.trace(), self.trace().nodes());
-        let now = Key::end_of(trace.reached());
-        for (live, node) in self.engine.nodes.iter().zip(nodes.iter()) {
+        self.engine.check_idle()?;
+        let (cut_off, asking) = (self.engine.cut_off()?, self.engine.waiting_clients());
+        let mut here = Here { nodes: Vec::new(), under_way: Vec::new(), cut_off, asking };
+        for node in self.trace().nodes().iter() {
+            if let Some(local) = self.local(node) {
+                here.nodes.push(local);
+            }
+        }
+        for (id, to) in self.engine.deliverable() {
+            if let Some(msg) = self.payload(id) {
+                here.under_way.push((id.node, to, msg.clone()));
+            }
+        }
+        Ok(here)
+    }
+}
+
+impl Engine {
+    /// Schedules have no time, so no node may be paused or busy.
+    fn check_idle(&self) -> Result<(), String> {
+        for (live, node) in self.nodes.iter().zip(self.trace.nodes().iter()) {
             if live.node.is_paused {
                 return Err(format!("{node} is paused at this moment"));
             }
@@ -45,23 +64,26 @@ impl<P: Protocol> Run<P> {
                 return Err(format!("{node} is busy at this moment, and messages wait for it"));
             }
         }
-        let mut under_way = Vec::new();
-        for pending in self.pending(now) {
-            if let PendingWhat::Message { id, to } = pending.what
-                && let (Some(record), Some(msg)) = (trace.message(id), self.payload(id))
-                && !pending.doomed
-            {
-                under_way.push((record.sent, id, (id.node, to, msg.clone())));
-            }
-        }
-        under_way.sort_by_key(|&(sent, id, _)| (sent, id));
-        let asking = trace.lanes.iter().skip(usize::from(nodes.servers));
-        Ok(Here {
-            nodes: nodes.iter().filter_map(|node| self.local(node)).collect(),
-            under_way: under_way.into_iter().map(|(_, _, message)| message).collect(),
-            cut_off: self.cut_off()?,
-            asking: asking.map(|lane| lane.ops.last().is_some_and(|op| op.returned.is_none())).collect(),
-        })
+        Ok(())
+    }
+
+    /// The messages that may yet arrive and their receivers, in the order of sending.
+    fn deliverable(&self) -> Vec<(MsgId, NodeId)> {
+        let pending = self.pending(Key::end_of(self.trace.reached())).into_iter();
+        let mut messages: Vec<_> = pending
+            .filter_map(|pending| match pending.what {
+                PendingWhat::Message { id, to } if !pending.doomed => Some((id, to)),
+                _ => None,
+            })
+            .collect();
+        messages.sort_by_key(|&(id, _)| (self.trace.message(id).map(|record| record.sent), id));
+        messages
+    }
+
+    /// Of each client, whether it waits for an answer.
+    fn waiting_clients(&self) -> Vec<bool> {
+        let clients = self.trace.lanes.iter().skip(usize::from(self.trace.nodes().servers));
+        clients.map(|lane| lane.ops.last().is_some_and(|op| op.returned.is_none())).collect()
     }
 
     /// The servers on one side of the cut, if there is one; the other side is that of the clients, or of the last server.

@@ -4,11 +4,12 @@
 //! A run shows no more than states and disks: what a property says of timers and clocks ([`Local::timers`], [`Local::clock`])
 //! is not seen here.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use super::explored::{Broken, Explored, Milestone, World};
 use super::single_step::Local;
-use crate::ids::{EventId, NodeId};
+use crate::ids::{EventId, NodeId, Nodes};
 use crate::monitor::{Monitor, Report, Seen};
 use crate::sorted::{Map, Set};
 
@@ -17,41 +18,111 @@ use crate::sorted::{Map, Set};
 /// What two milestones contradict is reported once. What a state breaks is reported when it breaks, and not again before it has
 /// held in between.
 pub fn monitors<P: Explored>() -> Vec<Box<dyn Monitor<P>>> {
-    P::PROPERTIES.iter().map(|property| Box::new(Watch::<P>::new(property)) as Box<dyn Monitor<P>>).collect()
+    let mut monitors: Vec<Box<dyn Monitor<P>>> = Vec::new();
+    for property in P::PROPERTIES {
+        monitors.push(Box::new(Watch::new(property, P::LOOKS_AT_ALL, P::LOOKS_BETWEEN)));
+    }
+    monitors
+}
+
+/// A [`Local`] without its type, so that [`Watch`] is compiled once for all protocols.
+type AnyLocal = Arc<dyn Any + Send + Sync>;
+
+/// A [`World`] without its types.
+struct AnyWorld<'a> {
+    nodes: Vec<(NodeId, &'a AnyLocal)>,
+    milestones: Vec<&'a Milestone>,
+}
+
+impl<'a> AnyWorld<'a> {
+    fn typed<P: Explored>(self, protocol: &'a P) -> World<'a, P> {
+        let mut nodes = Vec::with_capacity(self.nodes.len());
+        for &(node, local) in &self.nodes {
+            if let Some(local) = local.downcast_ref() {
+                nodes.push((node, local));
+            }
+        }
+        World { protocol, nodes, milestones: self.milestones }
+    }
+}
+
+/// A protocol's checks of whole states.
+trait Properties {
+    fn check_state(&self, property: &str, world: AnyWorld<'_>) -> Result<(), Broken>;
+    fn check_step(&self, before: AnyWorld<'_>, after: AnyWorld<'_>) -> Result<(), Broken>;
+}
+
+impl<P: Explored> Properties for P {
+    fn check_state(&self, property: &str, world: AnyWorld<'_>) -> Result<(), Broken> {
+        self.holds(property, &world.typed(self))
+    }
+
+    fn check_step(&self, before: AnyWorld<'_>, after: AnyWorld<'_>) -> Result<(), Broken> {
+        self.between(&before.typed(self), &after.typed(self))
+    }
 }
 
 /// Watches one property.
-struct Watch<P: Explored> {
+#[derive(Clone)]
+struct Watch {
     property: &'static str,
+    checks_states: bool,
+    checks_steps: bool,
     /// Every node as it was last seen, servers first, and the event since which it has been so.
-    nodes: Vec<(Arc<Local<P>>, Option<EventId>)>,
+    nodes: Vec<(AnyLocal, Option<EventId>)>,
     milestones: Milestones,
     is_broken: bool,
 }
 
-impl<P: Explored> Clone for Watch<P> {
-    fn clone(&self) -> Watch<P> {
-        let Watch { property, nodes, milestones, is_broken } = self;
-        Watch { property, nodes: nodes.clone(), milestones: milestones.clone(), is_broken: *is_broken }
+impl<P: Explored> Monitor<P> for Watch {
+    fn name(&self) -> &'static str {
+        self.property
+    }
+
+    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
+        let (protocol, node) = (seen.protocol, seen.event.node);
+        if self.nodes.is_empty() {
+            for node in report.nodes().iter() {
+                self.nodes.push((Arc::new(Local::new(protocol, node)), None));
+            }
+        }
+        let Some(place) = report.nodes().index(node) else { return };
+        let Some(known) = self.nodes[place].0.downcast_ref::<Local<P>>() else { return };
+        if known.state.as_ref() != seen.state || known.stable != *seen.stable {
+            let local = Arc::new(Local::observed(seen.state.cloned(), seen.stable.clone()));
+            let milestones = protocol.milestones(node, &local);
+            self.update(protocol, place, local, milestones, report);
+        }
     }
 }
 
-impl<P: Explored> Watch<P> {
-    fn new(property: &'static str) -> Watch<P> {
-        Watch { property, nodes: Vec::new(), milestones: Milestones::default(), is_broken: false }
+impl Watch {
+    fn new(property: &'static str, checks_states: bool, checks_steps: bool) -> Watch {
+        Watch {
+            property,
+            checks_states,
+            checks_steps,
+            nodes: Vec::new(),
+            milestones: Milestones::default(),
+            is_broken: false,
+        }
     }
 
     /// The whole, without some nodes.
-    fn world<'a>(&'a self, protocol: &'a P, names: &[NodeId], without: &[usize]) -> World<'a, P> {
-        let nodes = names.iter().zip(&self.nodes).enumerate();
-        let nodes = nodes.filter(|(place, _)| !without.contains(place));
-        let nodes = nodes.map(|(_, (name, (local, _)))| (*name, &**local)).collect();
-        World { protocol, nodes, milestones: self.milestones.reached.keys().collect() }
+    fn world(&self, names: Nodes, without: &[usize]) -> AnyWorld<'_> {
+        let nodes = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
+        let nodes = nodes.map(|(place, (local, _))| (names.at(place), local)).collect();
+        AnyWorld { nodes, milestones: self.milestones.reached.keys().collect() }
     }
 
-    /// What the whole breaks, and since which events the nodes that it takes for that have been as they are.
-    fn broken(&self, protocol: &P, names: &[NodeId], changed: usize) -> Option<(Broken, Vec<EventId>)> {
-        let holds = |without: &[usize]| protocol.holds(self.property, &self.world(protocol, names, without));
+    /// The violation in this state, if any, and the last change of each node that it involves.
+    fn broken(
+        &self,
+        protocol: &dyn Properties,
+        names: Nodes,
+        changed: usize,
+    ) -> Option<(Broken, Vec<EventId>)> {
+        let holds = |without: &[usize]| protocol.check_state(self.property, self.world(names, without));
         let mut broken = holds(&[]).err()?;
         let mut without = Vec::new();
         for place in (0..names.len()).rev().filter(|&place| place != changed) {
@@ -66,42 +137,28 @@ impl<P: Explored> Watch<P> {
         let needed = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
         Some((broken, needed.filter_map(|(_, (_, since))| *since).collect()))
     }
-}
 
-impl<P: Explored> Monitor<P> for Watch<P> {
-    fn name(&self) -> &'static str {
-        self.property
-    }
-
-    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
-        let (protocol, event) = (seen.protocol, seen.event);
-        if self.nodes.is_empty() {
-            let fresh = |node| (Arc::new(Local::new(protocol, node)), None);
-            self.nodes = report.nodes().iter().map(fresh).collect();
-        }
-        let Some(place) = report.nodes().index(event.node) else { return };
-        let known = &self.nodes[place].0;
-        if known.state.as_ref() == seen.state && known.stable == *seen.stable {
-            return;
-        }
-        let names: Vec<NodeId> = report.nodes().iter().collect();
-        let local = Arc::new(Local::observed(seen.state.cloned(), seen.stable.clone()));
-        let reached = protocol.milestones(event.node, &local);
-        let reached: Vec<Milestone> = reached
-            .into_iter()
-            .filter(|milestone| !self.milestones.reached.contains_key(milestone))
-            .collect();
-        let before = P::LOOKS_BETWEEN.then(|| self.clone());
+    /// Takes the changed state of the node at `place` with its milestones, and reports what that violates.
+    fn update(
+        &mut self,
+        protocol: &dyn Properties,
+        place: usize,
+        local: AnyLocal,
+        mut reached: Vec<Milestone>,
+        report: &mut Report<'_>,
+    ) {
+        let (names, event) = (report.nodes(), report.event);
+        reached.retain(|milestone| !self.milestones.reached.contains_key(milestone));
+        let before = self.checks_steps.then(|| self.clone());
         self.nodes[place] = (local, Some(event));
         for milestone in reached {
             if let Some((text, other)) = self.milestones.add(self.property, milestone, event) {
                 report.violated(text, [other]);
             }
         }
-        let mut found = if P::LOOKS_AT_ALL { self.broken(protocol, &names, place) } else { None };
+        let mut found = if self.checks_states { self.broken(protocol, names, place) } else { None };
         if let Some(before) = before.filter(|_| found.is_none()) {
-            let step =
-                protocol.between(&before.world(protocol, &names, &[]), &self.world(protocol, &names, &[]));
+            let step = protocol.check_step(before.world(names, &[]), self.world(names, &[]));
             let broken = step.err().filter(|broken| broken.property == self.property);
             found = broken.map(|broken| (broken, Vec::new()));
         }

@@ -108,8 +108,11 @@ impl<P: Protocol> Local<P> {
         }
         self.clock = self.clock + self.ticks.unwrap_or_default();
         // How long a timer has been due is nothing that shapes the future.
-        let now = self.clock;
-        self.due.iter_mut().filter(|due| **due <= now).for_each(|due| *due = Ns::ZERO);
+        for due in &mut self.due {
+            if *due <= self.clock {
+                *due = Ns::ZERO;
+            }
+        }
     }
 
     /// Whether a timer that is set may fire: its shortest span has passed on the node's own clock, in whole units.
@@ -118,8 +121,11 @@ impl<P: Protocol> Local<P> {
     }
 
     fn due_of(&self, timer: &P::Timer) -> Ns {
-        let place = self.timers.iter().position(|set| set == timer);
-        place.and_then(|place| self.due.get(place).copied()).unwrap_or_default()
+        due_at(&self.due, self.place_of(timer))
+    }
+
+    fn place_of(&self, timer: &P::Timer) -> Option<usize> {
+        self.timers.iter().position(|set| set == timer)
     }
 
     fn set(&mut self, timer: &P::Timer, after: Ns) {
@@ -134,7 +140,7 @@ impl<P: Protocol> Local<P> {
     }
 
     fn unset(&mut self, timer: &P::Timer) {
-        if let Some(place) = self.timers.iter().position(|set| set == timer) {
+        if let Some(place) = self.place_of(timer) {
             self.timers.remove(place);
             if place < self.due.len() {
                 self.due.remove(place);
@@ -148,6 +154,10 @@ impl<P: Protocol> Local<P> {
         self.timers.clear();
         self.due.clear();
     }
+}
+
+fn due_at(due: &[Ns], place: Option<usize>) -> Ns {
+    place.and_then(|place| due.get(place).copied()).unwrap_or_default()
 }
 
 // Derived, these would ask the same of `P`.
@@ -172,7 +182,7 @@ impl<P: Protocol> PartialEq for Local<P> {
             && self
                 .timers
                 .iter()
-                .all(|timer| other.timers.contains(timer) && self.due_of(timer) == other.due_of(timer))
+                .all(|timer| other.place_of(timer).is_some() && self.due_of(timer) == other.due_of(timer))
             && self.state == other.state
             && self.stable == other.stable
     }
@@ -200,15 +210,16 @@ impl<P: Protocol> Hash for Local<P> {
         self.state.hash(to);
         self.stable.hash(to);
         self.clock.hash(to);
-        let of = |timer: &P::Timer| {
+        let mut timers = 0_u64;
+        for timer in &self.timers {
             let mut sum = Sum(0xcbf2_9ce4_8422_2325);
             timer.hash(&mut sum);
             if self.ticks.is_some() || self.is_synchronous {
                 self.due_of(timer).hash(&mut sum);
             }
-            sum.0
-        };
-        self.timers.iter().fold(0_u64, |sum, timer| sum.wrapping_add(of(timer))).hash(to);
+            timers = timers.wrapping_add(sum.0);
+        }
+        timers.hash(to);
     }
 }
 

@@ -245,6 +245,15 @@ impl Own<'_> {
         Own { answers: self.answers.as_deref_mut(), crash_after: None, done: 0, ..*self }
     }
 
+    fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.nodes.servers).map(NodeId::server)
+    }
+
+    fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        let me = self.me;
+        self.servers().filter(move |&node| node != me)
+    }
+
     /// Whether the next effect still happens, or falls behind the crash.
     fn next_happens(&mut self) -> bool {
         let happens = self.crash_after.is_none_or(|k| self.done < k);
@@ -276,6 +285,7 @@ impl Own<'_> {
     }
 }
 
+// Effects are never inlined: protocols have thousands of calls, and each would be optimised by itself.
 impl<P: Protocol> Ctx<'_, P> {
     /// This node.
     pub fn me(&self) -> NodeId {
@@ -289,13 +299,12 @@ impl<P: Protocol> Ctx<'_, P> {
 
     /// All servers, this one included if it is one.
     pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        (0..self.own.nodes.servers).map(NodeId::server)
+        self.own.servers()
     }
 
     /// All servers but this one.
     pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        let me = self.own.me;
-        self.servers().filter(move |&node| node != me)
+        self.own.peers()
     }
 
     /// The local wall clock, with its offset, steps, slews and drift.
@@ -350,6 +359,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Sends a message. It may be lost, late, twice, or overtaken.
+    #[inline(never)]
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
         if self.own.next_happens() {
             self.effects.push(Effect::Send { to, msg });
@@ -358,6 +368,7 @@ impl<P: Protocol> Ctx<'_, P> {
 
     /// Sets a timer to fire after a span of local time drawn evenly from `[min, max]`, at least a nanosecond.
     /// A timer of the same value that is already set is replaced.
+    #[inline(never)]
     pub fn set_timer(&mut self, timer: P::Timer, min: Ns, max: Ns) {
         let after = self.own.span(min, max);
         if self.own.next_happens() {
@@ -366,6 +377,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Cancels the timer of this value, if it is set.
+    #[inline(never)]
     pub fn cancel(&mut self, timer: P::Timer) {
         if self.own.next_happens() {
             self.effects.push(Effect::Cancel(timer));
@@ -383,6 +395,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Completes a client's operation (clients only).
+    #[inline(never)]
     pub fn reply(&mut self, op: OpId, ret: P::Ret) {
         if self.own.next_happens() {
             self.effects.push(Effect::Reply { op, ret });
@@ -392,8 +405,14 @@ impl<P: Protocol> Ctx<'_, P> {
     /// Says why, in a teacher's words. The closure runs only when someone looks, so it costs a run nothing.
     pub fn note(&mut self, why: impl FnOnce() -> String) {
         if self.own.with_notes {
-            self.effects.push(Effect::Note(why()));
+            self.add_note(why());
         }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn add_note(&mut self, note: String) {
+        self.effects.push(Effect::Note(note));
     }
 }
 
@@ -442,16 +461,20 @@ pub struct Field {
 }
 
 impl View {
-    /// Adds a volatile field.
-    pub fn field(mut self, name: &'static str, value: impl ToString) -> View {
-        self.fields.push(Field { name, value: value.to_string(), durable: false });
+    #[inline(never)]
+    fn with(mut self, field: Field) -> View {
+        self.fields.push(field);
         self
     }
 
+    /// Adds a volatile field.
+    pub fn field(self, name: &'static str, value: impl ToString) -> View {
+        self.with(Field { name, value: value.to_string(), durable: false })
+    }
+
     /// Adds a field that is on disk.
-    pub fn durable(mut self, name: &'static str, value: impl ToString) -> View {
-        self.fields.push(Field { name, value: value.to_string(), durable: true });
-        self
+    pub fn durable(self, name: &'static str, value: impl ToString) -> View {
+        self.with(Field { name, value: value.to_string(), durable: true })
     }
 }
 

@@ -110,6 +110,7 @@ fn check_name(scenario: &Scenario, name: &str) -> Result<(), BadScenario> {
 }
 
 /// The protocol of a scenario, with its parameters; or what is wrong with these.
+#[inline(never)]
 pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
     check_name(scenario, P::NAME)?;
     let mut params = P::Params::default();

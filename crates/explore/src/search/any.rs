@@ -1,0 +1,59 @@
+//! A search without its protocol's type, for programs that choose the protocol by name.
+
+use lightcone_sim::scenario::Scenario;
+
+use super::{Exploration, Found, Growing, Limits, Progress, Report, Strategy};
+use crate::choice::Intervention;
+use crate::minimal::minimise;
+use crate::space::{AnySpace, TooBig};
+use crate::story::{Untold, tell};
+
+/// A [`super::Search`] of any protocol. It shortens the path that it finds, and puts it in causal order.
+pub struct AnySearch {
+    space: AnySpace,
+    exploration: Exploration,
+    shortened: Option<Found>,
+}
+
+impl AnySearch {
+    /// A search that has visited only the initial states, or why this strategy does not suit the protocol.
+    pub fn new(mut space: AnySpace, limits: Limits, strategy: Strategy) -> Result<AnySearch, TooBig> {
+        if strategy.symmetry {
+            space.0.use_symmetry()?;
+        }
+        let exploration = Exploration::new(&mut space.0, limits, strategy);
+        Ok(AnySearch { space, exploration, shortened: None })
+    }
+
+    /// Expands at most so many states.
+    pub fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
+        let progress = self.exploration.run(&mut self.space.0, states)?;
+        if self.shortened.is_none()
+            && let Some(found) = self.report().found
+        {
+            self.shortened = Some(minimise(&mut self.space.0, &found));
+        }
+        Ok(progress)
+    }
+
+    /// The results so far.
+    pub fn report(&self) -> Report {
+        let report = self.exploration.report(&self.space.0);
+        Report { found: self.shortened.clone().or(report.found), ..report }
+    }
+
+    /// Which parts of a state keep growing, the worst first.
+    pub fn growing(&self) -> Vec<Growing> {
+        self.exploration.growing(&self.space.0)
+    }
+
+    /// A step of a path in words.
+    pub fn words(&self, step: Intervention) -> String {
+        self.space.0.words(step)
+    }
+
+    /// The scenario that plays a path. `base` has protocol, parameters and nodes.
+    pub fn scenario(&self, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
+        tell(&self.space.0, base, found)
+    }
+}
