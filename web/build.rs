@@ -1,4 +1,4 @@
-//! The page's stylesheets, which travel with its code, lose what only their readers need.
+//! Minifies the stylesheets that are bundled with the page's code.
 
 use std::path::Path;
 use std::{env, fs};

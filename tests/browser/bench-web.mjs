@@ -249,7 +249,7 @@ async function main() {
   }
   print(floor, all);
   await explore(fresh, await browser(), base, Math.min(REPEATS, 7));
-  // Whoever asks for lengths asks for no logs.
+  // Asking for lengths skips the logs.
   if (asked.length === 0) await logs(fresh, base, pans);
   console.log(`\n${load()}`);
 }

@@ -1,5 +1,5 @@
-// The browser, and the address at which it finds the built page: each started once for whoever asks in this process.
-// It is Chromium, or Firefox where BROWSER=firefox says so.
+// The browser, and the address at which it finds the built page: each started once per process, on demand. It is Chromium,
+// or Firefox where BROWSER=firefox says so.
 
 import { spawn } from "node:child_process";
 import { accessSync, constants, readFileSync } from "node:fs";

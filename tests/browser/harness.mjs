@@ -22,7 +22,7 @@ import { address, inFirefox, newContext, root, stop } from "./browser.mjs";
 
 export { address };
 
-/** Where screenshots go; git ignores it. They are a good part of what a test costs, so they are taken for whoever will look. */
+/** Where screenshots go; git ignores it. They are a good part of what a test costs, so they are taken only on request. */
 const screens = join(root, "target", "screens");
 const areWanted = Boolean(process.env.SCREENS);
 

@@ -1,4 +1,4 @@
-// Other places than reveal.js in which diagrams stand: a plain page, slides of Marp, and whoever is given a link to a lab.
+// Diagrams outside reveal.js: a plain page, Marp slides, and link previews of labs.
 
 import assert from "node:assert/strict";
 import test from "node:test";

@@ -12,7 +12,7 @@ const WORKERS = { serviceWorkers: "allow" };
 /** The browser says this of what it cannot fetch; that the page does without is what is tested. */
 const OFFLINE = [/ERR_INTERNET_DISCONNECTED|ERR_CONNECTION|NS_ERROR|sw\.js/];
 
-/** The page with this address is kept, and whoever is there is served by the worker. */
+/** The page with this address is kept, and the worker serves its visitors. */
 async function kept(page, url) {
   const is = () => page.evaluate(async (url) => Boolean(navigator.serviceWorker.controller && (await caches.match(url))), url);
   await until(is, `${url} being kept`);

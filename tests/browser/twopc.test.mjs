@@ -24,7 +24,7 @@ test("participants that voted yes are blocked until the coordinator is back, and
 
   await toNode(page, "A", "Recover");
   assert.equal((await card(page, "A")).condition, "up");
-  // Whoever has decided may be at work on the next transaction before the other has.
+  // A node that has decided may be at work on the next transaction before the other has.
   const decided = async () => (await participants()).map(({ fields }) => fields["last decision"]);
   await stepUntil(page, async () => (await decided()).every((decision) => / t1$/.test(decision)), "the outcome");
   const decisions = await decided();

@@ -1,4 +1,4 @@
-//! What the end-to-end tests share: random scenarios, random faults, random edits, whole runs, and the light-cone law.
+//! Shared end-to-end test helpers: random scenarios, random faults, random edits, whole runs, and the light-cone law.
 
 pub mod law;
 pub mod models;

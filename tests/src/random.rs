@@ -139,7 +139,7 @@ impl Random {
         script.rotate_left(shift);
     }
 
-    /// One deed, with what undoes it if it has such a thing.
+    /// One intervention, and its undo entry if it has one.
     fn actions(&mut self, scenario: &Scenario, run: &dyn Session, ops: &[&str]) -> Vec<(Ns, Action)> {
         let until = scenario.until;
         let nodes: Vec<NodeId> = scenario.node_set().iter().collect();
@@ -287,7 +287,7 @@ impl Random {
         }
     }
 
-    /// Another script for the same run: a deed of one of the newer models more.
+    /// Another script for the same run: one more intervention from one of the newer models.
     pub fn model_edit(&mut self, scenario: &Scenario, run: &dyn Session) -> Scenario {
         let mut edited = scenario.clone();
         for (at, action) in self.model_deed(scenario, run, true) {

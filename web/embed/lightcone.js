@@ -12,7 +12,7 @@
 
   /** The version of the messages. */
   const VERSION = 1;
-  /** Addresses that a page can have; whoever writes `javascript:` is refused. */
+  /** Addresses that a page can have; `javascript:` is refused. */
   const PAGES = /^(https?|file):\/\//i;
   /** A run that was saved as HTML: its file, and perhaps another run that it is to open. */
   const FILE = /^[^?#]+\.html?(?=#|$)/i;

@@ -3,8 +3,9 @@
 // A deck that names no plugin has it all the same; one that is no global has to: `plugins: [RevealLightcone]`.
 //
 // The fragments are marks inside the diagram that nobody sees. How many of them the deck has shown says at which step the
-// diagram is: so forward, back, a jump, a reload, the speaker's view and paper agree, whoever moved the deck and how. The
-// diagram's own buttons move the deck in turn. Where they lead past the steps of the slide, the deck's keys step on from there.
+// diagram is: so forward, back, a jump, a reload, the speaker's view and paper agree, however the deck was moved. The
+// diagram's own buttons move the deck in turn. Where they lead past the steps of the slide, the deck's keys step on from
+// there.
 
 window.RevealLightcone = (() => {
   const NAME = "lightcone-diagram";

@@ -1,4 +1,4 @@
-//! A page that is to be cut into chunks keeps what the linker knows of it.
+//! Keeps the linker information needed to split the page into chunks.
 
 use std::env;
 

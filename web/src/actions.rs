@@ -1,4 +1,4 @@
-//! What every component can reach: ways to change the stores. It holds no state and never changes, so nobody is drawn
+//! Actions that change the stores, available to every component. It holds no state and never changes, so nobody is drawn
 //! again because of it.
 
 use lightcone_formats::link::Document;
@@ -18,7 +18,7 @@ use crate::store::work::{Intervention, Work, WorkAction};
 /// Ways to change the stores.
 #[derive(Clone, PartialEq)]
 pub struct Actions {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerDispatcher<Work>,
     /// How it is looked at.
     pub look: UseReducerDispatcher<Look>,

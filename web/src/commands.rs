@@ -1,4 +1,4 @@
-//! What keys do: each command, and whom it is for.
+//! Keyboard commands and their targets.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::landmarks::Landmark;

@@ -1,4 +1,4 @@
-//! The browser's own affairs: text in and out, files, the clipboard, storage.
+//! Browser API helpers: text in and out, files, the clipboard, storage.
 
 use gloo::file::{Blob, ObjectUrl};
 use gloo::utils::{document, window};

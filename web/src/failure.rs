@@ -1,4 +1,4 @@
-//! When the page itself fails: what happened, and the scenario to take along, instead of a blank page.
+//! The crash screen: shows the error and offers the scenario instead of a blank page.
 //!
 //! Nothing of the app can be relied on then, so this touches the document alone.
 
@@ -14,11 +14,11 @@ use crate::hooks::address::{Shelf, flush};
 use crate::store::run::protocol;
 
 thread_local! {
-    /// Where the document at work can be found when all else fails.
+    /// Where the current document can be found when all else fails.
     static KEEPER: RefCell<Option<Shelf>> = const { RefCell::new(None) };
 }
 
-/// Tells where the document at work is kept.
+/// Tells where the current document is kept.
 pub fn keep(shelf: &Shelf) {
     KEEPER.set(Some(shelf.clone()));
 }

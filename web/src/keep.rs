@@ -1,5 +1,5 @@
-//! What a tab keeps of its documents, so that a reload takes nothing away: the document itself, exact and however long
-//! it is, and where undo and redo lead. A full or forbidden store keeps nothing, and that is no reason to complain.
+//! Persists a tab's documents across reloads: the exact document, at any length, and its undo and redo history. A full or
+//! forbidden store keeps nothing, and that is no reason to complain.
 //!
 //! All is plain text, a part a line. Whatever cannot be read was never kept.
 

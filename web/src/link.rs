@@ -1,4 +1,4 @@
-//! Links and files: the document at work as text, and back.
+//! Links and files: the current document as text, and back.
 
 use lightcone_formats::link::{self, Document, MAX_LINK, Names, Seal, SealVerdict};
 use lightcone_sim::order::Key;
@@ -9,7 +9,7 @@ use crate::store::look::Look;
 use crate::store::run::{Run, protocol, unknown_protocol};
 use crate::store::work::Work;
 
-/// All that a link or a file holds of the document at work.
+/// All that a link or a file holds of the current document.
 pub fn document(work: &Work, look: &Look) -> Document {
     let session = work.run.session();
     Document {

@@ -1,4 +1,4 @@
-//! What the page says of nodes, times, entries and steps, in a teacher's words.
+//! The page's descriptions of nodes, times, entries and steps, in a teacher's words.
 
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;

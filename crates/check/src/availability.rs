@@ -1,4 +1,4 @@
-//! Who was answered: what servers did with the operations that they were asked for, and what a client had of that.
+//! Measures availability: how servers handled requested operations, and the outcome for each client.
 //!
 //! Whether a design is available is a question about partitions, and is asked of each server that runs (Gilbert and Lynch,
 //! *Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services*, 2002, §2.3: every

@@ -1,4 +1,4 @@
-//! What clients asked, and what they were told.
+//! Histories: clients' invocations and responses.
 
 use ecow::EcoString;
 use serde_json::Value;

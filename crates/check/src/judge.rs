@@ -1,4 +1,4 @@
-//! Which module answers for which model.
+//! Dispatches each consistency model to its checker.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ use crate::model::{Data, Model};
 use crate::verdict::Verdict;
 use crate::{linear, memory, transactions, workloads};
 
-/// How much may be spent on one model. Whoever has spent it answers [`Verdict::Unknown`].
+/// How much may be spent on one model. A checker that has spent it answers [`Verdict::Unknown`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
     /// Steps of a search: states that it meets.

@@ -1,4 +1,4 @@
-//! What clients saw, judged: is there an order, or are there orders, that explain it, and if not, why not?
+//! Consistency checkers: find one or more orders that explain a client history, or show why none exists.
 //!
 //! A [`History`] is what clients asked and were told; [`runs`] takes it from a simulated run, [`read`] from files. A [`Model`]
 //! says which histories may be; [`judge`] holds a history to models and answers with a [`Verdict`] each: it holds, perhaps with

@@ -1,4 +1,4 @@
-//! The consistency map: which model implies which, what each forbids, and what can be had while the network is cut.
+//! The consistency map: which model implies which, what each forbids, and which stay available during a partition.
 //!
 //! Models and arrows are those of the map at jepsen.io/consistency, after Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica, *Highly
 //! Available Transactions: Virtues and Limitations* (VLDB 2014), figure 2, and Viotti and Vukolić, *Consistency in Non-Transactional
@@ -173,7 +173,7 @@ pub const MAP: &[Node] = &[
         name: "Monotonic atomic view",
         family: Family::Transactions,
         implies: &[Model::ReadCommitted],
-        forbids: "Whoever has seen one thing that a transaction did may not miss the others after that.",
+        forbids: "A reader that has seen one effect of a transaction may not miss the others after that.",
         phenomena: &["OTV"],
         availability: Total,
         obstacles: &[],

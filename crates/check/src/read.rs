@@ -1,4 +1,4 @@
-//! Files that hold histories: bytes of any origin in, a [`History`] out, or one sentence that says what is wrong.
+//! Parses untrusted history files into a [`History`] or a one-sentence error.
 //!
 //! | format | what a line is |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! The history that a simulated run leaves.
+//! Extracts the client history from a simulated run.
 //!
 //! Operations and answers are text in scripts and on the diagram, and their words are those of history files, so that every
 //! protocol with clients has a history:

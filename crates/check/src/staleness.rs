@@ -1,4 +1,4 @@
-//! How old what was read was.
+//! Measures the staleness of reads.
 //!
 //! A read is stale if another write of its key had begun after the write that it returned had ended, and had itself ended before
 //! the read began: everybody could have known the newer value (Lamport, *On Interprocess Communication*, 1986: a regular

@@ -1,4 +1,4 @@
-//! What is said of a history, and what shows it.
+//! The verdict on a history, and its evidence.
 
 use ecow::EcoString;
 

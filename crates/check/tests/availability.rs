@@ -1,4 +1,4 @@
-//! Who is answered while the network is partitioned, measured from runs.
+//! Availability while the network is partitioned, measured from runs.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! Stories of what the clients of runs leave: a history and how available the run was, whatever the protocol.
+//! Tests the client histories and availability extracted from runs of any protocol.
 
 use lightcone_check::availability::Availability;
 use lightcone_check::{Data, Operation, read, runs, write};

@@ -1,4 +1,4 @@
-//! How a command ends.
+//! Command failures and exit status.
 
 use std::fmt;
 use std::io::{self, Write};

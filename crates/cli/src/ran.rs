@@ -1,4 +1,4 @@
-//! A scenario that has been run, and what is to be said of it on stderr.
+//! A completed run of a scenario, and its report for stderr.
 
 use std::io::{self, Write};
 

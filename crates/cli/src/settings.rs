@@ -1,4 +1,4 @@
-//! Flags over a scenario.
+//! Applies command-line overrides to a scenario.
 
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;

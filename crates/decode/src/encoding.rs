@@ -1,4 +1,4 @@
-//! From bytes to letters.
+//! Decodes bytes into characters.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Decoder, Encoding, UTF_16BE, UTF_16LE};

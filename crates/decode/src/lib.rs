@@ -1,4 +1,4 @@
-//! Bytes of any origin as text.
+//! Decodes arbitrary bytes as text.
 //!
 //! People save files in UTF-16 (PowerShell's `>`), in a code page of their country, with the ends of lines of other systems, and
 //! with the colours of the terminal from which they were copied. Every reader of logs and histories gets its text from here, so

@@ -1,4 +1,4 @@
-//! How lines end.
+//! Line endings.
 
 /// Ends all lines of a text that comes in pieces with `\n`.
 #[derive(Debug, Default)]

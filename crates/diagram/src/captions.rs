@@ -1,4 +1,4 @@
-//! What wants to be said in a chunk of the picture, and where each saying finds room.
+//! Collects a chunk's captions and places them.
 //!
 //! A chunk's captions depend on the run and the view alone, never on the playhead: a step moves no word. No caption
 //! reaches beyond its chunk, so chunks need not know of each other.

@@ -1,4 +1,4 @@
-//! What changes on a lane, in words: roles and epochs, crashes and recoveries.
+//! Labels for changes on a lane: roles and epochs, crashes and recoveries.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::sort_by;

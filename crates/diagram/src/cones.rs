@@ -1,5 +1,5 @@
-//! Light cones as tinted fields: what the selected event can have been changed by, and what it can change; and the
-//! glow of what an edit can have changed.
+//! Draws the selected event's causal past and future as tinted light cones, and highlights events that an edit may have
+//! changed.
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::trace::Trace;

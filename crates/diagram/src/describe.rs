@@ -1,4 +1,4 @@
-//! The picture in words, for those who cannot see it.
+//! A text description of the diagram, for screen readers.
 
 use lightcone_sim::session::Session;
 

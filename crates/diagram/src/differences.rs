@@ -1,4 +1,4 @@
-//! What only one of two runs has, event by event, and where they first differ.
+//! Compares two runs: the events unique to each, and where they first diverge.
 //!
 //! **Two logs**: an event is the same in both if it happened at a host of the same name, has the same text, and has the same
 //! place in the order of that host. Places are found as between two versions of a file, so one event more does not make all

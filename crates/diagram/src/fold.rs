@@ -1,4 +1,4 @@
-//! What folds: messages that bring no news, and the events that only send or hear such messages.
+//! Selects what to fold: messages that bring no news, and the events that only send or hear such messages.
 //!
 //! A routine message (a heartbeat, the answer to one) is **news** if a person touched it, if it is a copy, if its
 //! receiver's role or epoch changes as it arrives, or if it differs in epoch or fate from the routine message before

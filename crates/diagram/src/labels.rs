@@ -1,4 +1,4 @@
-//! Where text finds room: no label covers another, a head, a mark or a lane, and as few arrows as can be.
+//! Places labels: no label covers another, a head, a mark or a lane, and as few arrows as can be.
 
 use crate::pen::Words;
 use crate::scene::Anchor;

@@ -1,4 +1,4 @@
-//! Where lanes stand: their order, and how far across each is.
+//! Lane order and positions.
 
 use lightcone_sim::ids::{NodeId, Nodes};
 

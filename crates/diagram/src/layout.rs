@@ -1,4 +1,4 @@
-//! The layout of a run: everything's place, once for a run, a view and a room, whatever the moment.
+//! The layout of a run: all positions, computed once per run, view and size, independent of the playhead.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! What is lit upon a diagram: events that a search found, and a request with its critical path.
+//! Highlights on a diagram: events that a search found, and a request with its critical path.
 //!
 //! They are shapes of their own, drawn over those of a [`Layout`], whatever the moment.
 

@@ -1,4 +1,4 @@
-//! How far apart things stand: by the size of text, the zoom, and how long messages usually take.
+//! Spacing, derived from text size, zoom and typical message latency.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;

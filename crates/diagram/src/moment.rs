@@ -1,4 +1,4 @@
-//! A moment of a run, as the drawing sees it: what is known by then, and what the selection makes stand out.
+//! The drawing state at a moment of a run: the facts known by then, and the selection's highlights.
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};

@@ -1,4 +1,4 @@
-//! What is said of a span: the names of partitions and cuts, and how much is drawn together.
+//! Labels for spans: the names of partitions and cuts, and how much is folded.
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::trace::Instant;

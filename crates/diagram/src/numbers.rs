@@ -1,4 +1,4 @@
-//! The numbers of the axis of time: regular steps between two breaks of it, as precise everywhere as the finest.
+//! Tick labels of the time axis: regular steps between breaks, all at the finest precision in use.
 
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::time::Ns;

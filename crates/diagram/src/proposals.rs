@@ -1,4 +1,4 @@
-//! Where a text may stand, best places first: by a point of a lane, in a band, along or beside an arrow.
+//! Candidate label positions, best first: by a point of a lane, in a band, along or beside an arrow.
 
 use lightcone_sim::sorted::sort_by;
 
@@ -172,9 +172,9 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<W
     along
 }
 
-/// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last
-/// cut short. Where time runs to the right it rather stands above or below the point than to a side of it: what is in sight
-/// may end at either side, and whoever sees the point is to read the whole sentence.
+/// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last cut
+/// short. When time runs to the right, prefer above or below the point to beside it: the viewport may end on either side,
+/// and the whole sentence must be readable whenever the point is visible.
 pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &Words) -> Vec<Vec<Vec<Words>>> {
     let size = words.size;
     let columns = match flow {

@@ -1,4 +1,4 @@
-//! Where times stand along the time axis: true, warped, or by cause and effect alone.
+//! Maps times to axis positions: true, warped, or purely causal.
 
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;

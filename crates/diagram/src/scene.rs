@@ -1,4 +1,4 @@
-//! What there is to draw, as plain values: a list of shapes in painter's order, for the page and for files alike.
+//! The scene as plain values: a list of shapes in painter's order, for the page and for files alike.
 //!
 //! A scene says nothing of colours or fonts: a shape carries semantic classes, and [`css`](crate::palette::css)
 //! gives them their look in a light and in a dark theme.

@@ -1,4 +1,4 @@
-//! What took longer in one of two logs than in the other: the first question about a good run beside a bad one.
+//! Compares durations in two logs, such as a good run and a bad one, to find what took longer.
 
 use std::collections::BTreeMap;
 

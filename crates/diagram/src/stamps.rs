@@ -1,4 +1,4 @@
-//! What stands beside events: what logical clocks show there, and what a log says.
+//! Labels beside events: logical clock values and log text.
 
 use std::sync::OnceLock;
 

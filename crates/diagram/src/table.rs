@@ -1,4 +1,4 @@
-//! The events of a run as rows of a table: what each was and did in one sentence, and which of them a reader asks for.
+//! The event table: a one-sentence row for each event of a run, and row filters.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;

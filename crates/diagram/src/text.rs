@@ -1,4 +1,4 @@
-//! How wide text is, without a font at hand: on the safe side for the fonts of the system-ui stack.
+//! Estimates text width without a font, conservatively for the system-ui font stack.
 
 use lightcone_sim::time::Ns;
 

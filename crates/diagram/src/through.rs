@@ -1,4 +1,4 @@
-//! Who talked through a hidden node: its lane is left out, and dashed arrows connect those on both sides of it.
+//! Communication through a hidden node: its lane is left out, and dashed arrows connect those on both sides of it.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::recorded::is_recorded;

@@ -1,4 +1,4 @@
-//! How a person wants to look at a run ([`View`]), in how much room ([`Space`]), and where in it they are ([`Frame`]).
+//! View settings ([`View`]), the available size ([`Space`]), and the position in the run ([`Frame`]).
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};

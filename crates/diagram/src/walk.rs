@@ -1,5 +1,4 @@
-//! From mark to mark, for those who go through the picture with keys: along a lane, across to the next, and what each
-//! mark says in a sentence.
+//! Keyboard navigation between marks, along and across lanes, with a one-sentence description of each mark.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
@@ -35,7 +34,7 @@ impl Layout {
     /// The mark that lies this way from another. Up to `until` all is known, and nothing beyond it is gone to.
     pub fn walk(&self, trace: &Trace, from: Selected, way: Way, until: Key) -> Option<Selected> {
         let (node, x) = self.stands(trace, from)?;
-        // Those that share a lane are gone through together.
+        // Those that share a lane are traversed together.
         let node = self.nodes.index(node).map_or(node, |lane| self.nodes.at(self.lanes.row(lane)));
         let marks = |node| self.marks_of(trace, node, until);
         match way {

@@ -1,4 +1,4 @@
-//! Where everything stands: each event on its line, each message between two of them.
+//! Positions each event on its line, and each message between two events.
 
 use std::rc::Rc;
 

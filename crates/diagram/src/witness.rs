@@ -1,6 +1,6 @@
-//! What shows a verdict about clients' operations, drawn upon their bars: why no order explains them, or an order that does.
+//! Draws a verdict's witness on the bars of clients' operations: why no order explains them, or an order that does.
 //!
-//! It takes bars from whoever has them: a [`Layout`](crate::Layout) of a run, or [`Calls`](crate::Calls) of a file.
+//! It takes bars from either source: a [`Layout`](crate::Layout) of a run, or [`Calls`](crate::Calls) of a file.
 
 use crate::pen::{Pen, Place, Words, at};
 use crate::scene::{Anchor, Shape};
@@ -23,7 +23,7 @@ pub struct Extent {
     pub far: f64,
 }
 
-/// What is drawn. Operations are called by numbers, for which whoever draws has bars.
+/// What is drawn. Operations are identified by number; the caller supplies their bars.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Witness {
     /// The operations that contradict each other.

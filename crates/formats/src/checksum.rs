@@ -1,5 +1,4 @@
-//! A seal: what a saved run looked like, in a few bytes, so that a later version that runs it differently can tell,
-//! and can tell from where.
+//! A short checksum of a saved run, so that a later version can detect whether and where its run diverges.
 //!
 //! It holds a short hash of the run up to a moment, and a trail: two-byte hashes of the run up to evenly spaced
 //! events. Hashes of prefixes agree up to where two runs part and differ from there on, so the first mark of the

@@ -1,4 +1,4 @@
-//! What nodes are called in lines and logs.
+//! Node names in lines and logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Permalinks and saved files: a scenario, where one looks at it, and what its run looked like.
+//! Permalinks and saved files: a scenario, the view, and a checksum of the run.
 //!
 //! A link of an unedited protocol reads like what it opens:
 //!

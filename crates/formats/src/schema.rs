@@ -1,4 +1,4 @@
-//! JSON Schemas (draft 2020-12) of what leaves and enters as JSON.
+//! JSON Schemas (draft 2020-12) of the JSON inputs and outputs.
 
 /// A schema by name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! A lab before an audience: what one press of a clicker shows after another.
+//! Splits a lab into presentation beats, one per clicker press.
 //!
 //! Each step begins with what it tells, the run at its moment. A prediction is asked, large, with what comes hidden, and the
 //! next press answers it: the run goes on to the end of what the step shows. A task is told, and the next press shows a

@@ -1,5 +1,5 @@
-//! The labs of the course: what is told of each, and, with the feature `texts`, their files. A page does without that
-//! feature, and fetches a file when its lab is opened.
+//! The labs of the course: their summaries, and, with the feature `texts`, their files. A page does without that feature,
+//! and fetches a file when its lab is opened.
 
 use std::sync::OnceLock;
 

@@ -1,4 +1,4 @@
-//! Whether something that a lab says of causality is so.
+//! Evaluates a lab's claims about causality.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;

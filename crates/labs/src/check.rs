@@ -1,4 +1,4 @@
-//! Whether a lab tells the truth: everything that it claims is held against its runs.
+//! Checks every claim of a lab against its runs.
 
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Entry, Scenario};

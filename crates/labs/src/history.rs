@@ -1,4 +1,4 @@
-//! What clients were told, and whether it was true.
+//! The responses that clients received, and whether they were correct.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

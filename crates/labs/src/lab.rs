@@ -1,4 +1,4 @@
-//! What a lab is, once read.
+//! A parsed lab.
 
 use std::fmt;
 use std::str::FromStr;

@@ -1,4 +1,4 @@
-//! What can be measured of clients' calls.
+//! Metrics of clients' calls.
 
 use lightcone_check::availability::service::{self, Call};
 use lightcone_check::runs::{RunHistory, history_of};

@@ -1,4 +1,4 @@
-//! What a run still lacks for a predicate to hold, in words for the reader who changes it.
+//! Explains to the reader why a predicate does not yet hold for their run.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

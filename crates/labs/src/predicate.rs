@@ -1,4 +1,4 @@
-//! What can be asked of a run.
+//! Predicates over runs.
 
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;

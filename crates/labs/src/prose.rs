@@ -1,4 +1,4 @@
-//! Prose: Markdown as a small tree. Whoever shows it makes elements of it, so nothing in it can be interpreted as HTML.
+//! Prose: Markdown as a small tree. The renderer builds elements from it, so nothing in it can be interpreted as HTML.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::time::Ns;

@@ -1,4 +1,4 @@
-//! From a file to a lab.
+//! Parses a lab file.
 
 use std::ops::Range;
 

@@ -1,5 +1,5 @@
-//! What is told of a lab before it is fetched. The build makes it from the lab's own file: this module belongs to the crate's
-//! build script as well, so it uses nothing of the crate's.
+//! A lab's summary, available before the lab is fetched. The build makes it from the lab's own file: this module belongs to
+//! the crate's build script as well, so it uses nothing of the crate's.
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};

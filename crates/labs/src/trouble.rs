@@ -1,4 +1,4 @@
-//! What is wrong with a lab, and where.
+//! Lab errors and their locations.
 
 use std::fmt;
 

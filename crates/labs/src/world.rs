@@ -1,4 +1,4 @@
-//! What a lab's text and a reader's run have in common.
+//! The context shared by a lab's text and a reader's run.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;

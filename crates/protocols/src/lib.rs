@@ -102,7 +102,7 @@ chunk::protocols! {
 
 /// Every protocol, in the order in which it is offered.
 ///
-/// Never inlined: whoever calls it would compile the runs of all protocols again, each of some seventy test programs among them.
+/// Never inlined: every caller, including some seventy test programs, would compile the runs of all protocols again.
 #[inline(never)]
 pub fn all() -> &'static [ProtocolEntry] {
     ALL

@@ -1,4 +1,4 @@
-//! SVG, drawn.
+//! Rasterizes SVG.
 
 use std::fmt;
 use std::sync::{Arc, mpsc};

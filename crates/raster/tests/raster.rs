@@ -1,4 +1,4 @@
-//! Stories of pictures for programs that read no SVG.
+//! Tests of pictures for programs that read no SVG.
 
 use gif::{ColorOutput, DecodeOptions};
 use lightcone_raster::Painter;

@@ -1,4 +1,4 @@
-//! Why a site is not served.
+//! Server errors.
 
 use std::{fmt, io};
 

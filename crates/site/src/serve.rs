@@ -117,7 +117,7 @@ fn respond(request: Request, site: &Site) {
     if *request.method() != Method::Head {
         answer.extend_from_slice(&body);
     }
-    // Whoever asked may have gone away meanwhile.
+    // The client may have disconnected meanwhile.
     let mut writer = request.into_writer();
     let _ = writer.write_all(&answer).and_then(|()| writer.flush());
 }

@@ -1,4 +1,4 @@
-//! Browser tests that failed, by what node says of them at its end, so that they can be run a second time.
+//! Finds failed browser tests in node's summary so that they can be rerun.
 //!
 //! A browser on a busy machine may answer too late for a test, and a test that fails for another reason fails again.
 

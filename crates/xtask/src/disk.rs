@@ -1,4 +1,4 @@
-//! The room on the disk: what takes it, and whether it is what failed.
+//! Reports disk usage, and whether a full disk caused a failure.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Why a task could not be done, in one sentence that also says what would be right.
+//! Task errors: one sentence with the cause and the fix.
 
 use std::fmt;
 use std::io;

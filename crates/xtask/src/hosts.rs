@@ -1,5 +1,5 @@
-//! What other sites use of the page: the scripts that embed it, a figure of each step of the labs, and a card for each lab.
-//! The labs' texts as HTML, which their page shows before its program has come, are made here as well.
+//! Builds the assets that other sites use: the scripts that embed it, a figure of each step of the labs, and a card for
+//! each lab. The labs' texts as HTML, which their page shows before its program has come, are made here as well.
 //!
 //! Others link to these files, so their names stay the same from build to build, and the service worker leaves them to the
 //! network.

@@ -1,5 +1,5 @@
-//! What a person has who installs from a git URL: this checkout as a repository of its own, and the program that cargo makes
-//! of it outside of any checkout.
+//! Reproduces an install from a git URL: copies this checkout to its own repository, and has cargo build the program
+//! outside any checkout.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

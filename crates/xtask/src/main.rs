@@ -1,4 +1,4 @@
-//! What a newcomer types: `cargo xtask serve`, `build`, `package`, `test`, `size`, `bench`, `bench-explore`, `bench-check` and
+//! Developer commands: `cargo xtask serve`, `build`, `package`, `test`, `size`, `bench`, `bench-explore`, `bench-check` and
 //! `bench-web`.
 //!
 //! Each task installs what it needs and lacks, and otherwise says in one sentence what is missing. None of them looks

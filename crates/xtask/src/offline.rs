@@ -1,7 +1,8 @@
-//! What the service worker keeps: it is told the files of the build that it belongs to, once they are all there.
+//! Gives the service worker the list of its build's files to cache, once they all exist.
 //!
-//! A part of the page must have a hash of its content in its path. The worker hands out its own copy of a part to whoever
-//! asks for that path, and so would a host's cache: were the path the same in two builds, a page could get another's parts.
+//! A part of the page must have a hash of its content in its path. The worker hands out its own copy of a part on any
+//! request for that path, and so would a host's cache: were the path the same in two builds, a page could get another's
+//! parts.
 
 use std::collections::BTreeMap;
 use std::fs;

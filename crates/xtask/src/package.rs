@@ -1,4 +1,5 @@
-//! What people install, in `target/packages`: archives and their checksums. The same sources and tools give the same bytes.
+//! Builds the release packages in `target/packages`: archives and their checksums. The same sources and tools give the same
+//! bytes.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! What a developer runs between two edits: the checks and tests of the packages that changed.
+//! The quick check between edits: the checks and tests of the packages that changed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

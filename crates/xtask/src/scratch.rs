@@ -1,4 +1,4 @@
-//! A folder that a test writes into, and that is gone after it.
+//! A temporary folder for a test.
 
 use std::fs;
 use std::ops::Deref;

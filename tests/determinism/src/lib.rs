@@ -1,4 +1,4 @@
-//! Runs by name, and what each comes to: the same natively and in WebAssembly, today and in the next release.
+//! Named runs and their hashes, which must match natively and in WebAssembly, and across releases.
 //!
 //! `golden.txt` has a line for each. **A changed run means that links of earlier releases change**: they open to another
 //! run than the one that was saved. Where that is meant, and only then, the file is renewed with

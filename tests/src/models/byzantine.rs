@@ -59,7 +59,7 @@ pub fn add_deeds(rng: &mut SplitMix64, scenario: &mut Scenario, run: &dyn Sessio
     }
 }
 
-/// One deed, with what undoes it if it has such a thing.
+/// One intervention, and its undo entry if it has one.
 pub fn intervention(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Vec<(Ns, Action)> {
     if one_in(rng, 2) { rewrite(rng, run) } else { byzantine(rng, scenario, run) }
 }
@@ -98,7 +98,7 @@ fn byzantine(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Ve
     deeds
 }
 
-/// Another script for the same run: a deed of this model more, any entry less, or any entry at another time.
+/// Another script for the same run: one more intervention of this model, any entry removed, or any entry at another time.
 pub fn edit(rng: &mut SplitMix64, scenario: &Scenario, run: &dyn Session) -> Scenario {
     let mut edited = scenario.clone();
     let count = edited.script.len() as u64;

@@ -59,7 +59,7 @@ fn set(node: NodeId, below: Below<'_>) -> Action {
     }
 }
 
-/// Adds so many deeds to the script.
+/// Adds this many interventions to the script.
 pub fn add_deeds(scenario: &mut Scenario, count: u64, below: Below<'_>) {
     for _ in 0..count {
         for (at, action) in intervention(scenario, below) {

@@ -1,4 +1,5 @@
-//! What the page offers to do with a node, at any time: a kind of entry with such an offer is tested with no more done.
+//! The node actions that the page offers, applied at any time. Any kind of entry with such an offer is tested
+//! automatically.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario, offers};

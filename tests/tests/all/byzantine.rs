@@ -1,5 +1,5 @@
-//! Lies and chance keep the light-cone law, and a run after an edit is the run from the beginning; random faults come at
-//! their rates, and no deed changes them.
+//! Byzantine and random faults obey the light-cone law, and an incremental run equals a fresh one. Random faults occur at
+//! their rates, and no intervention changes them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -197,7 +197,7 @@ fn a_suspended_machine_loses_the_time_for_which_it_stood() {
     assert!(suspensions > 15, "{suspensions}");
 }
 
-/// To be slow wakes no suspended machine, whoever makes it slow.
+/// A slowdown never wakes a suspended machine, whatever its source.
 #[test]
 fn a_suspended_machine_that_is_slow_stays_suspended() {
     let (entry, mut scenario) = gossip(fault(What::Slow, Ns::ms(5)));

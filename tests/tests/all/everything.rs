@@ -1,5 +1,6 @@
-//! All models of the engine together, under every protocol: networks of every kind, clocks of every kind, lies, deeds, and
-//! faults by chance. A run is the same however it is computed, and an edit changes nothing outside its light cone.
+//! All models of the engine together, under every protocol: networks of every kind, clocks of every kind, Byzantine faults,
+//! interventions, and random faults. A run is the same however it is computed, and an edit changes nothing outside its
+//! light cone.
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;

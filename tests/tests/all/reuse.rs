@@ -1,4 +1,4 @@
-//! A run that takes over what an edit cannot have changed is the run that is computed from the beginning, byte for byte.
+//! A run that reuses the part unaffected by an edit equals a fresh run, byte for byte.
 
 use std::collections::BTreeSet;
 

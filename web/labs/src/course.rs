@@ -1,4 +1,4 @@
-//! The labs of the course: what is told of each is here with the page, and its text is fetched when it is wanted.
+//! The course's labs: summaries ship with the page, and texts are fetched on demand.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

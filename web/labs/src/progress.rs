@@ -1,4 +1,4 @@
-//! What the reader has done, kept in their own browser.
+//! The reader's progress, stored in their browser.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

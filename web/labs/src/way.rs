@@ -1,4 +1,4 @@
-//! The way through the course: where to begin, where to go on, which lab comes next, and which questions come back.
+//! Course navigation: where to begin, where to go on, which lab comes next, and which questions come back.
 
 use lightcone_labs::{Summary, course};
 

@@ -1,4 +1,4 @@
-//! A second diagram: another branch, or another log, with what only one of the two has lit in both.
+//! A second diagram: another branch, or another log, with the differences highlighted in both.
 
 use std::rc::Rc;
 

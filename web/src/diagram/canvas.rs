@@ -1,5 +1,5 @@
-//! A scene on a canvas: for what has too many marks to be elements of the page. Its look is that of the same shapes as
-//! SVG: for each kind of mark an element is asked, once, how the style sheet would have it.
+//! Draws a scene on a canvas when it has too many marks for DOM elements. Its look is that of the same shapes as SVG: for
+//! each kind of mark an element is asked, once, how the style sheet would have it.
 
 use std::f64::consts::TAU;
 

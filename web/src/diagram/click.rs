@@ -1,4 +1,4 @@
-//! What a click on the diagram means: a mark that is looked into, a menu, or a moment to go to.
+//! Handles clicks on the diagram: inspect a mark, open a menu, or jump to a moment.
 
 use lightcone_diagram::{Flow, Layout, Target};
 use lightcone_sim::ids::{EventId, MsgId, NodeId};

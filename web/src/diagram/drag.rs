@@ -113,7 +113,7 @@ pub struct Ground {
 }
 
 impl Ground {
-    /// The document at work, as it is laid out.
+    /// The current document, as it is laid out.
     pub fn of(work: &Work, plan: Option<Plan>, actions: &Actions) -> Ground {
         let (run, scenario) = (work.run.clone(), work.scenario.clone());
         Ground { plan, run, scenario, now: work.now, actions: actions.clone() }

@@ -1,4 +1,4 @@
-//! Entries of the script at other times: what is pulled keeps its sense.
+//! Moves dragged script entries to other times while preserving their meaning.
 
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::scenario::{Action, Entry, Scenario};

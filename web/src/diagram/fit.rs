@@ -1,4 +1,4 @@
-//! How near a run is looked at: all of it in the window, and from afar where there is no room for a mark each.
+//! Zoom to fit: shows the whole run, as an overview if individual marks do not fit.
 
 use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
 use yew::prelude::*;

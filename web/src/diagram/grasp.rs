@@ -1,4 +1,4 @@
-//! What is held in the diagram, and what letting it go would do: told while it is still held.
+//! The item being dragged in the diagram, and a preview of what dropping it would do.
 
 use lightcone_diagram::{Layout, Target};
 use lightcone_sim::ids::{EntryId, MsgId, NodeId};

@@ -1,4 +1,4 @@
-//! Going through the diagram with keys: it is one stop of Tab, arrows go from mark to mark, and each mark is told in a
+//! Keyboard navigation: the diagram is one Tab stop, arrow keys move between marks, and each mark is announced in a
 //! sentence.
 
 use gloo::events::{EventListener, EventListenerOptions};
@@ -138,14 +138,14 @@ pub struct MarksProps {
     pub id: AttrValue,
     /// The layout on the page.
     pub plan: Plan,
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// What is picked.
     pub pick: Option<Pick>,
 }
 
 lazy::chunk! {
-    /// What makes the diagram of one run heard and gone through with keys. It is wanted where the diagram has the focus or
+    /// Screen-reader and keyboard support for the diagram of one run. It is wanted where the diagram has the focus or
     /// something is picked.
     pub static MARKS: marks(MarksProps) = |props| html! { <Marks ..props.clone() /> };
 }

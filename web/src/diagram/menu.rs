@@ -1,4 +1,4 @@
-//! What can be done with a node: its lane's menu.
+//! The menu of node actions on a lane.
 
 use std::rc::Rc;
 
@@ -141,7 +141,7 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
 pub struct Crash {
     /// Ways to change the stores.
     pub actions: Actions,
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// Lanes in order.
     pub lanes: Vec<NodeId>,

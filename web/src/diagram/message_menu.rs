@@ -1,4 +1,4 @@
-//! What can be done with a message: the menu on its arrow.
+//! The menu of message actions on an arrow.
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::recorded::is_recorded;
@@ -22,7 +22,7 @@ pub struct MessageMenuProps {
     pub id: MsgId,
     /// Where in the window.
     pub at: (f64, f64),
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
 }
 

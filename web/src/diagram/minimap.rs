@@ -1,4 +1,4 @@
-//! The whole run in a strip below the diagram, with a frame about what is in sight: dragging that scrolls.
+//! The minimap: the whole run in a strip below the diagram, with a draggable frame for the viewport.
 
 use gloo::events::EventListener;
 use lightcone_diagram::{Flow, strip};

@@ -1,4 +1,5 @@
-//! What else can be done with a node: its clocks in more ways, slow steps, a slow disk, and lies. And with a message: other numbers in it.
+//! More node actions: further clock faults, slow steps, a slow disk, and Byzantine behaviour. And with a message: other
+//! numbers in it.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;

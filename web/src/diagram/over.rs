@@ -1,4 +1,4 @@
-//! Two branches over one another, in one diagram: what both have once, what only one has on its own side.
+//! Overlays two branches in one diagram: common events appear once, the others on their branch's side.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! A run from afar on the page: its mass on a canvas, and what can be pointed at above that as elements.
+//! The zoomed-out overview: the bulk on a canvas, with interactive marks as elements above it.
 
 use lightcone_diagram::{Flow, Frame, overview};
 use web_sys::{Element, HtmlCanvasElement};

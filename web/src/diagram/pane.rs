@@ -1,4 +1,4 @@
-//! The diagram's place on the page: what it shows at this size and moment.
+//! The diagram pane: renders the run for the current size and moment.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -49,7 +49,7 @@ const GLOW_MS: u32 = 3_000;
 /// Properties of [`Pane`].
 #[derive(Properties, PartialEq)]
 pub struct PaneProps {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// How it is looked at.
     pub look: UseReducerHandle<Look>,
@@ -184,7 +184,7 @@ pub fn Pane(props: &PaneProps) -> Html {
             }
         })
     };
-    // Whoever comes near by a double click wants no menu of what was clicked first.
+    // Double-click zooms in, so close the menu that the first click opened.
     let ondblclick = {
         let actions = actions.clone();
         Callback::from(move |_: MouseEvent| {

@@ -54,8 +54,8 @@ pub struct Playing {
     pub fits: bool,
     /// Where a link has what is in sight begin, and the number of that link: it counts once.
     pub opens: (Option<Ns>, u32),
-    /// Whether what is in sight follows from where the playhead was sent, and not from what was in sight before: whoever
-    /// comes back to a step sees the same.
+    /// Whether the viewport depends only on the playhead's target, not on the previous viewport, so that a revisited step
+    /// looks the same.
     pub steady: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What befalls a node for a while: asked when a span of its lane was drawn, or from the lane's menu.
+//! The menu of temporary node faults, opened by dragging out a span of a lane or from the lane's menu.
 
 use std::rc::Rc;
 

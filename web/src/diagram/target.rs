@@ -1,4 +1,4 @@
-//! What a mark of the diagram stands for, as an attribute of its element, and back.
+//! Encodes a mark's target as an attribute of its element, and decodes it.
 
 use gloo::utils::document;
 use lightcone_diagram::Target;

@@ -1,4 +1,4 @@
-//! How the diagram is looked at: scale of time, labels, zoom.
+//! The diagram's toolbar: scale of time, labels, zoom.
 
 use lightcone_diagram::{Labels, TimeScale};
 use yew::prelude::*;

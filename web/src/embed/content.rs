@@ -1,4 +1,4 @@
-//! What a frame shows, step by step: a run from the moment at which its link opens, or a lab.
+//! A frame's content, step by step: a run from the moment at which its link opens, or a lab.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What a frame shows as a picture, for paper: a frame that is out of sight is not drawn, and one on paper is cut off.
+//! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
 
 use lightcone_diagram::Caption;
 use lightcone_formats::picture::{Picture, Size};

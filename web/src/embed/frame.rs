@@ -1,4 +1,4 @@
-//! The frame: what it is asked to show is fetched, and shown once it is here.
+//! The embedded frame: fetches the requested content and shows it.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -77,7 +77,7 @@ pub fn Frame() -> Html {
         let open = open.clone();
         move |()| {
             open.emit((dom::fragment(), None));
-            // Whoever embeds the page may change its address: that loads nothing anew.
+            // The host may change the embedded page's address without causing a reload.
             let listener =
                 EventListener::new(&window(), "hashchange", move |_| open.emit((dom::fragment(), None)));
             move || drop(listener)

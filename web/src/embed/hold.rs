@@ -1,4 +1,4 @@
-//! To whom wheel and finger belong: scrolling moves the page around the frame, until the reader clicks into the frame.
+//! Wheel and touch capture: scrolling moves the page around the frame, until the reader clicks into the frame.
 
 use std::cell::Cell;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! A lab as a frame tells it: of each step what its lecture shows first. What reads labs is a chunk of its own.
+//! An embedded lab: shows the first lecture beat of each step. What reads labs is a chunk of its own.
 
 use std::rc::Rc;
 

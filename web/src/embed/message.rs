@@ -1,4 +1,4 @@
-//! What the embedding window and the frame say to each other. Nothing here touches a browser.
+//! Messages between the embedding window and the frame. Nothing here touches a browser.
 //!
 //! docs/frames.md tells it for those who embed. A message is an object; of one that comes in only [`FIELDS`] are looked
 //! at, each as text, number or truth, so that whatever else stands in it does nothing.

@@ -1,4 +1,4 @@
-//! What an embedding address asks for beside what is shown.
+//! Options in an embedding URL, other than the content.
 
 use crate::store::look::ViewKind;
 

@@ -1,4 +1,4 @@
-//! What stands below the diagram: a few buttons, the step, and words.
+//! The row below the diagram: a few buttons, the step, and a caption.
 
 use yew::prelude::*;
 

@@ -1,4 +1,5 @@
-//! What is shown, on the page's own stores: the diagram or another view, the menus above it, and a row of buttons.
+//! The embedded view, built on the page's own stores: the diagram or another view, the menus above it, and a row of
+//! buttons.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -311,7 +312,7 @@ fn use_obeying(
     view: Option<ViewKind>,
 ) -> Callback<Ask> {
     let (step, steps) = stands;
-    // Whoever is quick asks for the next step before this one is drawn.
+    // A quick user can request the next step before this one is drawn.
     let heading = use_mut_ref(|| step);
     *heading.borrow_mut() = step;
     let latest = use_mut_ref(|| steps.clone());

@@ -1,4 +1,4 @@
-//! The way to the embedding window and back.
+//! The message channel to the embedding window.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,7 +21,7 @@ pub struct Wire(Rc<Ends>);
 #[derive(Debug)]
 struct Ends {
     around: Option<Window>,
-    /// Who is heard; whoever embeds the page, if nothing is said of that.
+    /// Whose messages are accepted; by default, the embedding page's.
     origins: Option<Vec<String>>,
     /// To whom it is spoken.
     to: RefCell<String>,

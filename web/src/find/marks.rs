@@ -1,4 +1,4 @@
-//! What was found and what is lit, on a diagram.
+//! Search matches and highlights on a diagram.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What a request's duration consisted of, as a list: each part with its share, and when in the request it was.
+//! A breakdown of a request's duration as a list: each part with its share, and when in the request it was.
 
 use lightcone_diagram::critical::{CriticalPath, Share, critical_path};
 use lightcone_diagram::text::brief;

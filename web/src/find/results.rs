@@ -1,4 +1,4 @@
-//! What a search found: how many, and ways from one to the next; or what is wrong with the question.
+//! Search results: their count and navigation, or the error in the query.
 
 use std::rc::Rc;
 
@@ -23,7 +23,7 @@ use crate::words::grouped;
 /// What [`Results`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct ResultsProps {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// What is asked for.
     pub search: Search,

@@ -1,4 +1,4 @@
-//! The address: the document at work stands in it, so that it can be copied, reloaded and gone back to.
+//! Keeps the current document in the URL, for copying, reloading and browser history.
 //!
 //! Stepping and editing replace the address a moment later; opening something pushes a new one. What was open before
 //! keeps its undo history on a shelf, and Back takes it from there.
@@ -34,8 +34,8 @@ use crate::words;
 
 /// How long after a change the address follows, in ms.
 const LATER: u32 = 250;
-/// It holds a hash of all so far, for which a step in a long run would have to wait: a ms more for so many events. Whoever
-/// leaves the page before takes the address along all the same.
+/// It holds a hash of all so far, for which a step in a long run would have to wait: a ms more for so many events. The
+/// address is also updated if the user leaves the page earlier.
 const EVENTS_A_MS: usize = 100;
 /// So long, in ms, a document may be on its way before the page says so.
 const SLOW: u32 = 300;
@@ -336,7 +336,7 @@ pub fn use_address(
             match opening.document().and_then(|document| ready(number, &document)) {
                 Ok((mut new_work, new_look)) => {
                     new_work.left = shelf.borrow().edited();
-                    // Whoever stopped what plays by itself has had enough of that.
+                    // A user who stopped autoplay wants no more of it.
                     new_work.playing &= shelf.borrow().plays();
                     let fragment = write_down(&new_work, &new_look);
                     let state = JsValue::from(number);

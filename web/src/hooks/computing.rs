@@ -1,4 +1,4 @@
-//! Long runs: computed a stretch at a time, while the page lives in between.
+//! Computes long runs in slices so that the page stays responsive.
 
 use gloo::timers::callback::Timeout;
 use lightcone_protocols::chunk::fetch_resuming;

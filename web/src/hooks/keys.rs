@@ -1,4 +1,4 @@
-//! Keys: heard wherever the focus is, except where someone writes.
+//! Global keyboard shortcuts, except in text fields.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -306,7 +306,7 @@ fn list(event: &Event) -> Option<HtmlElement> {
 fn lets_go(element: &HtmlElement) -> bool {
     matches!(element.tag_name().as_str(), "BUTTON" | "A" | "SUMMARY")
         || matches!(element.get_attribute("type").as_deref(), Some("checkbox" | "range"))
-        // Whoever clicked into a table goes on in it with the arrow keys.
+        // After a click in a table, the arrow keys move within it.
         || (element.get_attribute("tabindex").as_deref() == Some("0")
             && element.get_attribute("role").as_deref() != Some("grid"))
 }

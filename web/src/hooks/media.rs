@@ -1,4 +1,4 @@
-//! What the reader's system prefers.
+//! System preferences, from media queries.
 
 use gloo::events::EventListener;
 use gloo::utils::window;

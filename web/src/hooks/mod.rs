@@ -1,4 +1,4 @@
-//! What components share: keys, the address, animation, sizes.
+//! Shared hooks: keys, the address, animation, sizes.
 
 pub mod address;
 pub mod computing;

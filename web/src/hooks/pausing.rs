@@ -1,4 +1,4 @@
-//! What is done in a menu is done at a moment, so the run stands still while one is open.
+//! Pauses the run while a menu is open, because menu actions apply to one moment.
 
 use yew::prelude::*;
 

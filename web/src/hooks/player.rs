@@ -1,4 +1,4 @@
-//! Playing: the playhead moves with the screen's own frames.
+//! Playback: advances the playhead on animation frames.
 
 use std::cell::RefCell;
 use std::rc::Rc;

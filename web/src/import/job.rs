@@ -1,4 +1,4 @@
-//! Files on their way to a run: read and put in order a portion at a time, and the page answers in between.
+//! The import job: reads and orders files in slices so that the page stays responsive.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -27,7 +27,7 @@ impl Job {
     pub fn begin(work: impl Future<Output = ()> + 'static) -> Job {
         let (work, handle) = abortable(work);
         spawn_local(async move {
-            // Whoever stopped it knows.
+            // The user cancelled it and needs no notice.
             let _ = work.await;
         });
         Job(handle)

@@ -1,4 +1,4 @@
-//! What kind of file it is, seen from how it begins.
+//! Detects a file's format from its beginning.
 
 use lightcone_check::read;
 use lightcone_formats::import;

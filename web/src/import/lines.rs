@@ -1,5 +1,4 @@
-//! Lines of a log as an expression reads them: what it found is lit by the name of its group, and a line that it left out
-//! says why.
+//! Previews an expression on log lines: matches are highlighted by group name, and skipped lines show the reason.
 
 use lightcone_formats::import::preview::{Line, LineKind};
 use yew::prelude::*;

@@ -1,5 +1,5 @@
-//! Files from elsewhere. What each is, is seen from its content: a document of ours opens, what clients saw is judged, and a
-//! log or a trace of a real system becomes a run.
+//! File import. What each is, is seen from its content: a document of ours opens, what clients saw is judged, and a log or
+//! a trace of a real system becomes a run.
 //!
 //! A trace tells by itself what is an event. A log has an expression that finds them, and a sheet on which that is written,
 //! with what it finds on the first lines.

@@ -1,4 +1,4 @@
-//! What was read becomes the run on the page.
+//! Opens an imported trace as the page's run.
 
 use std::cell::Cell;
 use std::rc::Rc;

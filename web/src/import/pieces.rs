@@ -1,4 +1,4 @@
-//! Files as text, a piece at a time, unpacked where they are packed: however large they are, no more of them is held.
+//! Streams files as text, decompressing if needed, with only one chunk in memory.
 
 use std::io::Write;
 

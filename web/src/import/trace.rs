@@ -1,4 +1,4 @@
-//! A trace that tells by itself what is an event: it is read and opens, and can be cancelled until then.
+//! Imports a trace whose format defines its events. The import can be cancelled until it opens.
 
 use lightcone_formats::import::Kind;
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! How much larger or smaller than its natural size a run is drawn, so that a span of it fits a room.
+//! Computes the zoom at which a span of a run fits the available space.
 
 use lightcone_diagram::view::MIN_TEXT_PX;
 use lightcone_diagram::{Flow, Layout, Space, View};

@@ -1,4 +1,4 @@
-//! Where the reader is, as the address says it: `#raft/election/3` is the third step of a lab.
+//! The reader's position in the URL: `#raft/election/3` is the third step of a lab.
 
 use gloo::utils::{document, window};
 

@@ -1,4 +1,4 @@
-//! What a step puts into the sandbox: a scenario, a moment, and how to look at it.
+//! A step's sandbox setup: a scenario, a moment and a view.
 
 use lightcone_diagram::{Layout, TimeScale, View};
 use lightcone_formats::link::Document;
@@ -234,7 +234,7 @@ pub fn revealed(document: &Document) -> Document {
     Document { quiz: false, sealed: None, ..document.clone() }
 }
 
-/// A scenario in which a task's solution is done, just before its first deed.
+/// A scenario with a task's solution applied, just before its first intervention.
 pub fn solved(scenario: &Scenario, solution: &[Entry]) -> Document {
     let mut scenario = scenario.clone();
     scenario.script.extend(solution.iter().cloned());

@@ -1,5 +1,5 @@
-//! What the page and the window with notes tell each other: both are of this host and in this browser, so no server and
-//! no other machine hears it.
+//! The channel between the page and the notes window. Both share a host and a browser, so nothing reaches a server or
+//! another machine.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,5 +1,5 @@
-//! Before an audience: only the diagram and what it shows, large; a dark screen, a red dot to point with, and a second
-//! window with what the lecturer wants to know and the audience need not see.
+//! Lecture mode: only the enlarged diagram and its caption, a blackout screen, a red pointer dot, and a second window for
+//! presenter notes.
 
 pub mod channel;
 pub mod notes;

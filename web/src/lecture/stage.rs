@@ -1,4 +1,4 @@
-//! The page before an audience: caption, dark screen, red dot; and its side of the way to the notes.
+//! The page in lecture mode: caption, blackout, pointer dot, and its end of the channel to the notes.
 
 use gloo::events::EventListener;
 use gloo::utils::document;
@@ -31,7 +31,7 @@ use crate::words;
 pub struct StageProps {
     /// Ways to change the stores.
     pub actions: Actions,
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// How the page stands before an audience.
     pub lecture: Lecture,

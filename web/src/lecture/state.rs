@@ -1,4 +1,4 @@
-//! Whether the page stands before an audience, and how.
+//! The state of lecture mode.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The invariants that are watched, and what broke.
+//! The monitored invariants and their violations.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::Violation;

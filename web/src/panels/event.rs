@@ -1,4 +1,4 @@
-//! What is looked into: an event with its clocks, what it did and why, and ways to its cause and its effects.
+//! The event inspector: clocks, what the event did and why, and links to its cause and effects.
 
 use std::rc::Rc;
 

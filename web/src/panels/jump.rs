@@ -24,7 +24,7 @@ const FARTHEST: usize = 20_000;
 /// What [`JUMP`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct JumpProps {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// The node that is looked into.
     pub node: Option<NodeId>,

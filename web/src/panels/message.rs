@@ -1,4 +1,4 @@
-//! A message that is looked into: what it says, its way and fate, and what can be done with it.
+//! The message inspector: content, route, fate and actions.
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;

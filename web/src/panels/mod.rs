@@ -1,4 +1,4 @@
-//! The panels beside the diagram: states, what comes next, what is looked into, invariants, the script, the set-up.
+//! The panels beside the diagram: states, pending events, the inspector, invariants, the script, the set-up.
 
 pub mod branches;
 pub mod chain;

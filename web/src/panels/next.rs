@@ -1,4 +1,4 @@
-//! What may happen next: messages under way and timers that are set, each to be delivered, dropped, delayed, held.
+//! Pending events: messages under way and timers that are set, each to be delivered, dropped, delayed, held.
 
 use std::rc::Rc;
 

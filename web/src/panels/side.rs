@@ -33,7 +33,7 @@ use crate::words;
 /// Properties of [`Side`].
 #[derive(Properties, PartialEq)]
 pub struct SideProps {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// What stays with the reader.
     pub preferences: Rc<Preferences>,

@@ -1,4 +1,4 @@
-//! Why something that may happen has not happened yet: what it waits for, in a sentence.
+//! Explains in a sentence what a pending event is waiting for.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;

@@ -1,4 +1,4 @@
-//! Where replicas keep a text that several people edit: what each has, to type in.
+//! An editor for each replica's copy of a shared text.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! A button with an icon, and a word that is shown or told.
+//! A button with an icon, and a visible or screen-reader label.
 
 use yew::prelude::*;
 

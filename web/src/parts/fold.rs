@@ -6,7 +6,7 @@ use crate::actions::Actions;
 use crate::icons::{Sign, icon};
 use crate::store::look::PreferencesAction;
 
-/// A panel with a heading that folds. Its name is for tests and for the reader's habits, `aside` stands beside its
+/// A panel with a heading that folds. Its name is for tests and for the reader's preferences, `aside` stands beside its
 /// heading, and what it holds is made only while it is unfolded.
 pub fn fold(
     actions: &Actions,

@@ -1,4 +1,4 @@
-//! What opens above the page: near where it was asked for, or on a narrow window as a sheet from below.
+//! Popovers: shown near their trigger, or as a bottom sheet in a narrow window.
 
 use gloo::events::EventListener;
 use gloo::utils::document;

@@ -1,4 +1,4 @@
-//! Where in a run a thing acts that a person does now: resolved once, and stored as an absolute time.
+//! The point in a run at which a user action takes effect: resolved once, and stored as an absolute time.
 
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;

@@ -1,4 +1,4 @@
-//! How things are looked at: what travels with a document ([`Look`]) and what stays with the reader ([`Preferences`]).
+//! View settings, per document ([`Look`]) and per reader ([`Preferences`]).
 
 use std::rc::Rc;
 
@@ -384,7 +384,7 @@ pub const USUAL_SPEED: f64 = 0.1;
 /// The speeds on offer.
 pub const SPEEDS: [f64; 9] = [0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0];
 
-/// What can happen to the reader's habits.
+/// Changes to the reader's preferences.
 #[derive(Clone, Debug)]
 pub enum PreferencesAction {
     /// The next of automatic, light and dark.

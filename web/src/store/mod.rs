@@ -1,5 +1,5 @@
-//! What the page knows, in small stores: the document at work with its playhead, how things are looked at, and what is
-//! picked. Nothing here simulates, and nothing here draws.
+//! The page's state in small stores: the current document and playhead, view settings, and the selection. Nothing here
+//! simulates, and nothing here draws.
 
 pub mod gesture;
 pub mod look;

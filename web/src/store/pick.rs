@@ -1,4 +1,4 @@
-//! What is picked: an event or a message to look into.
+//! The selection: an event or a message to inspect.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;

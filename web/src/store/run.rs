@@ -30,8 +30,8 @@ pub fn protocol(name: &str) -> Option<&'static ProtocolEntry> {
     lightcone_protocols::find(name)
 }
 
-/// A run as far as it has been computed. Going on computes more of it and changes nothing that was there, so whoever
-/// holds an older handle sees the same past. Handles are equal while the same of it is to be drawn.
+/// A run as far as it has been computed. Extending the run only appends to it, so older handles see the same past. Handles
+/// are equal while the same of it is to be drawn.
 #[derive(Clone)]
 pub struct Run {
     session: Rc<RefCell<Box<dyn Session>>>,

@@ -1,4 +1,4 @@
-//! What is searched for in a run, and the request that is lit. Both travel in links and files.
+//! The search query and the highlighted request. Both travel in links and files.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What could not be done, in a line above the diagram; and the hint for newcomers.
+//! The error banner above the diagram, and the hint for newcomers.
 
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;

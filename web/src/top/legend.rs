@@ -1,4 +1,4 @@
-//! What the diagram's signs mean, each drawn as the diagram draws it.
+//! The legend of symbols, each drawn as the diagram draws it.
 
 use yew::prelude::*;
 

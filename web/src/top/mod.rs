@@ -1,4 +1,4 @@
-//! What stands above the diagram: the bar with the document, and what it opens.
+//! The document bar above the diagram, and its dialogs.
 
 pub mod banner;
 pub mod bar;

@@ -24,7 +24,7 @@ pub struct Options {
     pub actions: Actions,
     /// How things are looked at.
     pub look: UseReducerHandle<Look>,
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// Lanes in order.
     pub lanes: Vec<NodeId>,

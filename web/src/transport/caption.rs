@@ -1,4 +1,4 @@
-//! The sentence that is always in sight: what has just happened.
+//! The always-visible caption that describes the latest event.
 
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

@@ -1,4 +1,4 @@
-//! How far a long run has come, above the transport: only while that takes so long that one would ask.
+//! A progress indicator above the transport, shown only when a run takes noticeably long.
 
 use yew::prelude::*;
 

@@ -115,7 +115,7 @@ impl Window {
     }
 }
 
-/// How far the logs are scrolled. Whoever looks at their end stays there as they grow.
+/// How far the logs are scrolled. A view scrolled to the end follows the logs as they grow.
 #[hook]
 fn use_scrolled(node: &NodeRef, longest: u64) -> f64 {
     let scrolled = use_state_eq(|| 0);

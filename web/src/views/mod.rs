@@ -1,5 +1,5 @@
-//! A run seen otherwise than in the space-time diagram: as a cluster, by its logs, as a table of its events. They share
-//! the one playhead and the one selection of the page.
+//! Views of a run other than the space-time diagram: as a cluster, by its logs, as a table of its events. They share the
+//! one playhead and the one selection of the page.
 
 mod cluster;
 mod logs;
@@ -20,7 +20,7 @@ use crate::style;
 pub struct ViewProps {
     /// As what the run is shown.
     pub sight: ViewKind,
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// How it is looked at.
     pub look: UseReducerHandle<Look>,

@@ -1,4 +1,4 @@
-//! As what a run can be shown, and the row of buttons that chooses.
+//! The available views of a run, and the buttons that select one.
 
 use lightcone_diagram::has_logs;
 use lightcone_sim::session::Session;

@@ -153,8 +153,8 @@ fn known_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
-/// Whoever chose the table goes on in it with the arrow keys. A page that opens takes no focus, nor does one in a frame
-/// that has none.
+/// Once the user chooses the table, the arrow keys move within it. A page that opens takes no focus, nor does one in a
+/// frame that has none.
 #[hook]
 fn use_focus(node: &NodeRef, chosen: bool) {
     use_effect_with(node.clone(), move |node| {

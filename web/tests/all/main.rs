@@ -1,4 +1,4 @@
-//! What can be told of the page without the page's host. All tests are one program, since each has the whole page in it.
+//! Tests of the page that run without the page's host. All tests are one program, since each has the whole page in it.
 
 mod pitfalls;
 mod work;

@@ -1,5 +1,5 @@
-//! What bites in Yew, held down: lists that grow keep their elements, and what comes and goes between siblings does so
-//! without a fault.
+//! Regression tests for Yew pitfalls: growing lists keep their elements, and nodes appear and disappear between siblings
+//! without errors.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What a person does to a document: each story is one behaviour, told through the store's actions.
+//! Tests of user actions on a document: one behaviour each, driven through the store's actions.
 
 use std::rc::Rc;
 

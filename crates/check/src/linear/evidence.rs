@@ -1,4 +1,4 @@
-//! The smallest part of a history that is impossible already.
+//! Shrinks a history to the smallest part that is still impossible.
 //!
 //! An operation is made weaker by forgetting its answer and its end: it may then take effect at any time after it began, or
 //! never. As long as no order is possible, that goes on; the operations that are left contradict each other, whatever became of

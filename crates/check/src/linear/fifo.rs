@@ -1,4 +1,4 @@
-//! What must come before what in a queue, where each thing comes in once.
+//! Ordering constraints for a queue in which each value is enqueued once.
 //!
 //! Of two things that come out, the one that came in first comes out first, and the other way round; and what stays in came in after all
 //! that came out (after Henzinger, Sezgin and Vafeiadis, *Aspect-Oriented Linearizability Proofs*, 2013, section 3).

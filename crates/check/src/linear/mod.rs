@@ -1,5 +1,4 @@
-//! One object, one order: is there an order of all operations in which each returns what an object would that does one after
-//! another?
+//! Checks for a total order of one object's operations in which each returns what sequential execution would.
 //!
 //! - **Linearizable**: there is one that keeps real time: what had ended before another began comes before it (Herlihy and
 //!   Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). It holds of several objects if it holds

@@ -1,4 +1,4 @@
-//! What must come before what, by what was read.
+//! Ordering constraints implied by the values read.
 //!
 //! Where each value of a register is written once, a read tells whose write it saw. So whatever else wrote the register before that
 //! read came before that write as well, and whatever else wrote it after that write came after the read. Each of these may
@@ -290,7 +290,7 @@ impl Deduction {
 
     /// A circle among nodes that wait for others.
     fn circle(&self, left: &[usize]) -> Vec<Step> {
-        // Whoever waits, waits for another that waits: going back far enough ends in a circle.
+        // Every waiting operation waits for another waiting one, so following them backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);
         for _ in 0..self.nodes.len() {
             let waits = |&&(from, ..): &&(usize, Why, u32)| left[from] > 0;

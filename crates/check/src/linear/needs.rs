@@ -1,4 +1,4 @@
-//! Which states are still needed, because in no other can something have been returned that is still to come.
+//! Tracks the states that are still needed because a remaining result is possible in no other state.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! What an object does when it does one call after another.
+//! Sequential specifications of objects.
 
 use std::hash::Hash;
 

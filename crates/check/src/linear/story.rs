@@ -95,7 +95,7 @@ impl Story<'_> {
         one.is_before(other) && (self.is_real || one.process == other.process)
     }
 
-    /// Whoever can have written what was read.
+    /// The operations that may have written the value read.
     fn writers<'s>(&'s self, read: &'s Operation) -> impl Iterator<Item = &'s Operation> {
         let wrote = |&operation: &&Operation| {
             operation.key == read.key && written(operation).is_some_and(|value| *value == read.told)

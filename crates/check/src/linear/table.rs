@@ -1,4 +1,4 @@
-//! States and calls as numbers, and which call leads from which state to which: worked out once.
+//! A transition table over numbered states and calls, computed once.
 
 use std::hash::{BuildHasher, Hash};
 

@@ -1,4 +1,4 @@
-//! Which places of a search have been seen.
+//! The search's visited set.
 
 use hashbrown::HashTable;
 

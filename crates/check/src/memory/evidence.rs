@@ -1,4 +1,4 @@
-//! A contradiction in words: which operations, what each step of the circle is, and who saw what that cannot be.
+//! Explains a violation: the operations, each edge of the cycle, and the impossible observation.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What must come before what, and why: a graph whose steps know their reasons.
+//! A precedence graph whose edges record their reasons.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -214,7 +214,7 @@ impl Graph {
                 before[self.steps[step as usize].to as usize] = from;
             }
         }
-        // Each of them has one of them before it, so whoever goes back often enough goes round.
+        // Each has a predecessor in the set, so following predecessors leads to a cycle.
         for _ in left {
             node = before[node as usize];
         }

@@ -1,4 +1,4 @@
-//! What judging may cost.
+//! The work budget of a check.
 
 use crate::judge::Budget;
 
@@ -9,7 +9,7 @@ pub(super) enum Spent {
     Bytes,
 }
 
-/// How many words of sets of operations are gone through in the time that a step of a search takes.
+/// How many words of sets of operations are scanned in the time that a step of a search takes.
 const WORDS: u64 = 64;
 
 /// Counts what is left of a budget.

@@ -1,4 +1,4 @@
-//! A history of registers, as what judges it wants it.
+//! A register history, prepared for the checkers.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Each model as a rule about what must come before what, once it is known which write each read saw.
+//! Each model's ordering constraints, given the reads-from relation.
 //!
 //! All of them are one idea. A graph says what a client had *seen* when it read something: [`Why::Session`] and [`Why::Read`], as far as the
 //! model minds them. If it had seen two writes to a key and read the second, the first is the older ([`Why::Seen`]). The
@@ -41,11 +41,11 @@ pub(super) enum Rule {
 pub(super) struct Guarantees {
     /// A read sees what earlier reads saw.
     pub monotonic_reads: bool,
-    /// Whoever sees a write sees its client's earlier writes, and before it.
+    /// A client that sees a write sees the writer's earlier writes before it.
     pub monotonic_writes: bool,
     /// A read sees its client's earlier writes.
     pub read_your_writes: bool,
-    /// Whoever sees a write sees what its client had read by then, and before it.
+    /// A client that sees a write sees, before it, everything the writer had read by then.
     pub writes_follow_reads: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Who read what, where the same value was written more than once: a search for reads-from under which a rule holds.
+//! Searches for a reads-from relation that satisfies a rule when a value was written more than once.
 //!
 //! [`Search`] makes the choices. Every contradiction teaches which choices cannot be made together (a nogood). If all choices for a read are forbidden, given earlier ones,
 //! what forbids them taken together is a nogood of the earlier ones. The search ends when all choices satisfy what was learned and
@@ -47,8 +47,9 @@ pub(super) fn contradiction(
 /// How much is remembered for a guess, at most: values of writes times keys.
 const GUESS: usize = 1 << 24;
 
-/// A guess that is often right where a system keeps copies: each read returned what its client knew to be the last value, or if it did not,
-/// the oldest write that was news to it. Whoever learns as little as can be contradicts others least.
+/// A guess that is often right where a system keeps copies: each read returned what its client knew to be the last value,
+/// or if it did not, the oldest write that was news to it. A read that learns as little as possible is least likely to
+/// contradict others.
 fn guess(registers: &Registers, options: &[Vec<Option<u32>>]) -> Vec<usize> {
     let mut chosen = vec![0; options.len()];
     let keys = registers.initial.len();

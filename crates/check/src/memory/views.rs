@@ -1,4 +1,4 @@
-//! Causal memory where values were written more than once, to the letter.
+//! An exact check of causal memory when values were written more than once.
 //!
 //! The definition (Bouajjani et al. 2017, section 3.3) asks for one causal order, and for a sequence for each read that explains it and what
 //! its client had read before. Which write explains an earlier read may differ from one sequence to the next: what a client learns later can

@@ -1,4 +1,4 @@
-//! Files that tell how operations ended, and not when they began: Elle takes such, and so do its examples.
+//! Reads histories with completions but no invocations, as Elle accepts and its examples use.
 
 use serde_json::Value;
 

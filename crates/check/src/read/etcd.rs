@@ -1,4 +1,4 @@
-//! Lines of a Jepsen log: what stands in front of the process is the logger's, and the rest are values in EDN.
+//! Parses Jepsen log lines: a logger prefix before the process, then EDN values.
 //!
 //! A whole log has other lines too, and an error may go on over several. Those hold no operation, and are counted.
 

@@ -1,4 +1,4 @@
-//! What one event of a file says, whatever its format.
+//! A history event, independent of the file format.
 
 use ecow::EcoString;
 use serde_json::{Map, Value};

@@ -1,4 +1,4 @@
-//! What was done to the system from outside while its clients worked: Jepsen's nemesis.
+//! Faults injected while clients ran: Jepsen's nemesis.
 
 use ecow::EcoString;
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! From events, as files have them, to operations.
+//! Pairs a file's events into operations.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Transactions, from their texts.
+//! Parses transactions from their text.
 //!
 //! A client may write what it computes from what it has read (`w x +10`), read all items that match a predicate (`r t*`), and do
 //! things that touch no item. A history knows reads and writes of items alone, so:

@@ -1,4 +1,4 @@
-//! Short circles, for people to look at.
+//! Finds short, readable cycles.
 
 use super::graph::{Arc, Graph, Leaving, Paths, Reach};
 use super::orders::Orders;

@@ -1,4 +1,4 @@
-//! Orders of versions that must be: the other way round a circle would close.
+//! Derives forced version orders: those whose reverse would close a cycle.
 
 use super::graph::{Arc, Leaving, Paths, Reach, Sure, Why};
 use super::orders::{Clash, Level, Orders, Pair};

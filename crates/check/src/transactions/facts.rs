@@ -1,4 +1,4 @@
-//! What reads tell: who wrote each version, in which order versions came, and what is wrong whatever their order.
+//! Facts inferred from reads: each version's writer, the version order, and anomalies independent of that order.
 
 use std::collections::{BTreeMap, BTreeSet};
 

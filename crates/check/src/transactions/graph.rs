@@ -1,4 +1,4 @@
-//! What must come before what: circles in it, and what leads where.
+//! The dependency graph: cycles and reachability.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};

@@ -1,4 +1,4 @@
-//! Transactions over lists and registers, held to isolation levels.
+//! Transactions over lists and registers, checked against isolation levels.
 //!
 //! The levels are Adya's (*Weak Consistency*, 1999, chapter 4): what a history may not show. Some phenomena are seen in reads
 //! alone: of a write that was aborted (G1a), of a transaction half done (G1b), an update that is lost. The others are circles of

@@ -1,4 +1,4 @@
-//! Is there an order of versions under which no forbidden circle arises?
+//! Searches for a version order without a forbidden cycle.
 //!
 //! What reads show of that order is given; for registers that is little, and the question is NP-complete in general
 //! (Papadimitriou 1979; Biswas and Enea 2019, section 4). So: if one of two orders of two writes would close a circle, the other

@@ -1,4 +1,4 @@
-//! The most natural order of commits: as a store would do them that lets nobody overwrite what others still have to read.
+//! The most natural order of commits: that of a store that never overwrites a value that others still have to read.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,4 +1,4 @@
-//! What each transaction did, step by step.
+//! A step-by-step transcript of each transaction.
 
 use std::collections::BTreeMap;
 use std::slice;

@@ -1,4 +1,4 @@
-//! What happened, in sentences: `T4` is the operation that began on the file's line 4.
+//! Describes transactions in sentences: `T4` is the operation that began on the file's line 4.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! The models of `memory`, straight from their definitions: whatever they say there is, is looked for among everything that there could be.
+//! The models of `memory`, straight from their definitions: each existence claim is checked by brute force.
 //!
 //! Sources: ../../src/memory/rules.rs. Nothing here is shared with what it is to check.
 

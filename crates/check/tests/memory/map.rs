@@ -1,4 +1,4 @@
-//! The consistency map: it is the published one, and what it says of a history is so.
+//! The consistency map matches the published one, and its claims about a history hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

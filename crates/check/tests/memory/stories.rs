@@ -1,4 +1,4 @@
-//! What a student sees: who saw what, and why it cannot be.
+//! Tests the explanations for students: each client's observations, and why they are impossible.
 
 use lightcone_check::{Data, Evidence, History, Model, Operation, Outcome, Question, Verdict, judge};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! What is said of histories that textbooks know.
+//! Verdicts on textbook histories.
 
 use lightcone_check::{Budget, Data, Evidence, History, Model, Question, Verdict, judge};
 

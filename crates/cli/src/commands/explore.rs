@@ -176,7 +176,7 @@ impl Answer<'_> {
             })
             .chain(never)
             .collect();
-        // What has not been so is known not to be only once everything was gone through.
+        // A condition that was never reached is known to be unreachable only after a complete exploration.
         let known = |is_so: bool| (is_so || self.report.finished).then_some(is_so);
         let sometimes: serde_json::Map<String, Value> = self
             .report

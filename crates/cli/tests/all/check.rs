@@ -1,4 +1,4 @@
-//! Stories of `lightcone check` and `lightcone history`.
+//! Tests of `lightcone check` and `lightcone history`.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Stories of `lightcone draw`.
+//! Tests of `lightcone draw`.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 

@@ -1,4 +1,4 @@
-//! `lightcone explore`: how a search goes about it, and what can be watched by itself.
+//! `lightcone explore`: search strategies, and properties that can be checked on their own.
 
 use crate::common::{lightcone, printed};
 use serde_json::Value;

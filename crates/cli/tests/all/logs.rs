@@ -1,4 +1,4 @@
-//! Stories of logs of other systems, in the place of a scenario.
+//! Tests of logs of other systems, in the place of a scenario.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 

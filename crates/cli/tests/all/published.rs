@@ -1,4 +1,4 @@
-//! Stories of what is published about the labs: `lightcone lab figures` and `lightcone lab cards`.
+//! Tests of publishing labs: `lightcone lab figures` and `lightcone lab cards`.
 
 use std::fs;
 use std::path::{Path, PathBuf};

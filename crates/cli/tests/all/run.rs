@@ -1,4 +1,4 @@
-//! Stories of `lightcone run`, `lightcone hash` and `lightcone export`.
+//! Tests of `lightcone run`, `lightcone hash` and `lightcone export`.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! Stories of `lightcone save`.
+//! Tests of `lightcone save`.
 
 use crate::common::{TempFile, lightcone, printed};
 

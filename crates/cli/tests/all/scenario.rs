@@ -1,4 +1,4 @@
-//! Stories of `lightcone list`, `lightcone scenario` and `lightcone schema`.
+//! Tests of `lightcone list`, `lightcone scenario` and `lightcone schema`.
 
 use crate::common::{TempFile, lightcone, printed};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Stories of `lightcone serve`.
+//! Tests of `lightcone serve`.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};

@@ -1,4 +1,4 @@
-//! Stories of what SCENARIO can be, and of `lightcone link`.
+//! Tests of the forms of SCENARIO, and of `lightcone link`.
 
 use crate::common::{TempFile, lightcone, lightcone_reading, printed};
 

@@ -1,4 +1,4 @@
-//! What parts a cluster at a moment: a partition as a line between its sides, single cuts as bars across their links.
+//! Draws network cuts at a moment: a partition as a line between its sides, single cuts as bars across their links.
 
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;

@@ -1,4 +1,4 @@
-//! Messages at a moment: how far on its way each is, and what has just become of those that are over.
+//! Draws messages at a moment: the progress of those in flight, and the fate of those that just ended.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;

@@ -1,4 +1,4 @@
-//! The cluster at a moment: servers in a ring, clients below, messages on their way between them, and what parts them.
+//! The cluster at a moment: servers in a ring, clients below, messages on their way between them, and network cuts.
 
 mod cuts;
 mod flights;

@@ -1,4 +1,4 @@
-//! One axis of time for two runs: what both have stands once, and neither stands on the other.
+//! A shared time axis for two runs: common events appear once, and the others do not overlap.
 
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::EventId;

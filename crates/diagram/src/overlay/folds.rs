@@ -1,4 +1,4 @@
-//! What folds in two runs: in what they have in common the same, and nothing across the parting.
+//! Folding for two runs: their common part folds alike, and no fold crosses the divergence.
 
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::{EventId, MsgId};

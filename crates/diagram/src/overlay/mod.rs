@@ -1,5 +1,5 @@
-//! Two runs over one another, in one picture on one axis of time: what both have is drawn once, and where they part each
-//! goes on along its own side of the lane.
+//! Overlays two runs on one time axis. Common events are drawn once; after they diverge, each run takes its own side of the
+//! lane.
 //!
 //! Each run has a [`Layout`] of its own, but both stand on one axis, and the second keeps only what the first has not.
 //! So what draws one run draws two; here is what is particular to two.

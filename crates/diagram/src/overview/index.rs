@@ -1,4 +1,4 @@
-//! What an overview has to know of a whole run, looked up once.
+//! An index of a whole run, built once for the overview.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::sort_by_key;

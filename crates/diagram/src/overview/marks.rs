@@ -1,4 +1,4 @@
-//! What has room for a mark of its own, however far away: worldlines, leaders, faults, violations, what is selected.
+//! Marks drawn individually at any zoom: worldlines, leaders, faults, violations and the selection.
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::protocol::Weight;

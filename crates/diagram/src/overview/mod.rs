@@ -1,4 +1,4 @@
-//! A run from afar: bars that count, in true time.
+//! The zoomed-out overview of a run: histogram bars, in true time.
 //!
 //! Where events are too close for a mark each, a picture of all marks is a smear that says nothing, or something false.
 //! Here every bar is a count: above a lane how many events there were in a span as wide as the bar, below it how many of

@@ -1,4 +1,4 @@
-//! All that can be searched of a run, as one text.
+//! The search index: a run's searchable content as one text.
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;

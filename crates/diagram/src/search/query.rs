@@ -1,4 +1,4 @@
-//! What a person asks for.
+//! Search queries.
 
 use std::fmt::Write;
 use std::ops::Range;

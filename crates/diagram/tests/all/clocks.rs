@@ -1,4 +1,4 @@
-//! What is drawn of clocks: how far a node's own is from true time, and between which times a node believes it to be.
+//! Tests the drawing of clocks: a node's offset from true time, and its uncertainty interval.
 
 use crate::common::{SPACE, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, View, clock_words};

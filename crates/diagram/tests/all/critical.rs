@@ -1,4 +1,4 @@
-//! What the duration of a request consisted of.
+//! Tests the critical path of a request.
 
 use crate::common::{raft, run};
 use lightcone_diagram::critical::{CriticalPath, critical_path, request_of, requests, slowest};

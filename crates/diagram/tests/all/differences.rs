@@ -1,4 +1,4 @@
-//! What only one of two runs has: of two logs by host, text and place, of two simulated runs by what their traces say.
+//! Tests run comparison: logs by host, text and position, simulated runs by their traces.
 
 use crate::common::{self, layer, raft, run};
 use lightcone_diagram::differences::{Difference, Differences, Texts};

@@ -1,4 +1,4 @@
-//! What holds for every layout: nothing overlaps that must be read, time goes one way, and a step moves no mark.
+//! Layout invariants: nothing overlaps that must be read, time goes one way, and a step moves no mark.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

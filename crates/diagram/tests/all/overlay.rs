@@ -1,4 +1,4 @@
-//! Two runs over one another: what both have once, what only one has on its own side, all on one axis of time.
+//! Tests overlays: common events appear once, the others on their run's side, all on one time axis.
 
 use crate::common::*;
 use lightcone_diagram::overlay::{Overlay, Side, Two};

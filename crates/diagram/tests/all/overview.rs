@@ -1,4 +1,4 @@
-//! A run from afar: what is counted is what happened, and what is not drawn is not hidden.
+//! Tests the overview: counts match the run, and undrawn events are still accounted for.
 
 use std::collections::BTreeMap;
 

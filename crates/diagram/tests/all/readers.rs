@@ -1,4 +1,4 @@
-//! What a reader in the last row must be able to tell at every moment: words, numbers, and nothing of a hidden future.
+//! Tests legibility from the back row at every moment: words and numbers are readable, and a hidden future stays hidden.
 
 use crate::common::{SPACE, count, is, layer, raft, run, scene, texts, troubled};
 use lightcone_diagram::text::width;

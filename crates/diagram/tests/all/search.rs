@@ -1,4 +1,4 @@
-//! A search finds what is asked for, and says what is wrong with a question.
+//! Tests search results and errors for bad queries.
 
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::search::{Index, Query};

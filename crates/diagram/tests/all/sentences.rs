@@ -1,4 +1,4 @@
-//! Sentences in the diagram: whole or not at all, and what a call was told can be read.
+//! Sentences in the diagram appear whole or not at all, and a call's result is readable.
 
 use std::collections::BTreeMap;
 

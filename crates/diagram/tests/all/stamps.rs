@@ -1,4 +1,4 @@
-//! What logical clocks show, at the events of any run.
+//! Tests logical clock values at the events of any run.
 
 use lightcone_diagram::{Frame, Geometry, Layout, Stamps, Target, View, can_tell, tell_ghosts, with_ghosts};
 use lightcone_sim::causality::logical::Ghosts;

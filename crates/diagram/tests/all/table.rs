@@ -1,4 +1,4 @@
-//! The events as rows: each is told in a sentence, and a filter finds what it is asked for.
+//! Tests the event table: one sentence per event, and filters.
 
 use crate::common::{raft, run, troubled};
 use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of, title};

@@ -1,4 +1,4 @@
-//! What has come to a node that stands still or is busy has arrived: its arrow ends, and it waits on the lane.
+//! A message that reaches a paused or busy node has arrived: its arrow ends, and it waits on the lane.
 
 use crate::common::{SPACE, count, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Target, TimeScale, View};

@@ -1,4 +1,4 @@
-//! Going through the picture from mark to mark: each can be reached, each says what it is.
+//! Tests keyboard navigation: every mark is reachable and described.
 
 use crate::common::*;
 use lightcone_diagram::{Layout, Selected, Target, View, Way};

@@ -1,4 +1,4 @@
-//! Histories as bars, and what shows a verdict upon them.
+//! Tests histories drawn as bars, with a verdict's witness.
 
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
 use lightcone_diagram::witness::{Before, Effect, Extent, Ground, Ring, Witness, witness};

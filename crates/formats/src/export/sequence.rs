@@ -1,4 +1,4 @@
-//! What Mermaid and PlantUML have in common: a run as a sequence of arrows and notes.
+//! Shared by the Mermaid and PlantUML exports: a run as a sequence of arrows and notes.
 //!
 //! A sequence diagram has one arrow a row. An arrow stands where its message arrived or was lost, so one cannot see when it
 //! was sent, which others it crossed, or how long anything took.

@@ -1,4 +1,4 @@
-//! What spans tell beside their names: attributes, tags, annotations and arguments, as lines of `key=value`.
+//! Span metadata: attributes, tags, annotations and arguments, as lines of `key=value`.
 
 use serde_json::Value;
 

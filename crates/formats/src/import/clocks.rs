@@ -1,4 +1,4 @@
-//! From vector clocks to what happened before what.
+//! Derives happens-before from vector clocks.
 //!
 //! An event happens before another if the other's clock has heard of it: `V(b)[lane of a] ≥ V(a)[lane of a]` (Mattern,
 //! *Virtual Time and Global States of Distributed Systems*, 1989). A clock may tick as it likes, as long as no two events of

@@ -24,7 +24,7 @@ impl<'a> Json<'a> {
         Json { text, at: 0, counted: (0, 1), paused: 0, may_stop: false }
     }
 
-    /// The same, which may end within a list: whoever wrote it was stopped.
+    /// The same, but the input may end inside a list because its writer was interrupted.
     pub fn that_may_stop(self) -> Json<'a> {
         Json { may_stop: true, ..self }
     }

@@ -1,4 +1,4 @@
-//! Logs whose clocks contradict each other in places: where the reader asks for it, they open without the lines that do.
+//! Lenient import: on request, drops log lines whose clocks contradict each other.
 
 use std::collections::BTreeSet;
 

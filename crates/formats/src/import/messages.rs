@@ -1,4 +1,4 @@
-//! From messages to what happened before what.
+//! Derives happens-before from messages.
 
 use lightcone_sim::pauses;
 use lightcone_sim::vectors::Pasts;
@@ -65,7 +65,7 @@ impl Outside {
         }
     }
 
-    /// Two events of a circle of causes: whoever goes back from one that waits, always to another that waits, ends there.
+    /// Two events on a causal cycle, found by walking backwards from one waiting event to the next.
     fn circle(&self, event: usize, is_over: &[bool], causes: &[Vec<u32>]) -> BadTrace {
         let back = |event: usize| {
             let line = &self.lines[self.events[event].lane as usize];

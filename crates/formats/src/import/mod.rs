@@ -1,5 +1,4 @@
-//! Traces from outside: logs of real systems, and runs that were exported, read as worldlines, events and what happened
-//! before what.
+//! Imports logs of real systems and exported runs as worldlines, events and a happens-before relation.
 //!
 //! Whatever a file has, vector clocks, messages or states, becomes an [`Outside`]. A file that cannot be read, in which nothing
 //! is found, or that contradicts itself, is refused with the line.

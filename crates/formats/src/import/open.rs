@@ -1,4 +1,4 @@
-//! A file of any of the kinds that are read here.
+//! Opens a file in any supported format.
 
 use lightcone_sim::pauses;
 
@@ -13,7 +13,7 @@ pub fn open(kind: Kind, text: &str, parser: Option<&Parser>) -> Result<Vec<Recor
     pauses::at_once(reading.finish(&pauses::none))
 }
 
-/// A file that comes in pieces, so that whoever reads it can show how far it is, and stop.
+/// A file read in chunks, so that the caller can show progress and cancel.
 #[derive(Debug)]
 pub struct Reading {
     how: How,

@@ -1,4 +1,4 @@
-//! What an expression finds in a stretch of a log, line by line: for whoever is still writing it.
+//! Previews an expression's matches in part of a log, line by line, while the user edits it.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! Spans of distributed traces, whoever wrote them: from calls and their parts to what happened before what.
+//! Derives happens-before from the spans (calls and their parts) of distributed traces in any format.
 //!
 //! An instance of a service is a lane and a span is an event, at its start, with its length. An instance's spans follow each other by time, and
 //! where that is equal as they stand in the file. A span happens after its parent and after those to which it links.

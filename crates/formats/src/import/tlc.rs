@@ -1,4 +1,4 @@
-//! What TLC prints when it has found an error: the states that lead there.
+//! Imports TLC error traces: the states that lead to the error.
 //!
 //! `State 2: <Next line 5, col 9 to line 7, col 20 of module M>`, and then its variables, each as `/\ name = value`. The Toolbox
 //! has TLC print the same between lines that begin with `@!@!@`.

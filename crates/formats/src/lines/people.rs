@@ -1,4 +1,4 @@
-//! Lines for people.
+//! Human-readable lines.
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! Places for everything, so that a run fills the room that there is and can still be read.
+//! Lays out a run so that it fills the available space and stays legible.
 
 use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
 use lightcone_sim::session::Session;

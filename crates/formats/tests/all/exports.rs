@@ -1,4 +1,4 @@
-//! Stories of runs that leave for other tools and come back, and of logs of real systems.
+//! Tests of runs that leave for other tools and come back, and of logs of real systems.
 
 #[path = "exports/breaks.rs"]
 mod copied_broken;

@@ -1,4 +1,4 @@
-//! Stories of a run written line by line.
+//! Tests of a run written line by line.
 
 use std::collections::BTreeMap;
 

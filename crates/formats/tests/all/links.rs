@@ -1,4 +1,4 @@
-//! Stories of links and saved files.
+//! Tests of links and saved files.
 
 use crate::common::{at, default, names, raft, run};
 use lightcone_formats::link::{

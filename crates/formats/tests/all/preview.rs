@@ -1,4 +1,4 @@
-//! What an expression finds in a log, line by line.
+//! Tests the line-by-line preview of an expression's matches in a log.
 
 use lightcone_formats::import::Parser;
 use lightcone_formats::import::preview::{DELIMITER, KNOWN, Line, LineKind, preview};

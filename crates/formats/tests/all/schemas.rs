@@ -1,4 +1,4 @@
-//! The schemas take all that is real and refuse what is broken.
+//! The schemas accept all real data and reject malformed data.
 
 use crate::common::{defaults, everything, run};
 use jsonschema::Validator;

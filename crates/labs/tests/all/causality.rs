@@ -1,4 +1,4 @@
-//! What can be said of causality in a lab, and what is wrong with what cannot.
+//! Tests causality claims in labs, and errors for invalid ones.
 
 use lightcone_labs::predicate::HappensBefore;
 use lightcone_labs::{Judge, Lab, Place, Predicate, end, find, read};

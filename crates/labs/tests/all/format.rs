@@ -1,4 +1,4 @@
-//! What is wrong with a lab is told with file, line, and what would be right.
+//! Lab errors give the file, the line and the expected form.
 
 use lightcone_labs::{Beat, Block, Inline, TEMPLATE, Target, check, linked, paragraphs, read, summed_up};
 use lightcone_protocols::all;

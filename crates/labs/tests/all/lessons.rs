@@ -1,4 +1,4 @@
-//! A lecturer who opens a lesson finds what its notes speak of.
+//! Each lesson shows what its lecturer's notes describe.
 
 use lightcone_labs::{Judge, OFFERED, end, lessons};
 use lightcone_protocols::all;

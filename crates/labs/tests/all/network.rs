@@ -1,4 +1,4 @@
-//! What the labs about networks tell beside what they show, held against their runs.
+//! Checks the prose claims of the network labs against their runs.
 
 use lightcone_labs::{Lab, find, read};
 use lightcone_protocols::all;

@@ -1,4 +1,4 @@
-//! What the labs on state machines, total order and snapshots say of all runs of a kind, tried on all of them.
+//! Exhaustively checks the general claims of the labs on state machines, total order and snapshots.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
-//! What servers have received, for the protocols that send every message to everybody. Both promise the same (Hadzilacos and
-//! Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*, 1994): nobody takes a message twice, and the
-//! servers that stay up all have the same messages in the end.
+//! Tracks the messages that servers have received, for the protocols that send every message to everybody. Both promise the
+//! same (Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*, 1994): nobody takes
+//! a message twice, and the servers that stay up all have the same messages in the end.
 
 use ecow::EcoString;
 use lightcone_sim::explored::{Milestone, World};

@@ -25,7 +25,7 @@ pub struct Berkeley {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -61,7 +61,7 @@ pub enum Msg {
 pub enum Timer {
     /// The next round.
     Period,
-    /// Whoever has not answered is left out.
+    /// Nodes that have not answered are left out.
     Wait,
 }
 
@@ -298,7 +298,7 @@ impl State {
     }
 }
 
-/// What must hold: clocks that were corrected in one round agree but for half the round trips that it rests on, and for
+/// Invariants: clocks that were corrected in one round agree but for half the round trips that it rests on, and for
 /// what they drifted meanwhile. It fails where a clock is set in the middle of a round, or drifts by more than ρ.
 #[derive(Clone, Debug, Default)]
 struct Agreement {

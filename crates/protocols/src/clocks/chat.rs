@@ -1,9 +1,9 @@
-//! A chat among friends: whoever writes a line sends it to all others, and each shows lines as they come.
+//! A chat among friends: the author of a line sends ites a line sends it to all others, and each shows lines as they come.
 //!
-//! There is no server in the middle and no order but that of arrival. Whoever reads a question thinks for a while and then
-//! answers it. So there are events that cause one another, and events that have nothing to do with one another; and now and
-//! then an answer overtakes its question, for which Lamport's *Time, Clocks, and the Ordering of Events in a Distributed
-//! System* (1978) has the words, and vector clocks (Fidge; Mattern, both 1988) the means to see it.
+//! There is no server in the middle and no order but that of arrival. A node that reads a question thinks for a while and
+//! then answers it. So there are events that cause one another, and events that have nothing to do with one another; and
+//! now and then an answer overtakes its question, for which Lamport's *Time, Clocks, and the Ordering of Events in a
+//! Distributed System* (1978) has the words, and vector clocks (Fidge; Mattern, both 1988) the means to see it.
 
 use crate::list::List;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
@@ -183,7 +183,7 @@ fn write(text: String, answers: Option<Which>, ctx: &mut Ctx<'_, Chat>) {
     }
 }
 
-/// What one would wish for, and nothing here makes sure of: whoever reads an answer has read its question.
+/// A desirable property that this protocol does not guarantee: a node that reads an answer has read its question.
 #[derive(Clone, Debug, Default)]
 struct QuestionFirst {
     /// Where each line was written.

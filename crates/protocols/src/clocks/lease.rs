@@ -1,8 +1,8 @@
-//! A lock as a lease: a lock service grants it for a span, and whoever holds it must stop by itself when that is over (Gray
+//! A lock as a lease: a lock service grants it for a limited time, and the holder must stop by itself when it expires (Gray
 //! and Cheriton, *Leases*, SOSP 1989). By which clock it knows, and what happens between its look at the clock and what it
 //! then does, decides whether two act at once. A fencing token, a number that grows with every grant, lets the storage
-//! refuse whoever comes too late (Kleppmann, *How to do distributed locking*, 2016, after what happened to HBase in pauses
-//! of the garbage collector).
+//! refuse a stale holder (Kleppmann, *How to do distributed locking*, 2016, after what happened to HBase in pauses of the
+//! garbage collector).
 //!
 //! A is the lock service, B the storage, and the clients want to write there. A client counts its lease from when it asked,
 //! so it should give up before the lock service does. Before each write it looks at its clock; then it prepares the write,
@@ -35,7 +35,7 @@ pub struct Lease {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

@@ -26,7 +26,7 @@ pub struct Stopwatch {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -232,7 +232,7 @@ impl Stopwatch {
     }
 }
 
-/// What must hold: nothing takes less than no time.
+/// Invariants: nothing takes less than no time.
 #[derive(Clone, Debug, Default)]
 struct NoNegativeDuration(Map<NodeId, u32>);
 

@@ -6,8 +6,8 @@
 //! out: the process goes on with what the last other one reported. Then it is deterministic, and an adversary who chooses when
 //! messages come can keep it undecided for ever (Fischer, Lynch and Paterson, 1985).
 //!
-//! With n processes, f is the most that are less than half. Whoever has decided takes part for one round more, by which all have
-//! decided. A process that crashes stays out.
+//! With n processes, f is the most that are less than half. A node that has decided takes part for one round more, by which
+//! all have decided. A process that crashes stays out.
 
 use std::cmp::Ordering;
 

@@ -3,9 +3,9 @@
 //!
 //! # The idea
 //!
-//! Each server keeps one *projection*: a number (its epoch) and the servers of a chain. Once it has taken one, it takes no other with the
-//! same epoch or a lower one. Again and again, each server asks all others which projection they keep. Whoever answers is up. Then the server looks at
-//! the answers:
+//! Each server keeps one *projection*: a number (its epoch) and the servers of a chain. Once it has taken one, it takes no
+//! other with the same epoch or a lower one. Again and again, each server asks all others which projection they keep. A
+//! server that answers is up. Then the server looks at the answers:
 //!
 //! - The last projection names exactly those who are up, and **all of them keep it**: it is in force.
 //! - It names them, and some do not have it yet: the server passes it on.
@@ -46,7 +46,7 @@ pub struct Humming {
     servers: u16,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -107,7 +107,7 @@ pub enum State {
     Client(Set<OpId>),
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Which projection do you keep?

@@ -1,4 +1,4 @@
-//! One log that all servers share and execute in order: what protocols with a leader promise of it, written once.
+//! Shared invariants of leader-based protocols in which all servers execute one log in order.
 //!
 //! A protocol says what a server shows of its log ([`OneLog`]). From that follow monitors for its runs, and properties for the
 //! search through all schedules.

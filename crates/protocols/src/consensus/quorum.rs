@@ -20,7 +20,7 @@ pub const fn fast_quorum(servers: usize, classic: usize) -> usize {
 /// *Flexible Paxos*, 2016).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Quorum {
-    /// So many servers, whoever they are.
+    /// Any set of this many servers.
     Any(usize),
     /// All servers of one row, in a grid with so many servers a row: A B C, then D E F. Each row meets each column.
     Row(usize),
@@ -126,7 +126,7 @@ mod tests {
         for (servers, length) in [(4, 2), (6, 3), (6, 2), (9, 3), (3, 3), (3, 1)] {
             let (row, column) = (Quorum::Row(length), Quorum::Column(length));
             for set in 0..1_u32 << servers {
-                // Whoever is left out of a set that includes a row includes no column.
+                // The complement of a set that includes a row includes no column.
                 assert!(!(includes(row, servers, set) && includes(column, servers, !set)), "{set:b}");
             }
         }

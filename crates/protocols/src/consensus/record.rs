@@ -1,4 +1,4 @@
-//! What a protocol above a replicated log writes into it. The log keeps it, and does not know what it says.
+//! Records that a higher-level protocol writes to a replicated log. The log keeps it, and does not know what it says.
 
 use std::any::Any;
 use std::fmt::{self, Debug, Display};

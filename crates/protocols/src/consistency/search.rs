@@ -3,8 +3,8 @@
 //! The documents are dealt out over the shards B, C, D, …, each of which searches its own. A asks all of them, and puts
 //! together what they found. When the deadline comes and a shard has not answered, there are two ways out, and no third:
 //!
-//! - **harvest** is the share of all documents that an answer reflects. Whoever answers with what has come gives that up;
-//! - **yield** is the share of requests that are answered. Whoever refuses to answer without the whole gives that up.
+//! - **harvest** is the share of all documents that an answer reflects. Answering with partial results gives that up;
+//! - **yield** is the share of requests that are answered. Refusing to answer without complete results gives that up.
 //!
 //! A deadline that is later is better for both, and is paid for in time. A partition that outlasts it is not to be bought off.
 
@@ -71,7 +71,7 @@ pub enum Harvest {
     Full,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

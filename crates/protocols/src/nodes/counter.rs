@@ -67,7 +67,7 @@ pub struct Server {
     pub handled: TreeSet<OpId>,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to server, and server to A.

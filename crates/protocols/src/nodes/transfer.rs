@@ -398,7 +398,7 @@ impl Protocol for Transfer {
     }
 }
 
-/// What must hold: the bank carries out no order that its client did not give.
+/// Invariants: the bank carries out no order that its client did not give.
 #[derive(Clone, Debug, Default)]
 struct Integrity {
     /// What each client was asked to pay, and where last.

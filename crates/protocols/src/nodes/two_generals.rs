@@ -2,9 +2,9 @@
 //! Huber, *Some Constraints and Tradeoffs in the Design of Network Communications*, 1975; Gray, *Notes on Data Base
 //! Operating Systems*, 1978, §5.8.3.3.1).
 //!
-//! A sends the plan, B confirms, A confirms the confirmation, and so on, for as many messengers as were agreed
-//! beforehand. At dawn each general attacks if everything came that it was to receive. Whatever the number, the last
-//! messenger makes the difference: whoever sent it cannot know whether it arrived, and attacks all the same.
+//! A sends the plan, B confirms, A confirms the confirmation, and so on, for as many messengers as were agreed beforehand.
+//! At dawn each general attacks if everything came that it was to receive. Whatever the number, the last messenger makes
+//! the difference: its sender cannot know whether it arrived, and attacks all the same.
 //!
 //! Another rule does not help. All that a general knows at dawn is how many messengers have come, for each is sent only when
 //! the one before it has come; so [`Rule`] can say every rule that there is.
@@ -285,7 +285,7 @@ impl Protocol for TwoGenerals {
 const AGREEMENT: &str = "agreement";
 const NONTRIVIALITY: &str = "nontriviality";
 
-/// What must hold: both attack, or neither.
+/// Invariants: both attack, or neither.
 #[derive(Clone, Debug, Default)]
 struct Together {
     first: Option<(Decision, EventId)>,

@@ -1,7 +1,7 @@
 //! Election of a leader on a ring (Chang and Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in Circular
 //! Configurations of Processes*, 1979; Merz's specification `ChangRoberts`): the smallest identity of those that begin wins.
 //!
-//! Which nodes begin is chance, and in an exploration every choice is gone through.
+//! The initiators are random, and the explorer tries every choice.
 
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};

@@ -1,5 +1,4 @@
-//! Small specifications whose states others have counted, written after what is published of them: to hold the explorer
-//! against, and to be looked at.
+//! Small published specifications with known state counts, used to validate the explorer and as examples.
 //!
 //! In such a specification a rule may be followed whenever it is enabled. Here each rule that no message sets going is a
 //! timer, set exactly while the rule is enabled ([`enable`]), so that in a run it is followed after a while, and in an
@@ -144,7 +143,7 @@ trait Managed: Protocol {
     fn manager(state: &Self::State) -> Option<RmState>;
 }
 
-/// That a resource manager has decided, for whoever goes through all states.
+/// The explorer's predicate that a resource manager has decided.
 fn decided<P: Managed>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let manager = local.state.as_ref().and_then(P::manager);
     manager.and_then(|state| state.milestone(me)).into_iter().collect()

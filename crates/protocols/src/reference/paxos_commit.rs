@@ -1,7 +1,7 @@
 //! Paxos Commit as a specification (Gray and Lamport, *Consensus on Transaction Commit*, 2006, §4; specification `PaxosCommit`):
 //! an instance of Paxos for each resource manager decides whether that one is prepared.
 //!
-//! The first servers are the resource managers, then come the acceptors, and the last is whoever leads: it sees at once what
+//! The first servers are the resource managers, then come the acceptors, and the last is the leader: it sees at once what
 //! the acceptors say.
 
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
@@ -24,7 +24,7 @@ pub struct PaxosCommit {
     acceptors: u16,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -90,7 +90,7 @@ pub enum State {
     Rm(RmState),
     /// An acceptor, with its part in each instance.
     Acceptor(Vec<Part>),
-    /// Whoever leads.
+    /// The leader.
     Leader {
         /// What it has seen of each instance.
         instances: Vec<Instance>,

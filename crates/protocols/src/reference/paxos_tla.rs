@@ -1,5 +1,5 @@
-//! Paxos as a specification (Lamport, *The Part-Time Parliament*, 1998; *Paxos Made Simple*, 2001; specification `Paxos`): every
-//! ballot may begin at any moment, and whoever leads it sees at once what the acceptors say. The course's own is
+//! Paxos as a specification (Lamport, *The Part-Time Parliament*, 1998; *Paxos Made Simple*, 2001; specification `Paxos`):
+//! every ballot may begin at any moment, and its leader sees at once what the acceptors say. The course's own is
 //! [`crate::paxos`].
 //!
 //! The first servers are the acceptors; behind them stands one proposer for each ballot, ballot 0 first.
@@ -22,7 +22,7 @@ pub struct PaxosTla {
     acceptors: u16,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

@@ -1,5 +1,5 @@
-//! Transaction commit as such, with no protocol: what any must do (Gray and Lamport, *Consensus on Transaction Commit*, 2006,
-//! §2; specification `TCommit`).
+//! The abstract specification that every transaction commit protocol must meet (Gray and Lamport, *Consensus on Transaction
+//! Commit*, 2006, §2; specification `TCommit`).
 //!
 //! Resource managers see each other's states and decide by them. Where they see them at once, as the specification has it,
 //! no two decide differently. Here each tells the others by messages: so in a run, where these take time, the rules are too

@@ -1,4 +1,4 @@
-//! What every client does that runs a transaction step by step, and asks groups of servers for what it needs.
+//! Shared client logic: runs a transaction step by step against groups of servers.
 //!
 //! A protocol says how to read, how to commit, and how to give up ([`Runs`]). The rest is here: one transaction after another, its
 //! steps, and its answer.
@@ -262,7 +262,7 @@ where
         self.end(&Outcome::Aborted(why));
     }
 
-    /// Tells whoever wanted it.
+    /// Replies to the caller.
     fn end(&mut self, outcome: &Outcome) {
         self.forget();
         self.ended(outcome);

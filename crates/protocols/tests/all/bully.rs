@@ -1,4 +1,4 @@
-//! The bully election in stories: the highest node that is up leads, as long as every message arrives in time.
+//! The bully election tests: the highest node that is up leads, as long as every message arrives in time.
 
 use crate::story::*;
 use lightcone_protocols::bully::Bully;

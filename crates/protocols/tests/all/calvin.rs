@@ -1,4 +1,4 @@
-//! Calvin in stories: first the order, then the work.
+//! Calvin tests: first the order, then the work.
 
 use crate::registers::answers;
 use crate::story::*;

@@ -1,4 +1,4 @@
-//! Cerberus in stories: what somebody did in one store and then in another is seen in this order.
+//! Cerberus tests: actions on one store and then another are observed in that order.
 
 use crate::registers::answers;
 use crate::story::*;

@@ -1,4 +1,4 @@
-//! Stories of the chat: who answers what, and when an answer comes before its question.
+//! Tests of the chat: who answers what, and when an answer comes before its question.
 
 use crate::story::{A, B, C, Story, example, play};
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]

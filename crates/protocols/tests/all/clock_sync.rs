@@ -1,4 +1,4 @@
-//! Clocks that are set by messages, in stories: how wrong they are at most, and what makes them so.
+//! Clock synchronization tests: error bounds and their causes.
 
 use crate::story::*;
 use lightcone_protocols::berkeley::{Berkeley, fault_tolerant_average};

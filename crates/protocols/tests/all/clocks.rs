@@ -1,4 +1,4 @@
-//! Protocols that trust clocks, in stories: what each believes, and what becomes of it where a clock is wrong.
+//! Tests of protocols that trust clocks: their assumptions, and the effect of a wrong clock.
 
 use crate::story::*;
 use lightcone_protocols::last_write_wins::LastWriteWins;
@@ -269,7 +269,7 @@ fn the_write_of_the_fastest_clock_wins_and_a_later_one_is_lost() {
     let right = play::<LastWriteWins>(scenario(0));
     assert_eq!(answers(&right), ["ok", "ok", "2"]);
     assert_eq!(right.findings(), [""; 0]);
-    // Whoever has seen the first stamps the second later.
+    // A node that has seen the first stamps the second later.
     let careful = play::<LastWriteWins>(with(scenario(500_000_000), "never_before", true));
     assert_eq!(
         (answers(&careful), careful.findings().len()),

@@ -1,4 +1,4 @@
-//! CockroachDB's transactions in stories: serializable, with clocks that differ.
+//! CockroachDB's transactions tests: serializable, with clocks that differ.
 
 use crate::registers::answers;
 use crate::shared_log::longer;

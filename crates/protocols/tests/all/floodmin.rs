@@ -1,4 +1,4 @@
-//! FloodMin in stories: in rounds it withstands every placement of f crashes after f + 1 rounds, and not after f; without
+//! FloodMin tests: in rounds it withstands every placement of f crashes after f + 1 rounds, and not after f; without
 //! rounds it withstands less.
 
 use std::collections::BTreeSet;

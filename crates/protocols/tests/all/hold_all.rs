@@ -1,4 +1,4 @@
-//! Under hold-all nothing happens but what a person asks for.
+//! Under hold-all, only steps that the user requests happen.
 
 use crate::story::*;
 use lightcone_protocols::gossip::Gossip;

@@ -1,4 +1,4 @@
-//! What monitors are told, and how often they tell of a violation.
+//! Tests the input to monitors, and how often they report a violation.
 
 use std::collections::BTreeMap;
 

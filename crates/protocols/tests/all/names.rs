@@ -1,4 +1,4 @@
-//! Sentences say the names that people see.
+//! Sentences use display names.
 
 use std::fs;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! What a network does to messages, told with pings: narrow links, held back messages, rounds, bounds, slow nodes.
+//! Tests the network with pings: narrow links, held back messages, rounds, bounds, slow nodes.
 
 use crate::story::*;
 use lightcone_protocols::ping::Ping;

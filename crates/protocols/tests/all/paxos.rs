@@ -1,4 +1,4 @@
-//! Single-decree Paxos in stories: given this scenario, this happens.
+//! Single-decree Paxos tests: given this scenario, this happens.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! PBFT, in stories: replicas that lie, and what the others make of it.
+//! PBFT tests: Byzantine replicas, and how the others react.
 
 use lightcone_check::Model;
 use lightcone_protocols::pbft::Pbft;

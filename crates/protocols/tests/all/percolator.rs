@@ -1,4 +1,4 @@
-//! Percolator in stories: a client commits by itself, and others finish what it has left when it crashes.
+//! Percolator tests: a client commits by itself, and others finish what it has left when it crashes.
 
 use crate::registers::answers;
 use crate::story::*;

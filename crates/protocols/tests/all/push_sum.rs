@@ -1,4 +1,4 @@
-//! Push-Sum in stories: all come to know the average, exponentially fast, and a lost message spoils it unless sums run on.
+//! Push-Sum tests: all come to know the average, exponentially fast, and a lost message spoils it unless sums run on.
 
 use crate::story::*;
 use lightcone_protocols::avoiding_consensus::push_sum::PushSum;

@@ -1,4 +1,4 @@
-//! RAMP in stories: readers see all of a transaction or nothing, and wait for nobody.
+//! RAMP tests: readers see all of a transaction or nothing, and wait for nobody.
 
 use crate::registers::answers;
 use crate::story::*;

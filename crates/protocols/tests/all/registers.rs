@@ -1,5 +1,4 @@
-//! Four systems that keep registers, in stories: what each promises its clients, judged by what these were told, and what
-//! breaks where it promises less.
+//! Tests four register systems: their guarantees, checked on client histories, and the anomalies that weaker ones allow.
 
 use crate::story::*;
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};

@@ -1,5 +1,5 @@
-//! What the stories of Viewstamped Replication and Zab share: clients without a pause, in all trouble, whether what they were told
-//! fits one store, and runs that are put together step by step.
+//! Shared test helpers for Viewstamped Replication and Zab: busy clients under all faults, a check that their results fit a
+//! single store, and scripted runs.
 
 use std::marker::PhantomData;
 

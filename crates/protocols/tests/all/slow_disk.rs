@@ -1,4 +1,4 @@
-//! A slow disk, told with one server that writes each register to its disk before it answers.
+//! A slow disk, tested with one server that writes each register to its disk before it answers.
 
 use crate::story::*;
 use lightcone_protocols::single::Single;

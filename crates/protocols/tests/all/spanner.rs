@@ -1,4 +1,4 @@
-//! Spanner in stories: two-phase commit between groups, and timestamps in the order of real time.
+//! Spanner tests: two-phase commit between groups, and timestamps in the order of real time.
 
 use crate::registers::answers;
 use crate::story::*;

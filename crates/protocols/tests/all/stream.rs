@@ -1,4 +1,4 @@
-//! What connections promise, in stories: order and no duplicates within one, and nothing beyond.
+//! Tests the guarantees of connections: order and no duplicates within one, and nothing beyond.
 
 use crate::story::*;
 use lightcone_protocols::stream::Stream;

@@ -1,4 +1,4 @@
-//! SWIM in stories: who crashes is found, who is merely slow can say so, and the work of each member stays the same.
+//! SWIM tests: crashes are detected, slow members can refute suspicion, and the load per member stays constant.
 
 use crate::story::*;
 use lightcone_protocols::avoiding_consensus::swim::Swim;

@@ -1,4 +1,4 @@
-//! Three-phase commit in stories: crashes stop nobody, and a cut splits the decision.
+//! Three-phase commit tests: crashes stop nobody, and a cut splits the decision.
 
 use crate::story::*;
 use lightcone_protocols::transactions::three_phase_commit::ThreePhaseCommit;

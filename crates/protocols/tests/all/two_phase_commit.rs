@@ -1,4 +1,4 @@
-//! Two-phase commit in stories: given this scenario, this happens.
+//! Two-phase commit tests: given this scenario, this happens.
 
 use crate::story::*;
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;

@@ -1,4 +1,4 @@
-//! One vote in stories: given this scenario, this is chosen, or nothing is for ever.
+//! One vote tests: given this scenario, this is chosen, or nothing is for ever.
 
 use crate::story::*;
 use lightcone_protocols::vote::Vote;

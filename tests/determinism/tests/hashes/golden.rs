@@ -1,4 +1,4 @@
-//! Every run comes to what the golden file says, on this machine and in a browser.
+//! Every run matches the golden file, on this machine and in a browser.
 
 use std::io::Write;
 

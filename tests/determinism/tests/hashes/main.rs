@@ -1,5 +1,5 @@
-//! What decides every run comes to the same on this machine and in a browser. All tests are one program: each would be compiled
-//! with every protocol.
+//! Everything that determines a run gives the same result natively and in a browser. All tests are one program: each would
+//! be compiled with every protocol.
 
 mod golden;
 mod latency;

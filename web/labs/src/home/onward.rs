@@ -1,4 +1,4 @@
-//! What the reader does next: begins, goes on, or answers once more what they got wrong.
+//! The reader's next action: start, continue, or retry missed questions.
 
 use std::rc::Rc;
 

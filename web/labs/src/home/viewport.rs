@@ -1,4 +1,4 @@
-//! What is in sight.
+//! Tracks which elements are in the viewport.
 
 use js_sys::Array;
 use wasm_bindgen::JsCast;

@@ -1,4 +1,4 @@
-//! What the reader can do in a step, beside what they do in the sandbox itself.
+//! The actions that a lab step offers in addition to those of the sandbox.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What happens in the sandbox's frame and is the lab's affair.
+//! Handles events in the sandbox's frame that concern the lab.
 
 use std::cell::RefCell;
 use std::rc::Rc;

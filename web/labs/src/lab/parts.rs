@@ -1,4 +1,4 @@
-//! What is in sight where there is no room for text and run side by side.
+//! Chooses the visible pane when text and run do not fit side by side.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! A step of a lab, handed on: a link to it, and code for slides and pages of others.
+//! Shares a lab step as a link, or as embed code for slides and other pages.
 
 use lightcone_web::dom;
 use lightcone_web::icons::{Sign, icon};

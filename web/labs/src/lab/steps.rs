@@ -1,4 +1,4 @@
-//! The way through a lab: back, next, and a dot for each step.
+//! Lab navigation: back, next, and a dot for each step.
 
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::Place;

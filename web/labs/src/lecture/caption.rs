@@ -1,4 +1,4 @@
-//! What the audience reads below the diagram.
+//! The lecture caption below the diagram.
 
 use lightcone_labs::{Beat, Prediction, Step, Task, TaskKind, summed_up};
 use lightcone_sim::scenario::Scenario;

@@ -1,4 +1,4 @@
-//! A lab before an audience: the diagram, and below it, large, what the lab has to say of it, one press after another.
+//! Lecture mode for a lab: the diagram with large captions below it, advanced one press at a time.
 //!
 //! The run is the lab's own, whatever has been done to it at home, and nothing that is shown counts as done. What the
 //! sandbox's own lecture has (dark screen, red dot, the window with notes) is used from there.

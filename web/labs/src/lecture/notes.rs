@@ -1,4 +1,4 @@
-//! What the lecturer's own window tells of a lab: all that the step says, what comes next, and what is right.
+//! Presenter notes for a lab: the step's full text, what comes next, and the correct answer.
 
 use lightcone_labs::{Beat, Lab, Step, paragraphs};
 use lightcone_web::lab::stage;

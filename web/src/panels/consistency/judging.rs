@@ -1,4 +1,4 @@
-//! A history on its way to its verdicts: model after model, with a small budget each, and the page answers in between.
+//! Checks a history one model at a time, with a small budget each, so that the page stays responsive.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use crate::panels::consistency::SharedHistory;
 
 /// Steps of a search that take about a tenth of a second.
 pub const FIRST_STEPS: u64 = 100_000;
-/// How many times as many whoever asks for more is given.
+/// The factor by which the budget grows when the user asks for more.
 pub const MORE: u64 = 16;
 /// Bytes that one search may hold.
 const BYTES: u64 = 400_000_000;

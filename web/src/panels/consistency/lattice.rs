@@ -1,5 +1,5 @@
-//! The map of consistency models: what implies what, what a history is held to on it, what each model forbids, and whether it
-//! can be had during a partition. What it says is [`lightcone_check::map`]'s; here each model has a place that a panel has room for.
+//! The map of consistency models: implications, a history's verdicts, what each model forbids, and its availability during
+//! a partition. What it says is [`lightcone_check::map`]'s; here each model has a place that a panel has room for.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What the clients of the run on the page saw, up to the playhead.
+//! The consistency panel: the current run's client history up to the playhead.
 
 use std::rc::Rc;
 

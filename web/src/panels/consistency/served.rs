@@ -102,9 +102,9 @@ fn table(tallies: &Tallies) -> Html {
 fn words(level: Level) -> &'static str {
     match level {
         Level::Total => "Total availability: every server that ran answered everybody.",
-        Level::Sticky => "Sticky availability: whoever stayed with one server was answered.",
+        Level::Sticky => "Sticky availability: every client that stayed with one server was answered.",
         Level::Majority => {
-            "Majority availability: whoever reached more than half of the servers was answered."
+            "Majority availability: every client that reached more than half of the servers was answered."
         }
         Level::Unavailable => "Not available: some were not answered, though they reached a majority.",
     }

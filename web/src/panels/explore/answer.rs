@@ -1,4 +1,4 @@
-//! What a search has found out, in words.
+//! Describes the result of an exploration.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What is asked: from where, what, on which network, and what may go wrong.
+//! The exploration form: starting point, property, network and allowed faults.
 
 use std::rc::Rc;
 
@@ -156,7 +156,7 @@ impl Form {
         Ok(RunQuestion { at, calls, network, budgets, watched, limits, strategy })
     }
 
-    /// What is gone through: the scenario, or few of its servers.
+    /// The system to explore: the scenario, or a few of its servers.
     pub fn scenario(&self, scenario: &Rc<Scenario>) -> Rc<Scenario> {
         if self.from != From::Few {
             return scenario.clone();

@@ -1,4 +1,4 @@
-//! A question on its way to an answer, in slices between which the page answers.
+//! Runs an exploration in slices so that the page stays responsive.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -66,7 +66,7 @@ pub struct Outcome {
     pub assumed: Vec<String>,
     /// The properties that were watched; none: something was asked for.
     pub watched: Vec<String>,
-    /// The moment from which on all schedules were gone through; `None`: the beginning.
+    /// The moment from which all schedules were explored; `None`: the beginning.
     pub at: Option<Ns>,
     /// Whether what was found need not be among the shortest, since not everything was tried in every order.
     pub may_be_long: bool,

@@ -1,5 +1,5 @@
-//! "Can this ever happen?": every schedule is gone through, from the beginning or from the playhead on, in slices between
-//! which the page answers.
+//! "Can this ever happen?": explores every schedule from the start or the playhead, in time slices that keep the page
+//! responsive.
 
 mod answer;
 mod form;

@@ -25,7 +25,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let form = use_state_eq(|| Form::new(askable));
     let heard = use_state_eq(|| Heard::Nothing);
     let job = use_mut_ref(Job::default);
-    // What is gone through for a panel that is closed is not gone through any more.
+    // Closing the panel stops its exploration.
     use_effect_with((), {
         let job = job.clone();
         move |()| move || job.borrow_mut().stop()

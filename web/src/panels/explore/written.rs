@@ -32,7 +32,7 @@ fn asking() -> RunQuestion {
     }
 }
 
-/// The question and its answer. It is put at once, since whoever followed the link has asked it.
+/// The question and its answer. It runs at once, since following the link is the request.
 #[component]
 pub fn Written(props: &ExploreProps) -> Html {
     style::adopt(CSS);

@@ -1,4 +1,4 @@
-//! How messages travel, and what befalls nodes and links by chance.
+//! Network settings, and random faults of nodes and links.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! A value of the set-up that is written: it counts when it is left, and says in its place what is wrong with it.
+//! A text field of the set-up: applies its value on blur, and shows errors inline.
 
 use std::rc::Rc;
 

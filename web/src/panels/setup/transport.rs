@@ -1,4 +1,4 @@
-//! What carries messages: datagrams, or connections, and then how these work.
+//! Transport settings: datagrams, or connections and their options.
 
 use lightcone_protocols::chunk;
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};

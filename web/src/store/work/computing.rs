@@ -1,4 +1,4 @@
-//! A run that takes longer: it is computed a stretch at a time, and the page lives in between.
+//! Computes a long run in slices so that the page stays responsive.
 //!
 //! After an edit the run before it stands on the page until the new one has come to the playhead, or is all there; so
 //! nothing is drawn that would be drawn anew at once. It is kept until then, and stands again if the person cancels.

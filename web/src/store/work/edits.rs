@@ -1,4 +1,4 @@
-//! What a person does to the run: a deed becomes an entry of the script, and the run is computed anew.
+//! User edits: an intervention becomes a script entry, and the run is recomputed.
 
 use std::rc::Rc;
 
@@ -77,7 +77,7 @@ impl Work {
         }
     }
 
-    /// The scenario in which a deed is done, and the instant that the playhead moves to.
+    /// The scenario with an intervention applied, and the instant that the playhead moves to.
     fn resolve(&self, intervention: Intervention) -> (Scenario, Option<Instant>) {
         let mut scenario = (*self.scenario).clone();
         let session = self.run.session();

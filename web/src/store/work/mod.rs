@@ -1,4 +1,4 @@
-//! The document at work: a scenario, its run, the playhead, and what undo and redo lead to.
+//! The current document: a scenario, its run, the playhead, and the undo and redo history.
 //!
 //! Stepping and playing move the playhead and nothing else. What a person does to the run becomes an entry of the
 //! script, at a time resolved here; the run is then computed anew. A scenario that cannot run changes nothing.
@@ -23,7 +23,7 @@ use crate::store::opening::Opening;
 use crate::store::run::Run;
 use crate::store::work::branches::Branches;
 
-/// The document at work.
+/// The current document.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Work {
     /// Its number among the documents that this page has opened.
@@ -166,7 +166,7 @@ pub enum Fault {
     CutOff,
 }
 
-/// What can happen to the document at work.
+/// What can happen to the current document.
 #[derive(Clone, Debug)]
 pub enum WorkAction {
     /// Another document takes its place.

@@ -1,4 +1,4 @@
-//! What the browser can do with a picture by itself, so that nothing has to be fetched for it: pixels, and print.
+//! Rasterizes and prints pictures with the browser's own features, so nothing has to be fetched.
 
 use gloo::events::EventListener;
 use gloo::file::{Blob, ObjectUrl};

@@ -1,4 +1,4 @@
-//! What stands here, for pages of others: code to paste.
+//! Code to embed the current view in other pages.
 
 use lightcone_formats::link::Document;
 use yew::prelude::*;

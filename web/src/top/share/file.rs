@@ -14,7 +14,7 @@ use crate::link;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
 
-/// Saves the document at work, and opens others.
+/// Saves the current document, and opens others.
 #[component]
 pub fn File(props: &ShareProps) -> Html {
     let actions = use_actions();

@@ -1,4 +1,4 @@
-//! Sharing: how a run leaves the page, a way a section. First one says what for, then how.
+//! Sharing: one section for each way to export a run. First one says what for, then how.
 
 mod browser;
 mod copy;
@@ -25,7 +25,7 @@ use crate::style;
 /// What [`SHARE`] is drawn from.
 #[derive(Clone, Properties)]
 pub struct ShareProps {
-    /// The document at work.
+    /// The current document.
     pub work: UseReducerHandle<Work>,
     /// How it is looked at.
     pub look: UseReducerHandle<Look>,

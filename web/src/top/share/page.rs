@@ -16,7 +16,7 @@ use crate::link;
 use crate::parts::button::Button;
 use crate::store::run::protocol;
 
-/// Saves the page with the document at work in it, and says what came of it.
+/// Saves the page with the current document in it, and says what came of it.
 #[component]
 pub fn SavePage(props: &ShareProps) -> Html {
     let told = use_state_eq(String::new);

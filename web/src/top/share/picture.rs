@@ -138,7 +138,7 @@ fn time(written: &str) -> Option<Ns> {
 #[component]
 pub fn Picture(props: &ShareProps) -> Html {
     let choice = use_state_eq(|| Choice::first(&props.shown));
-    // Whoever puts this away wants nothing of what is still being drawn.
+    // Closing this cancels any drawing in progress.
     let open = use_memo((), |()| Rc::new(()));
     let told = use_state_eq(String::new);
     let work = &props.work;

@@ -1,4 +1,4 @@
-//! The run in the languages of other tools.
+//! Exports the run in other tools' formats.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! Many files as one.
+//! Writes ZIP archives.
 
 use std::error::Error;
 use std::io::Write;

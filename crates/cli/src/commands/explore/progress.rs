@@ -1,4 +1,4 @@
-//! How far a search has come, on standard error; and whether there is room for more.
+//! Reports search progress on standard error, and checks the remaining memory.
 
 use std::io::{self, IsTerminal, Write};
 #[expect(clippy::disallowed_types, reason = "how long an exploration takes is no part of a run")]

@@ -1,7 +1,7 @@
-//! `lightcone lab cards`: what a link to a lab looks like elsewhere.
+//! `lightcone lab cards`: link previews for labs.
 //!
-//! Whoever is given such a link asks its page for a title, a picture, and what to embed. The page of the labs is one for all
-//! of them, and what follows its `#` reaches no server, so each lab has a small page of its own.
+//! A site that previews such a link fetches its page for a title, a picture and an embed. The page of the labs is one for
+//! all of them, and what follows its `#` reaches no server, so each lab has a small page of its own.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! `lightcone lab figures`: what each step of a lab shows, for pages, slides and paper.
+//! `lightcone lab figures`: a figure for each lab step, for pages, slides and paper.
 
 use std::path::Path;
 

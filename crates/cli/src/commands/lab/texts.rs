@@ -1,4 +1,4 @@
-//! `lightcone lab texts`: what a lab says, as plain HTML. The page shows it until its program has come.
+//! `lightcone lab texts`: a lab's text as plain HTML. The page shows it until its program has come.
 //!
 //! The elements and classes are those of the page itself (`web/labs/src/lab/page.rs`), so nothing moves when the program
 //! takes over. `web/labs/first.js` puts them into the page.

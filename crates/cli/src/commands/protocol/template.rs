@@ -1,4 +1,4 @@
-//! My protocol: servers vote, and whoever has the votes of a majority leads from then on.
+//! My protocol: servers vote, and the server with the votes of a majority leads from then on.
 //!
 //! Say here what the protocol promises, under which assumptions, and which paper it comes from. This one is a small example to
 //! start from: replace it part by part.
@@ -92,7 +92,7 @@ pub enum Role {
     Leader,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Vote for me.
@@ -145,7 +145,7 @@ impl MyProtocol {
                 ctx.send(from, Msg::ILead); // It was down, or has missed that.
             }
             Event::Message { from, msg: Msg::VoteForMe } => {
-                // Notes explain a step to whoever looks at it in the page. They change nothing.
+                // Notes explain a step to the reader on the page. They change nothing.
                 ctx.note(|| format!("{from} does not get my vote: I have given it away."));
             }
             Event::Message { from, msg: Msg::Vote } => self.count(server, from, ctx),
@@ -214,7 +214,7 @@ impl Protocol for MyProtocol {
     const NAME: &'static str = "my_protocol";
     const TITLE: &'static str = "My protocol";
     const CHAPTER: &'static str = "Consensus";
-    const SUMMARY: &'static str = "Servers vote, and whoever has the votes of a majority leads";
+    const SUMMARY: &'static str = "Servers vote, and the one with a majority of votes leads";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("patience", "how long a server waits for a leader, at least, in ns"),
         ("variant", "the rule that is left out: correct (none), vote-in-memory"),

@@ -1,4 +1,4 @@
-//! What the stories share: runs, scenes, and what to ask of them.
+//! Shared test helpers: runs, scenes, and queries on them.
 #![allow(dead_code)]
 
 use lightcone_diagram::{Frame, Geometry, Layout, Scene, Shape, Space, View};

@@ -1,4 +1,4 @@
-//! What a shape looks like in TikZ: the diagram's own stylesheet, applied.
+//! Applies the diagram's stylesheet to TikZ shapes.
 //!
 //! All its rules have the form `.lightcone element.class.class`, so what is asked of a selector here is little.
 

@@ -1,4 +1,4 @@
-//! What the stories share.
+//! Shared test helpers.
 
 use lightcone_formats::link::Document;
 use lightcone_sim::order::Key;

@@ -1,4 +1,4 @@
-//! Logs and traces of real systems, with vector clocks: what happened before what is as their clocks say.
+//! Logs and traces of real systems, with vector clocks: happens-before matches their clocks.
 //!
 //! They lie beside the repository (`../shared/data`), and where they do not, their test says so and passes.
 

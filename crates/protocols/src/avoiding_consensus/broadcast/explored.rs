@@ -1,4 +1,4 @@
-//! What holds in every schedule, and a small system in which a server may crash between two messages.
+//! State invariants, and a small system in which a server may crash between two messages.
 
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;

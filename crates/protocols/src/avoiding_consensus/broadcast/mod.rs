@@ -1,9 +1,9 @@
 //! Broadcast: one server tells all others, each by a message of its own (*best-effort broadcast*).
 //!
-//! One lost message leaves one server without the news. A sender that crashes in the middle leaves all those without it that it
-//! has not come to. With `relay`, each server that hears something for the first time tells all others, too (*reliable broadcast*:
-//! Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*, 1994, §4.1). Then all know it or
-//! nobody does, whoever crashes, and it takes n times as many messages.
+//! One lost message leaves one server without the news. A sender that crashes in the middle leaves all those without it
+//! that it has not come to. With `relay`, each server that hears something for the first time tells all others, too
+//! (*reliable broadcast*: Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*,
+//! 1994, §4.1). Then all know it or nobody does, whichever node crashes, and it takes n times as many messages.
 
 mod explored;
 
@@ -31,7 +31,7 @@ pub struct Params {
     pub relay: bool,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client has news.

@@ -50,7 +50,7 @@ pub struct Calm {
     clients: u16,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -71,7 +71,7 @@ impl Default for Params {
 /// A fact's name: the client that knows it, and its number among that one's facts, from 1.
 pub type Name = (NodeId, u32);
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client: take this fact.

@@ -1,4 +1,4 @@
-//! What nodes send one another, and what clients ask for.
+//! Messages and client requests.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,7 +13,7 @@ use super::replica::{News, Update};
 /// How much can be typed at once.
 const LONGEST: usize = 400;
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks for this.

@@ -10,7 +10,8 @@
 //!   Types*, 2018);
 //! - `operations`: the updates themselves. Each must be done exactly once, and after those that its replica had seen.
 //!
-//! Messages get lost. So each replica says now and then which updates it has seen, and whoever has more answers with that.
+//! Messages get lost. So each replica says now and then which updates it has seen, and a replica that has more replies with
+//! the missing ones.
 //!
 //! - [`data`]: the types, [`latest`]: a map with tombstones, and [`text`]: text that several people edit;
 //! - [`replica`]: what a replica knows, and the three forms;

@@ -1,11 +1,11 @@
-//! What can be set.
+//! Parameters.
 
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::data::Type;
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

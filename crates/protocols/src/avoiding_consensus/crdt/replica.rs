@@ -24,7 +24,8 @@ pub struct Update {
 /// What a replica tells of its state: all of it, or what has changed since some updates.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct News {
-    /// The updates that whoever gets this must have seen, or it would miss something (the condition for merging deltas causally).
+    /// The updates that the receiver must have seen, or it would miss something (the condition for merging deltas
+    /// causally).
     pub since: Set<Dot>,
     /// All updates that the sender has seen.
     pub seen: Set<Dot>,

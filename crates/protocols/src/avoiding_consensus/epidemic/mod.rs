@@ -79,7 +79,7 @@ impl Default for Params {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Direction {
-    /// Whoever has a hot rumour tells it.
+    /// A site with a hot rumour spreads it.
     #[default]
     Push,
     /// Every site asks another one for its hot rumours.

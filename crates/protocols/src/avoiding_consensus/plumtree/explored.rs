@@ -1,4 +1,4 @@
-//! What holds in every schedule, and a small system in which all of them are searched: two messages among three servers.
+//! State invariants, and a small system in which all of them are searched: two messages among three servers.
 
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;

@@ -80,7 +80,7 @@ pub enum Variant {
     Forget,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client begins a message.

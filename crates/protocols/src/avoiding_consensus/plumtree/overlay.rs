@@ -1,4 +1,4 @@
-//! Who is whose neighbour.
+//! The overlay network: each node's neighbours.
 
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;

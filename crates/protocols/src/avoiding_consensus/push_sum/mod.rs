@@ -63,7 +63,7 @@ pub enum Wanted {
     Sum,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Take this.

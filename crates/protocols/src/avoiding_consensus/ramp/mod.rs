@@ -1,5 +1,6 @@
-//! RAMP transactions: whoever reads several items sees all of another transaction's writes, or none of them, and nobody waits
-//! for anybody (Bailis, Fekete, Ghodsi, Hellerstein and Stoica, *Scalable Atomic Visibility with RAMP Transactions*, SIGMOD 2014).
+//! RAMP transactions: a transaction that reads several items sees all of another transaction's writes, or none of them, and
+//! nobody waits for anybody (Bailis, Fekete, Ghodsi, Hellerstein and Stoica, *Scalable Atomic Visibility with RAMP
+//! Transactions*, SIGMOD 2014).
 //!
 //! Each item is on one server. Servers do not talk to each other, and they never lock anything.
 //!
@@ -53,7 +54,7 @@ pub struct Ramp {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -125,7 +126,7 @@ pub enum Wanted {
 /// A client's request: its call, and which request of that call.
 pub type Request = (OpId, u16);
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client wants something done with an item.

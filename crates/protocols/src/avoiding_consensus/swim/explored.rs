@@ -1,4 +1,4 @@
-//! What a failure detector should promise at every moment, and a small system in which all schedules are searched.
+//! Failure detector invariants, and a small system in which all schedules are searched.
 //!
 //! SWIM finds every crash. That it never takes a living member for dead, it can promise only where messages arrive in time:
 //! its small system is synchronous.
@@ -10,7 +10,7 @@ use lightcone_sim::single_step::Local;
 use super::members::Health;
 use super::{Params, Swim, Variant};
 
-/// Whoever is held for dead is down, or has joined again since.
+/// A member declared dead is down, or has rejoined since.
 const ACCURACY: &str = "no living member is declared dead";
 /// A crash was noticed.
 const NOTICED: &str = "a member is declared dead";

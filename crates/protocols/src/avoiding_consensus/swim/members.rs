@@ -1,4 +1,4 @@
-//! What a member knows about the others, which news replaces which (§4.2), and how news spreads (§4.1).
+//! The membership list, the precedence of updates (§4.2), and their dissemination (§4.1).
 
 use std::fmt;
 
@@ -100,8 +100,8 @@ impl Members {
         found.map(|(member, _)| *member).collect()
     }
 
-    /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. Whoever is
-    /// suspected or dead also hears that, since nobody else can refute it.
+    /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. A member
+    /// marked suspected or dead is notified too, since only it can refute that.
     pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<News> {
         let mut next: Vec<(u32, NodeId)> =
             self.untold.iter().map(|(member, told)| (*told, *member)).collect();

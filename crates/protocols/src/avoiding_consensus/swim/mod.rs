@@ -1,5 +1,5 @@
-//! SWIM: who is up, among very many (Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group
-//! Membership Protocol*, DSN 2002).
+//! SWIM: failure detection and membership for large groups (Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent
+//! Infection-style Process Group Membership Protocol*, DSN 2002).
 //!
 //! In each protocol period a member **pings** one other. If no answer comes, it asks a few others to ping that one
 //! (**ping-req**), since the fault may lie between the two alone. If none of them hears anything either, the member is
@@ -9,10 +9,10 @@
 //!
 //! Members are pinged in a random order that goes round all of them (§4.3); with `round_robin=false` each is drawn anew (§3.1).
 //!
-//! The paper leaves open how a member comes back. Here it joins again, as another member: the number of its life is on disk.
-//! So that the two sides of a healed cut find each other, every fifth ping goes to a member that is held for dead, as in
-//! HashiCorp's Serf. Whoever is suspected or dead is told so with the first message that it gets, as in Lifeguard (Dadgar,
-//! Phillips and Currey, 2018).
+//! The paper leaves open how a member comes back. Here it joins again, as another member: the number of its life is on
+//! disk. So that the two sides of a healed cut find each other, every fifth ping goes to a member that is held for dead, as
+//! in HashiCorp's Serf. A member marked suspected or dead learns so from the first message it receives, as in Lifeguard
+//! (Dadgar, Phillips and Currey, 2018).
 
 mod describe;
 mod explored;
@@ -89,7 +89,7 @@ pub enum Variant {
 pub struct Msg {
     /// What it is for.
     pub kind: Kind,
-    /// The number of the ping, by whoever sent it first.
+    /// The ping's number, assigned by its original sender.
     pub number: u32,
     /// What its sender has learned of late.
     pub news: Vec<News>,
@@ -161,7 +161,7 @@ impl std::str::FromStr for Nothing {
 
 /// The failure detector (§3.1).
 impl Swim {
-    /// A new period: whoever has not answered in the last one is suspected, and the next one is pinged.
+    /// Starts a period: suspects the member that did not answer in the last one, and pings the next.
     fn on_period(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
         ctx.set_timer(Timer::Period, self.params.period, self.params.period);
         if let Some(ping) = member.unanswered.take() {

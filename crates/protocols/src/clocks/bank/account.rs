@@ -174,8 +174,8 @@ impl Account {
         self.finish_part(bank, snapshot, ctx);
     }
 
-    /// The *marker-receiving rule*: whoever has not recorded its state does so, and that channel was empty; whoever has,
-    /// has now recorded on that channel what came between.
+    /// The *marker-receiving rule*: a process that has not recorded its state does so, and records that channel as empty.
+    /// Otherwise the channel's state is the messages received since it recorded.
     fn on_marker(&mut self, bank: &Bank, from: NodeId, snapshot: Snapshot, ctx: &mut Ctx<'_, Bank>) {
         let known = self.recordings.get_mut(&snapshot.initiator);
         let Some(recording) = known.filter(|recording| recording.snapshot >= snapshot) else {

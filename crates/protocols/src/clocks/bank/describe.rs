@@ -1,4 +1,4 @@
-//! The bank in a reader's words: lanes, arrows, and what the inspector shows.
+//! The bank: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

@@ -1,4 +1,4 @@
-//! Payments, snapshots, and what is said about them.
+//! Payments, snapshots, and their messages.
 
 use std::fmt;
 use std::str::FromStr;
@@ -66,7 +66,7 @@ impl Part {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     /// Account to account: money.

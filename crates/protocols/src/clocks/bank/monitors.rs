@@ -1,4 +1,4 @@
-//! What must hold of a snapshot, judged by what was recorded alone.
+//! Snapshot invariants, checked against the recorded state alone.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -1,4 +1,4 @@
-//! What processes send, and what they are asked for.
+//! Messages and requests.
 
 use std::fmt;
 use std::str::FromStr;
@@ -44,7 +44,7 @@ pub struct Knowledge {
     pub vector: VersionVector<Process>,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to process: please do this.

@@ -1,4 +1,4 @@
-//! What must hold, watched from outside: stamps tell exactly who knows what, and no part of the line has two owners.
+//! Invariant monitors: stamps capture causal knowledge exactly, and no part of the interval has two owners.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -1,4 +1,4 @@
-//! Mutual exclusion in a reader's words: lanes, arrows, and what the inspector shows.
+//! Mutual exclusion: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

@@ -1,4 +1,4 @@
-//! Requests, and what is said about them.
+//! Requests and their messages.
 
 use std::fmt;
 use std::str::FromStr;
@@ -22,7 +22,7 @@ impl fmt::Display for Request {
     }
 }
 
-/// What nodes send one another. Processes stamp what they send one another with their clock's time.
+/// Protocol messages. Processes stamp what they send one another with their clock's time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     /// Client to process: enter for me.

@@ -1,4 +1,4 @@
-//! What must hold: the paper's conditions I and II.
+//! Invariants: the paper's conditions I and II.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -1,4 +1,4 @@
-//! The client: reads, and writes in place of what it has read.
+//! The client: reads values and overwrites them.
 
 use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, OpId};

@@ -1,4 +1,4 @@
-//! What is stored, said and called.
+//! Stored values, messages and client operations.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -46,7 +46,7 @@ pub struct Read {
     pub context: Clock,
 }
 
-/// What nodes send one another. `number` is a client's own count of its requests, which rises.
+/// Protocol messages. `number` is a client's own count of its requests, which rises.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to server: what is the value of this key?

@@ -1,4 +1,4 @@
-//! What must hold, watched from outside: no write is lost, and no conflict is shown that is none.
+//! Invariant monitors: no lost writes and no false conflicts.
 //!
 //! The truth is the causal history of each write: the writes that its client had read, and all in their histories. What a
 //! write means to overwrite is exactly that, itself left out.

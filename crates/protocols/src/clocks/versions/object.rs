@@ -1,4 +1,4 @@
-//! What a server holds of one key, and by which rule it tells what has been overwritten. This is all in which the variants
+//! A server's versions of one key, and the rule that decides which are overwritten. This is all in which the variants
 //! differ.
 
 use std::fmt;

@@ -1,4 +1,4 @@
-//! The server: takes writes in, answers reads from what it has, and tells the others.
+//! The server: accepts writes, answers reads locally, and replicates to the others.
 
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;

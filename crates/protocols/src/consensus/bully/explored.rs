@@ -1,4 +1,4 @@
-//! What an election promises at every moment (§III, Assertion 1), and a small system in which all schedules are searched.
+//! The election invariant (§III, Assertion 1), and a small system in which all schedules are searched.
 //!
 //! It assumes that every message arrives in time (Assumption 8), so its system is synchronous. Where messages may take for ever
 //! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).

@@ -71,7 +71,7 @@ pub enum Variant {
     /// As in the paper.
     #[default]
     Correct,
-    /// A node follows whoever calls itself coordinator, even if another node has halted it since.
+    /// A node follows any node that calls itself coordinator, even if another node has halted it since.
     FollowAnybody,
     /// A new coordinator does not halt the nodes below it first.
     NoHalt,
@@ -121,7 +121,7 @@ pub enum Procedure {
     Ready(NodeId, Set<NodeId>),
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A call.

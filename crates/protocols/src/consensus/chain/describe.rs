@@ -1,4 +1,4 @@
-//! Chain replication for readers: lanes, arrows, and what the inspector shows.
+//! Chain replication: text for lanes, arrows and the inspector.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};

@@ -197,7 +197,7 @@ pub struct Stable {
     pub complete: Set<NodeId>,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks.

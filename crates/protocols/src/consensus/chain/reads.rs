@@ -1,4 +1,4 @@
-//! Who answers reads: the tail, or with CRAQ every server.
+//! Serves reads: the tail, or with CRAQ every server.
 
 use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, OpId};

@@ -1,4 +1,4 @@
-//! The acceptor: remembers, for each transaction, what managers have said. One promise holds for all its instances.
+//! The acceptor: remembers, for each transaction, the managers' votes. One promise holds for all its instances.
 
 use lightcone_sim::ids::NodeId;
 
@@ -46,7 +46,7 @@ impl Step<'_, '_> {
         });
     }
 
-    /// To the leader of the ballot; or to all managers, and to whoever has taken over.
+    /// To the leader of the ballot; or to all managers, and to any leader that has taken over.
     fn tell(&mut self, txn: Txn, ballot: Ballot, votes: Votes, leader: NodeId) {
         let msg = Msg::Accepted { txn, ballot, votes };
         let mut is_told = false;

@@ -1,4 +1,4 @@
-//! Paxos Commit for readers: lanes, arrows, and what the inspector shows.
+//! Paxos Commit: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
@@ -7,7 +7,7 @@ use super::{Ballots, Server, Stable, State};
 use crate::tree::TreeMap;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
-/// Dashed is whoever has spoken and does not know how it ends.
+/// A node is dashed if it has voted and does not know the outcome.
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
         return Status { role: "client", weight: Weight::Thin, epoch: None };

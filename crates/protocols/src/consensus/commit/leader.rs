@@ -52,7 +52,7 @@ impl Step<'_, '_> {
     pub(super) fn on_ask(&mut self, from: NodeId, txn: Txn) {
         match self.server.known.get(&txn) {
             Some(&decision) => self.send(from, Msg::Outcome { txn, decision }),
-            // Whoever leads it goes on by itself.
+            // Its leader continues unprompted.
             None if matches!(
                 self.server.ballots.get(&txn),
                 Some(Ballots::Preparing { .. } | Ballots::Proposed(_))

@@ -1,4 +1,4 @@
-//! How a transaction ends, from what acceptors have accepted.
+//! Derives a transaction's outcome from the accepted values.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;

@@ -1,4 +1,4 @@
-//! Transactions, and what nodes send one another.
+//! Transactions and messages.
 
 use std::fmt;
 
@@ -54,7 +54,7 @@ impl fmt::Display for Txn {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to manager: run a transaction.

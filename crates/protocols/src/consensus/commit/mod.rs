@@ -19,9 +19,9 @@
 //!
 //! # When somebody fails
 //!
-//! Whoever leads and waits too long begins a higher ballot for all instances (phase 1). Where an acceptor tells of a value, the
-//! leader proposes it again. Where a quorum knows of none, that manager has not decided yet, and the leader proposes *abort*. A
-//! manager that is prepared and hears nothing asks the leader, then the next one, and so on (§4).
+//! A leader that waits too long begins a higher ballot for all instances (phase 1). Where an acceptor tells of a value, the
+//! leader proposes it again. Where a quorum knows of none, that manager has not decided yet, and the leader proposes
+//! *abort*. A manager that is prepared and hears nothing asks the leader, then the next one, and so on (§4).
 //!
 //! # Special cases
 //!

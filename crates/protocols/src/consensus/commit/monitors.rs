@@ -1,4 +1,4 @@
-//! What must hold in every run (§2), told by what managers write to their disks.
+//! Invariant monitors (§2), based on the managers' disk writes.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -1,4 +1,4 @@
-//! CORFU for readers: lanes, arrows, and what the inspector shows.
+//! CORFU: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 

@@ -1,4 +1,4 @@
-//! What nodes send one another.
+//! Protocol messages.
 
 use std::fmt;
 
@@ -26,7 +26,7 @@ impl fmt::Display for Projection {
     }
 }
 
-/// What nodes send one another. Each question has the epoch of its sender's projection.
+/// Protocol messages. Each question has the epoch of its sender's projection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Which position is free?

@@ -17,8 +17,8 @@
 //!
 //! # Holes
 //!
-//! A client that is given a position and crashes leaves a hole. Nobody can read past it, so whoever finds it **fills** it: with what
-//! the first storage node has there, or else with an entry that does nothing (§3.2).
+//! A client that is given a position and crashes leaves a hole. Nobody can read past it, so a client that finds it
+//! **fills** it: with what the first storage node has there, or else with an entry that does nothing (§3.2).
 //!
 //! # Another projection
 //!

@@ -1,4 +1,4 @@
-//! Fast Paxos for readers: lanes, arrows, and what the inspector shows.
+//! Fast Paxos: text for lanes, arrows and the inspector.
 
 use std::fmt::Display;
 

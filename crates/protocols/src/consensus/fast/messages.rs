@@ -1,4 +1,4 @@
-//! What nodes send one another.
+//! Protocol messages.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
@@ -15,7 +15,7 @@ pub struct Vote {
     pub value: Value,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to servers: choose this.

@@ -1,4 +1,4 @@
-//! What every server does: it votes as an acceptor, and counts votes as a learner.
+//! The server: votes as an acceptor, and counts votes as a learner.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
@@ -48,7 +48,7 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Fast {
-    /// A server starts, empty or from its disk. Whoever has voted wants to know what came of it.
+    /// A server starts, empty or from its disk. A server that has voted needs to learn the outcome.
     pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Fast>) -> Server {
         let mut server = Server::default();
         let mut step = Step { fast: self, server: &mut server, ctx };
@@ -82,7 +82,7 @@ impl Step<'_, '_> {
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
         if let Some(value) = self.server.learned.clone() {
-            // Whoever still asks does not know.
+            // A node that still asks does not know the outcome.
             if matches!(msg, Msg::Propose { .. } | Msg::Prepare { .. }) {
                 self.send(from, Msg::Chosen { value });
             }

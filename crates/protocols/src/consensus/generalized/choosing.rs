@@ -1,4 +1,4 @@
-//! What quorums have chosen, and what they may have chosen. Pure functions.
+//! Computes the values that quorums have chosen or may have chosen. Pure functions.
 //!
 //! A history is chosen once a quorum has accepted histories that all begin with it. Keys do not touch each other, so all of this is
 //! asked of each key by itself.

@@ -1,4 +1,4 @@
-//! Generalized Paxos for readers: lanes, arrows, and what the inspector shows.
+//! Generalized Paxos: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 

@@ -1,4 +1,4 @@
-//! What nodes send one another.
+//! Protocol messages.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub struct Accepted {
     pub history: History,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to acceptors: add this to your history.

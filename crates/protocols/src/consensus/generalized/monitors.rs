@@ -1,4 +1,4 @@
-//! *Consistency*: what two learners have learned are beginnings of one history.
+//! *Consistency*: any two learners hold prefixes of one history.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

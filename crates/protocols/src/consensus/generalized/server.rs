@@ -1,4 +1,4 @@
-//! What every server does: it adds commands to its history as an acceptor, and begins ballots as a leader.
+//! The server: adds commands to its history as an acceptor, and begins ballots as a leader.
 
 use std::sync::Arc;
 

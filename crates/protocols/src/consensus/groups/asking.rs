@@ -1,4 +1,4 @@
-//! How somebody asks groups: whoever leads a group answers, and has to be found.
+//! Sends requests to groups. Only a group's leader answers, so it must be found first.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Protocol};

@@ -1,4 +1,4 @@
-//! Groups that run what clients ask them, one question after another: each is a replicated state machine.
+//! Groups as replicated state machines that execute client requests in order.
 
 use std::fmt::{self, Debug, Display};
 use std::hash::Hash;

@@ -239,7 +239,7 @@ impl Replica {
         self.act(protocol, Act::On(Event::Timer(timer)), ctx);
     }
 
-    /// Writes into the log. Nothing happens if this server does not lead: then whoever waits has to ask again.
+    /// Writes into the log. Nothing happens if this server does not lead: then the requester must retry.
     pub fn write<P: Grouped>(&mut self, protocol: &P, record: Record, ctx: &mut Ctx<'_, P>) {
         self.act(protocol, Act::Write(record), ctx);
     }

@@ -1,4 +1,4 @@
-//! Multi-Paxos for readers: lanes, arrows, and what the inspector shows.
+//! Multi-Paxos: text for lanes, arrows and the inspector.
 
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 

@@ -1,4 +1,4 @@
-//! What must hold in every state, for whoever goes through all of them.
+//! State invariants for the explorer.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 

@@ -1,4 +1,4 @@
-//! What nodes send one another.
+//! Protocol messages.
 
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ pub struct Promise {
     pub accepted: Vec<(Index, Proposal)>,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks for an operation.

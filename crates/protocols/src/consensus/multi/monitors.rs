@@ -1,4 +1,4 @@
-//! What must hold in every run.
+//! Invariants.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -16,7 +16,7 @@ use crate::tree::TreeMap;
 pub(crate) type Learned<P> =
     for<'a> fn(Option<&'a <P as Protocol>::State>, &'a <P as Protocol>::Stable) -> Option<&'a Log>;
 
-/// *Only a single value is chosen* (§2.1), in each slot: whoever learns what a slot holds learns the same.
+/// *Only a single value is chosen* (§2.1), in each slot: all learners of a slot learn the same value.
 #[derive(Clone, Debug)]
 pub(crate) struct OneCommandASlot<P: Protocol> {
     /// Where a node keeps what it has learned.

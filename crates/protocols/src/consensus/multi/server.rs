@@ -1,4 +1,4 @@
-//! What every server does: it accepts as an acceptor, and executes as a replica what was chosen.
+//! The server: accepts as an acceptor, and executes as a replica what was chosen.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;

@@ -1,4 +1,4 @@
-//! Paxos in a reader's words: lanes, arrows, and what the inspector shows.
+//! Paxos: text for lanes, arrows and the inspector.
 
 use std::fmt::Display;
 

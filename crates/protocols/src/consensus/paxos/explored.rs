@@ -1,4 +1,4 @@
-//! What must hold in every state, for whoever goes through all of them: agreement (§2.1).
+//! State invariants for the explorer: agreement (§2.1).
 
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -80,7 +80,7 @@ impl Explored for Paxos {
             }
         }
         if groups.iter().all(|group| group.len() < 2) {
-            return Err("whoever proposes is told apart by its ballots: set `proposers` to fewer than all");
+            return Err("each proposer is told apart by its ballots: set `proposers` to fewer than all");
         }
         Ok(groups)
     }

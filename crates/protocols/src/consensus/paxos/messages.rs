@@ -1,4 +1,4 @@
-//! Ballots, values, and what is said.
+//! Ballots, values and messages.
 
 use std::fmt;
 use std::str::FromStr;
@@ -53,7 +53,7 @@ impl fmt::Display for Proposal {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to proposer: please get this chosen. Also from a learner that cannot find out otherwise (§2.3).

@@ -1,4 +1,4 @@
-//! What must hold, watched from outside: agreement and validity (§2.1).
+//! Invariant monitors: agreement and validity (§2.1).
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

@@ -65,8 +65,8 @@ impl Step<'_, '_> {
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
         }
         if is_changing || view < mine {
-            // It wants to leave that view, or has left it. To repeat its words is no new promise, and whoever is still there may need
-            // them: too few may want to leave.
+            // It wants to leave that view, or has left it. Resending its messages promises nothing new, and replicas still
+            // in that view may need them: too few may want to leave it.
             self.say_again(from, view, executed);
             return self.show_view(from);
         }

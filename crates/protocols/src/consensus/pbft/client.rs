@@ -1,4 +1,5 @@
-//! A client (§4.1): asks the primary, and believes what f + 1 replicas say. If it hears too little, it asks all of them.
+//! A client (§4.1): asks the primary, and accepts a result that f + 1 replicas agree on. If it hears too little, it asks
+//! all of them.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! What nodes send one another, and what a liar can change about it.
+//! Messages, and how a Byzantine node can alter them.
 
 use std::sync::Arc;
 
@@ -48,7 +48,7 @@ pub struct NewView {
     pub commands: Vec<(Index, Command)>,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks for an operation.

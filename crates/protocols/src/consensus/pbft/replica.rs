@@ -332,7 +332,7 @@ impl Step<'_, '_> {
             }
         }
         if self.disk().executed.last_index() > before {
-            // There is progress: whoever still waits begins to wait again.
+            // Progress was made: restart the timeout if still waiting.
             (self.replica.attempts, self.replica.is_timing) = (0, false);
             self.ctx.cancel(Timer::Primary);
         }

@@ -130,7 +130,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A new primary begins. Whoever passes this on, its proofs speak for themselves.
+    /// A new primary begins. The proofs are valid no matter which replica forwards this.
     pub(super) fn new_view(&mut self, from: NodeId, new: &Arc<NewView>) {
         let disk = self.disk();
         if new.view < disk.view || (new.view == disk.view && !disk.is_changing) {

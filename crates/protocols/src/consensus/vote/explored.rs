@@ -1,4 +1,4 @@
-//! What must be so in every state.
+//! State invariants.
 
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
@@ -44,7 +44,7 @@ impl Explored for Vote {
         }
     }
 
-    /// Whoever was asked for something has been told what was chosen.
+    /// Every node that received a request has learned the chosen value.
     fn may_end(&self, world: &World<'_, Vote>) -> bool {
         let mut clients = world.nodes.iter().filter_map(|(_, local)| client(local));
         clients.all(|client| client.asked.is_none())

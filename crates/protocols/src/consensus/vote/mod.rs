@@ -133,7 +133,7 @@ pub enum Msg {
     Propose(Value),
     /// An acceptor to a learner.
     Vote(Value),
-    /// Whoever recovers to an acceptor: vote no more, and tell me what you have voted.
+    /// From a recovering node to an acceptor: stop voting and report your vote.
     Ask,
     /// The answer.
     Report(Option<Value>),

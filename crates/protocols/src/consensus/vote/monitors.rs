@@ -1,4 +1,4 @@
-//! What consensus promises: that learners agree, that what they learn was proposed, and that they can still learn something.
+//! Consensus properties: learners agree, learn only proposed values, and can still learn a value.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -17,7 +17,8 @@ pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
     vec![Box::new(Agreement::default()), Box::new(Nontriviality::default()), Box::new(Decidable::default())]
 }
 
-/// Why no value can be chosen any more, if it is so: the votes of each acceptor, and whoever has not voted may vote for any.
+/// Why no value can be chosen any more, if it is so: the votes of each acceptor, and an acceptor that has not voted may
+/// vote for any.
 pub(super) fn split<'a>(protocol: &Vote, votes: impl Iterator<Item = &'a [Value]>) -> Option<String> {
     if protocol.params.recovery || protocol.params.variant != Variant::FirstHeard {
         return None;

@@ -1,4 +1,4 @@
-//! Viewstamped Replication for readers: lanes, arrows, and what the inspector shows.
+//! Viewstamped Replication: text for lanes, arrows and the inspector.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{MsgView, View, Weight};

@@ -1,4 +1,4 @@
-//! What nodes send one another. Names are the paper's.
+//! Protocol messages. Names are the paper's.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use lightcone_sim::ids::NodeId;
 
 use crate::raft::{Entry, Index, Log, Outcome, Request, Serial};
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// REQUEST: a client asks for an operation.

@@ -142,7 +142,7 @@ pub enum State {
 /// What a node keeps on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Stable {
-    /// The replica has never started. Whoever installs it writes this.
+    /// The replica has never started. The replica that installs it writes this.
     pub is_fresh: bool,
     /// How often it has started.
     pub starts: u32,

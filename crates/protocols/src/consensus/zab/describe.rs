@@ -1,4 +1,4 @@
-//! Zab for readers: lanes, arrows, and what the inspector shows.
+//! Zab: text for lanes, arrows and the inspector.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogView, MsgView, SharedUpTo, Status, View, Weight};

@@ -79,7 +79,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 0: whoever asks first may lead. Nothing depends on who it is.
+    /// Phase 0: the first server to ask may lead. Nothing depends on who it is.
     fn try_to_lead(&mut self) {
         let (me, promised) = (self.ctx.me(), self.disk().promised);
         self.ctx.note(|| format!("{me} has heard no leader, and is ready to lead."));

@@ -29,7 +29,8 @@
 //!
 //! # Where this differs from the paper
 //!
-//! - Who leads is left open there (phase 0). Here it is whoever asks first. ZooKeeper elects a server with the latest zxid, and so
+//! - Who leads is left open there (phase 0). Here it is the first server to ask. ZooKeeper elects a server with the latest
+//!   zxid, and so
 //!   seldom has to fetch a history.
 //! - Zab needs channels that keep order and lose nothing. Over datagrams, proposals that come early are dropped, and open ones are
 //!   sent again.

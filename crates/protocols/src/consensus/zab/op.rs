@@ -1,4 +1,4 @@
-//! What clients call: the operations of a store, and `sync`.
+//! Client operations: the operations of a store, and `sync`.
 
 use std::fmt;
 use std::str::FromStr;

@@ -28,7 +28,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     vec![("Each server crashes once", crashes())]
 }
 
-/// The leader is among them, whoever it is.
+/// The leader is among them, whichever server it is.
 fn crashes() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(6), ..usual(3) };
     for number in 0..3 {

@@ -1,4 +1,4 @@
-//! What every server does: it follows a leader (phases 1 to 3), delivers what is committed, and serves its clients.
+//! The server: follows a leader (phases 1 to 3), delivers what is committed, and serves its clients.
 
 use std::sync::Arc;
 

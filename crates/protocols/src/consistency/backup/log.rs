@@ -1,4 +1,4 @@
-//! What is on a server's disk: all writes, in the order in which primaries took them.
+//! A server's durable log: all writes, in the order in which primaries took them.
 
 use std::fmt;
 

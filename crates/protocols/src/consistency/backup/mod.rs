@@ -50,7 +50,7 @@ pub struct Backup {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -82,7 +82,7 @@ pub enum Replication {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {
-    /// Whoever is asked.
+    /// The server that receives the request.
     Any,
     /// The primary.
     Primary,
@@ -140,7 +140,7 @@ impl Protocol for Backup {
         "A primary takes all writes and copies them to backups, at once or a little later";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replication", "when a write is acknowledged: async (the primary has it), sync (all have it)"),
-        ("reads", "who answers reads: any (whoever is asked, from its own copy), primary"),
+        ("reads", "who answers reads: any (the server asked, from its own copy), primary"),
         (
             "failover",
             "after how long without a word from the primary the next in line takes over, in ns; 0: when its timer is \

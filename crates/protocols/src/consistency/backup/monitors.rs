@@ -1,4 +1,4 @@
-//! What clients of a primary hope for.
+//! Monitors for the guarantees that clients expect of a primary.
 
 use ecow::EcoString;
 use lightcone_sim::ids::{EventId, NodeId};

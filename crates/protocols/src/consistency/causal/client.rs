@@ -1,4 +1,4 @@
-//! The client: it remembers on what its next write depends.
+//! The client: tracks the dependencies of its next write.
 
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};

@@ -64,7 +64,7 @@ pub enum Conflict {
     Arrival,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -74,7 +74,7 @@ pub struct Params {
     pub context: bool,
     /// Which of two concurrent writes stays.
     pub conflict: Conflict,
-    /// After how long a replica tells again whoever has not said that it has heard.
+    /// How long a replica waits before resending to peers that have not acknowledged.
     pub resend: Ns,
 }
 

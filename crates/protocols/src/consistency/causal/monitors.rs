@@ -1,4 +1,4 @@
-//! What must hold of replicas, whoever looks.
+//! Replica invariants, independent of what clients observe.
 
 use ecow::EcoString;
 use lightcone_sim::ids::{EventId, NodeId};

@@ -1,4 +1,4 @@
-//! The replica: it answers at once, and keeps back what comes too early.
+//! The replica: it answers at once, and buffers writes that arrive before their dependencies.
 
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};

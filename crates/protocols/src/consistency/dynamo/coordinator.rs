@@ -1,4 +1,4 @@
-//! The coordinator's side: whom to ask, when enough have answered, and who stands in for the silent.
+//! The coordinator: picks replicas, waits for a quorum, and substitutes for unresponsive ones.
 
 use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, OpId};
@@ -84,7 +84,7 @@ impl Request {
 }
 
 impl Coordinator {
-    /// Whoever speaks is there.
+    /// Any message shows that its sender is up.
     pub(super) fn hears_of(&mut self, node: NodeId) {
         self.silent.remove(&node);
     }
@@ -178,7 +178,7 @@ impl Coordinator {
         let missing = request.missing();
         let until = ctx.monotonic() + params.retry;
         self.silent.extend(missing.values().map(|&node| (node, until)));
-        // Whoever has read what it wants needs nobody else. A write is to have its n copies.
+        // A read that has enough answers needs no more replicas. A write is to have its n copies.
         let is_enough = request.is_told && request.written.is_none();
         let others: Vec<NodeId> = ring(&request.key, ctx.server_count())
             .filter(|node| params.sloppy && !is_enough && !request.asked.contains_key(node))

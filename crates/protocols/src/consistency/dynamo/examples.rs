@@ -42,7 +42,7 @@ fn stand_in() -> Scenario {
     scenario
 }
 
-/// The servers that keep x are on one side of a partition, and whoever writes it is on the other.
+/// The servers that keep x are on one side of a partition, and its writer is on the other.
 fn sloppy() -> Scenario {
     let mut scenario = quiet(Ns::ms(1_400));
     ask(&mut scenario, Ns::ms(50), C1, "put x old", 3);

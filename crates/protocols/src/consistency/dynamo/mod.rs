@@ -2,14 +2,15 @@
 //! Available Key-value Store*, SOSP 2007).
 //!
 //! The servers form a ring. A key has a place on it, and its **preference list** are the `n` servers from there on (§4.3).
-//! Whoever is asked by a client **coordinates** (§4.5): it sends a write to those n and is content when `w` of them have
-//! stored it; it asks all n for a value, and the first `r` answers decide. If r + w > n, the two sets have a server in common,
-//! and a read finds the last write. Of two versions the one with the later timestamp stays (§6, *timestamp based
-//! reconciliation*); how to keep both is the subject of [`versions`](crate::versions).
+//! The server that receives a client's request **coordinates** (§4.5): it sends a write to those n and is content when `w`
+//! of them have stored it; it asks all n for a value, and the first `r` answers decide. If r + w > n, the two sets have a
+//! server in common, and a read finds the last write. Of two versions the one with the later timestamp stays (§6,
+//! *timestamp based reconciliation*); how to keep both is the subject of [`versions`](crate::versions).
 //!
 //! What happens while servers are down or cut off is a matter of parameters:
 //!
-//! - with `sloppy`, whoever does not answer is replaced by the next server of the ring, so that a quorum is n *healthy*
+//! - with `sloppy`, a server that does not answer is replaced by the next server of the ring, so that a quorum is n
+//!   *healthy*
 //!   servers and not always the same ones (§4.6). Its stand-in keeps the write apart with a **hint** whose it is, and hands it
 //!   over later. This keeps the store available, and breaks the promise of r + w > n;
 //! - with `read_repair`, a coordinator waits for the answers beyond the first r, and tells those who were behind (§5);
@@ -52,7 +53,7 @@ pub struct Dynamo {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -106,8 +107,8 @@ pub struct Written {
     pub value: EcoString,
 }
 
-/// What nodes say. A copy is that of the server of the preference list that is to have it: the receiver, or whoever the receiver
-/// stands in for.
+/// What nodes say. A copy belongs to a server on the preference list: the receiver, or the server that the receiver stands
+/// in for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks.

@@ -1,4 +1,4 @@
-//! What must hold beside *no stale read* ([`NoStaleRead`](crate::register::NoStaleRead)).
+//! Invariants other than *no stale read* ([`NoStaleRead`](crate::register::NoStaleRead)).
 
 use ecow::EcoString;
 use lightcone_sim::ids::{EventId, NodeId};

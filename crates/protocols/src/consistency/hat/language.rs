@@ -1,4 +1,4 @@
-//! What clients ask for: one item, or a transaction of several steps in the words of [`transactions`](crate::transactions).
+//! Client requests: one item, or a transaction of several steps in the words of [`transactions`](crate::transactions).
 
 use std::fmt;
 use std::str::FromStr;

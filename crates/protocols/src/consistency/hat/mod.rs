@@ -1,9 +1,9 @@
 //! Transactions that are answered in every partition (Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica, *Highly Available
 //! Transactions: Virtues and Limitations*, VLDB 2014).
 //!
-//! Every server has all items, answers from what it has, and asks nobody first; it tells the others later, and the write with the
-//! later time stamp stays. So whoever reaches any server can go on. How much can be promised all the same is the paper's question
-//! (§5), and each [`Guarantee`] that can be had is a small rule here:
+//! Every server has all items, answers from what it has, and asks nobody first; it tells the others later, and the write
+//! with the later time stamp stays. So a client that reaches any server can make progress. How much can be promised all the
+//! same is the paper's question (§5), and each [`Guarantee`] that can be had is a small rule here:
 //!
 //! - **read uncommitted**: all writes of a transaction have one time stamp, so that every server puts transactions in one order;
 //! - **read committed**: a client keeps its writes to itself until it commits;
@@ -63,7 +63,7 @@ pub enum Guarantee {
     MonotonicReads,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -327,8 +327,8 @@ fn half() -> Scenario {
     half
 }
 
-/// *Atomic view*: whoever has seen something of a transaction does not then miss the rest of it (§5.1.2: once some of the effects
-/// of a transaction are observed by another, all of them are).
+/// *Atomic view*: a reader that has seen part of a transaction does not then miss the rest of it (§5.1.2: once some of the
+/// effects of a transaction are observed by another, all of them are).
 #[derive(Clone, Debug, Default)]
 struct AtomicView {
     /// What was said of each client last, so that it is said once.

@@ -1,4 +1,4 @@
-//! A server: keeps every write, shows what its guarantee lets it show, and tells the others.
+//! A server: stores every write, exposes those that its guarantee allows, and replicates to the others.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
@@ -95,7 +95,7 @@ fn settle(params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
     ctx.persist(|replica| drop(replica.unheard.remove(&version)));
     if params.guarantee == Guarantee::MonotonicReads {
         ctx.persist(|replica| replica.show(version));
-        // Whoever misses this has the write all the same, and shows it to those who have seen it elsewhere.
+        // A replica that misses this still has the write, and shows it to clients that have seen it elsewhere.
         for peer in ctx.peers() {
             ctx.send(peer, Msg::Everywhere(version));
         }

@@ -1,4 +1,4 @@
-//! What is on disk: committed versions, and how clients' last transactions ended.
+//! Durable state: committed versions, and how clients' last transactions ended.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;

@@ -1,4 +1,4 @@
-//! What must hold in every state, for whoever goes through all of them.
+//! State invariants for the explorer.
 
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::NodeId;

@@ -1,4 +1,4 @@
-//! What there is in the store: items by their keys, and predicates over them.
+//! The store's contents: items by their keys, and predicates over them.
 
 use std::fmt;
 use std::str::FromStr;

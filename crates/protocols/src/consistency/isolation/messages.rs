@@ -1,4 +1,4 @@
-//! What clients and the store say.
+//! Messages between clients and the store.
 
 use std::fmt;
 

@@ -15,10 +15,11 @@
 //! An application has its own rule about its data (`constraint`), which each of its transactions keeps if it is alone. A monitor
 //! says when all of them together do not.
 //!
-//! **What is assumed.** There is one store, A, with one disk, on which a transaction's writes are committed together. Messages may be
-//! late, lost and doubled: requests are numbered, and repeated until they are answered. A crash of the store aborts what is
-//! open; a client that is silent for long loses its transaction. A lock that is free goes to whoever asks first, so that one who
-//! waits to write may wait for long where many read. Other servers, if there are any, pass on what they are asked.
+//! **What is assumed.** There is one store, A, with one disk, on which a transaction's writes are committed together.
+//! Messages may be late, lost and doubled: requests are numbered, and repeated until they are answered. A crash of the
+//! store aborts what is open; a client that is silent for long loses its transaction. A free lock goes to the first
+//! requester, so many readers can keep a writer waiting for a long time. Other servers, if there are any, pass on what they
+//! are asked.
 
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -58,7 +59,7 @@ pub struct TxnStore {
     constraint: Option<Constraint>,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

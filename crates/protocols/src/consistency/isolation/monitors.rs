@@ -1,4 +1,4 @@
-//! What must hold, watched from outside: the application's own rule about its data.
+//! Invariant monitors: the application's own rule about its data.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};

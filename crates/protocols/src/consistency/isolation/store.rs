@@ -166,7 +166,7 @@ impl Store {
         false
     }
 
-    /// Locks were given up: whoever waited for no others goes on, in the order in which they came.
+    /// Locks were released: resume, in arrival order, the transactions that waited for no other locks.
     fn wake(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let mut place = 0;
         while let Some((client, request)) = self.waiting.get(place).cloned() {

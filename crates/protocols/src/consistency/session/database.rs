@@ -1,4 +1,4 @@
-//! What a server has, and how it comes to have more.
+//! A server's database, and how it acquires writes.
 
 use ecow::EcoString;
 use lightcone_sim::ids::NodeId;

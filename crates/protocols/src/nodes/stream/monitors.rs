@@ -1,4 +1,4 @@
-//! What an account should keep to.
+//! Account invariants.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

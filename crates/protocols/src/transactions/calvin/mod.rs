@@ -55,7 +55,7 @@ pub struct Calvin {
     groups: Groups,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -105,7 +105,7 @@ pub struct Disk {
     pub begun: u32,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 pub type Msg = GroupMsg<Question, Answer>;
 
 /// What timers are for.

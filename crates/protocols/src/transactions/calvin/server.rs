@@ -220,8 +220,8 @@ impl Step<'_, '_> {
         while let Some((_, record)) = self.server.replica.next(&self.ctx.stable().log) {
             let Some(batch) = record.get::<Batch>() else { continue };
             let place = self.ctx.stable().schedule.known(mine);
-            // The leader has told it already; or the log is read again, after a crash; or two leaders have closed the same epoch: then the
-            // first one counts, and whoever waits in the second asks again.
+            // The leader has told it already; or the log is read again, after a crash; or two leaders have closed the same
+            // epoch: then the first one counts, and clients waiting on the second retry.
             if batch.epoch <= self.ctx.stable().schedule.closed(mine) {
                 continue;
             }

@@ -40,7 +40,7 @@ pub struct Txn {
     heard: Vector,
     /// Whether it has written, and only the keeper has to hear of it.
     is_written: bool,
-    /// Which stores it has read, and what was known there by whoever had written last.
+    /// The stores it has read, and what the last writer of each knew.
     pub read: Map<u16, Vector>,
 }
 

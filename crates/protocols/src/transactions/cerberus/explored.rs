@@ -1,4 +1,4 @@
-//! What must hold at every moment, and a small system in which all schedules are searched.
+//! State invariants, and a small system in which all schedules are searched.
 
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;

@@ -1,4 +1,5 @@
-//! Cerberus: one thing has parts in several stores, and whoever sees an effect in one store sees its cause in the others.
+//! Cerberus: one thing has parts in several stores, and a client that sees an effect in one store sees its cause in the
+//! others.
 //!
 //! Arora et al. describe it in *Typhon: Consistency Semantics for Multi-Representation Data Processing* (IEEE Cloud 2017). What is here
 //! follows the summary in the notes of Kingsbury's course [*An Introduction to Distributed
@@ -8,13 +9,15 @@
 //!   posted in another. Here, `ann1` and `ann2` are the representations of `ann` in the first and in the second store.
 //! - A transaction is about one entity. It reads as many representations as it likes, and writes one.
 //! - **GVV**, the global version vector of an entity, says how often each representation was written. A transaction begins with it.
-//! - **UVV** and **RVV** stand beside each representation: what was known by whoever has written it last, and by all who have read it. If
+//! - **UVV** and **RVV** stand beside each representation: what was known by its last writer, and by all who have read it.
+//!   If
 //!   one of them says more than the transaction knows, the transaction begins again.
 //!
 //! # What is different from the summary
 //!
 //! - Each store is one server. It checks and writes in one step, because it runs one question after another.
-//! - Whoever meets a vector that says more takes it to the keeper of the GVV. So nobody waits for a client that has crashed after its
+//! - A node that finds a newer vector reports it to the keeper of the GVV. So nobody waits for a client that has crashed
+//!   after its
 //!   write.
 //! - One group keeps all GVVs. Therefore transactions see more order than causes alone would give: all see the same sequence of states.
 
@@ -48,13 +51,13 @@ pub struct Cerberus {
     groups: Groups,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
     /// After how long a client that hears nothing asks again.
     pub patience: Ns,
-    /// How often a transaction begins again, before whoever wanted it is told that it has failed.
+    /// How often a transaction is retried before failure is reported to its caller.
     pub restarts: u32,
     /// The rule that is left out.
     pub variant: Variant,

@@ -1,4 +1,4 @@
-//! What the keeper of the vectors does, and what a store does.
+//! The servers: the keeper of the vectors, and the stores.
 
 use std::fmt;
 
@@ -47,7 +47,7 @@ impl fmt::Display for Question {
 pub enum Answer {
     /// The keeper: so much there is of the entity.
     Known(Vector),
-    /// A store: these are there, and whoever has written here last has known so much.
+    /// From a store: its contents, and what its last writer knew.
     Values(Seen, Vector),
     /// A store: it is written, and there is so much of the entity.
     Written(Vector),
@@ -65,7 +65,7 @@ pub struct Store {
     pub global: Map<EcoString, Vector>,
     /// The representations.
     pub items: TreeMap<Key, Value>,
-    /// UVV: what was known by whoever has written the representation last.
+    /// UVV: what the representation's last writer knew.
     pub update: Map<EcoString, Vector>,
     /// RVV: what was known by all who have read or written it.
     pub read: Map<EcoString, Vector>,

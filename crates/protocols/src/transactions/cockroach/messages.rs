@@ -1,4 +1,4 @@
-//! What nodes say, and what ranges write into their logs.
+//! Messages, and the log records of ranges.
 
 use std::fmt;
 

@@ -58,7 +58,7 @@ pub struct Cockroach {
     groups: Groups,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -72,7 +72,7 @@ pub struct Params {
     pub patience: Ns,
     /// After how long a transaction is given up for which others wait.
     pub idle: Ns,
-    /// How often a transaction begins again, before whoever wanted it is told that it has failed.
+    /// How often a transaction is retried before failure is reported to its caller.
     pub restarts: u32,
     /// The rule that is left out.
     pub variant: Variant,

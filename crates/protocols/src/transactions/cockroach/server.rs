@@ -315,7 +315,7 @@ impl Step<'_, '_> {
         false
     }
 
-    /// §3.4: whoever commits later than it has read makes sure that nothing has changed in between.
+    /// §3.4: a transaction that commits later than its read timestamp checks that nothing has changed in between.
     fn refresh(&mut self, from: NodeId, call: &Call, all: &[Items], since: Hybrid, at: Hybrid) -> bool {
         let txn = call.txn();
         if !self.is_covered(at) || all.iter().any(|items| self.server.lease.is_under_way(items)) {

@@ -1,4 +1,4 @@
-//! What a range's log says: its items with all their versions, intents, and the records of transactions.
+//! A range's replicated state: its items with all their versions, intents, and the records of transactions.
 
 use lightcone_sim::sorted::Map;
 

@@ -1,4 +1,4 @@
-//! What a client does when it meets another's lock (§2.2): it finds out how that transaction ended, and finishes it there.
+//! Lock cleanup (§2.2): a client that meets another's lock looks up that transaction's outcome and applies it there.
 
 use super::Variant;
 use super::client::{Phase, Step};

@@ -1,4 +1,4 @@
-//! What clients ask servers for.
+//! Client requests to servers.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::time::LocalNs;

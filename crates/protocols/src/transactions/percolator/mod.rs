@@ -64,7 +64,7 @@ pub const ORACLE: NodeId = NodeId::server(0);
 /// How many timestamps the oracle takes from its disk at once (§2.3).
 const RANGE: Timestamp = 100;
 
-/// What can be set. All times are those of the node's own clock.
+/// Parameters. All times are those of the node's own clock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

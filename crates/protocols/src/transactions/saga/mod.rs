@@ -39,7 +39,7 @@ pub struct Saga {
     servers: u16,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -127,7 +127,7 @@ impl fmt::Display for Ret {
     }
 }
 
-/// What nodes send one another. A saga has the name of its client's call.
+/// Protocol messages. A saga has the name of its client's call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks the coordinator, or a service.

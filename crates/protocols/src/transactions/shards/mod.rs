@@ -44,7 +44,7 @@ pub struct Shards {
     groups: Groups,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -77,7 +77,7 @@ pub enum Variant {
     ReadAtOnce,
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 pub type Msg = GroupMsg<Piece, Answer>;
 
 /// What timers are for.

@@ -1,4 +1,4 @@
-//! What a shard does with a piece of a transaction.
+//! A shard: executes its piece of a transaction.
 
 use std::fmt;
 

@@ -52,7 +52,7 @@ pub struct SingleWriter {
     nodes: Nodes,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -141,7 +141,7 @@ impl Record {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// To the storage: what is there? From the writer it is also a sign of life. A client that must know for a transaction names it.

@@ -1,4 +1,4 @@
-//! What a group's leader does: it locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
+//! A group's leader: locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;

@@ -1,4 +1,4 @@
-//! What nodes say, and what groups write into their logs.
+//! Messages, and the log records of groups.
 
 use std::fmt;
 

@@ -64,7 +64,7 @@ pub struct Spanner {
     groups: Groups,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {

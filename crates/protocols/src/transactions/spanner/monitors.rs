@@ -1,4 +1,4 @@
-//! What must hold in every run, and is about time.
+//! Timing invariants.
 
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::time::Ns;

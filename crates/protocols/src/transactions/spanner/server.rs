@@ -1,4 +1,4 @@
-//! A replica of a group: it takes what the group agrees on, and answers questions as soon as it can.
+//! A replica of a group: applies the agreed log, and answers requests as soon as it can.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};

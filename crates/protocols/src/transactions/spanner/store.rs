@@ -1,4 +1,4 @@
-//! What a group's log says: its items with all their versions, who is prepared, and how transactions have ended.
+//! A group's replicated state: all versions of its items, prepared transactions, and outcomes.
 
 use lightcone_sim::sorted::Map;
 

@@ -1,4 +1,4 @@
-//! What must hold at every moment, and a small system in which all schedules are searched. Messages arrive in time there: that is
+//! State invariants, and a small system in which all schedules are searched. Messages arrive in time there: that is
 //! what the protocol assumes.
 
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};

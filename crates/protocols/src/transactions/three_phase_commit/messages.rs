@@ -1,4 +1,4 @@
-//! What servers and clients say and keep.
+//! Messages and stored records of servers and clients.
 
 use std::fmt;
 use std::str::FromStr;
@@ -37,7 +37,7 @@ impl Phase {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client brings a transaction, to which these servers will say no.

@@ -45,7 +45,7 @@ pub struct ThreePhaseCommit {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -68,7 +68,7 @@ pub enum Variant {
     /// As in the book.
     #[default]
     Correct,
-    /// Nobody is elected when the coordinator falls silent: whoever is uncertain aborts, and whoever is committable commits.
+    /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
     DecideAlone,
     /// The coordinator leaves out the second phase, as in two-phase commit.
     NoPreCommit,

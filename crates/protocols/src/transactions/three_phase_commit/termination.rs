@@ -1,4 +1,4 @@
-//! What happens when somebody falls silent: the election (§7.5.4), the termination rules (§7.5.3), and the return of a server.
+//! Handles an unresponsive server: the election (§7.5.4), the termination rules (§7.5.3), and the return of a server.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;

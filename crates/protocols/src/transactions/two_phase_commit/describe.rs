@@ -1,4 +1,4 @@
-//! Two-phase commit in a reader's words: lanes, arrows, and what the inspector shows.
+//! Two-phase commit: text for lanes, arrows and the inspector.
 
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};

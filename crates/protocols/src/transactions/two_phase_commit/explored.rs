@@ -1,4 +1,4 @@
-//! What must hold in every state, for whoever goes through all of them: AC1 to AC3 of §7.3.
+//! State invariants for the explorer: AC1 to AC3 of §7.3.
 
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;

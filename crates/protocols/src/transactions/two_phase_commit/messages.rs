@@ -1,4 +1,4 @@
-//! Transactions, votes, decisions, log records, and what is said.
+//! Transactions, votes, decisions, log records, and messages.
 
 use std::fmt;
 use std::str::FromStr;
@@ -103,7 +103,7 @@ impl fmt::Display for Record {
     }
 }
 
-/// What nodes send one another.
+/// Protocol messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// Client to coordinator: run a transaction.

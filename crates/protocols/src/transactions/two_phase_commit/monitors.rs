@@ -1,4 +1,4 @@
-//! What must hold, watched from outside: AC1 to AC3 of §7.3.
+//! Invariant monitors: AC1 to AC3 of §7.3.
 
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};

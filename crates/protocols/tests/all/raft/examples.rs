@@ -1,4 +1,4 @@
-//! The scenarios that are offered show what they say.
+//! The example scenarios show what they claim.
 
 use lightcone_protocols::raft::{Index, Raft, Variant};
 use lightcone_sim::ids::NodeId;

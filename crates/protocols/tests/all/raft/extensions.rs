@@ -1,4 +1,4 @@
-//! What Raft promises holds with each extension, too, in random trouble: loss, copies, reordering, crashes between steps and
+//! Raft's guarantees hold with each extension under random faults: loss, copies, reordering, crashes between steps and
 //! inside them, partitions, pauses, clocks that run fast or slow. And when the trouble is over, clients are served.
 
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! Raft told in stories: given this scenario, this happens. And in thousands of random ones: nothing bad ever happens,
+//! Raft tests: given this scenario, this happens. And in thousands of random ones: nothing bad ever happens,
 //! except where a rule was left out.
 
 mod clients;

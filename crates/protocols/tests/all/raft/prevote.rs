@@ -1,4 +1,4 @@
-//! PreVote and CheckQuorum: who is cut off deposes nobody, and who hears nobody does not lead.
+//! PreVote and CheckQuorum: an isolated server deposes no leader, and an isolated leader steps down.
 
 use lightcone_protocols::raft::Variant;
 use lightcone_sim::ids::NodeId;

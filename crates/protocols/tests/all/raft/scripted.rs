@@ -375,8 +375,8 @@ impl Follower {
     }
 }
 
-/// Does what a script says, up to a command if one is given, and tells how much was compared: deeds by command, or in the whole
-/// script where a server alone does several things at once.
+/// Does what a script says, up to a command if one is given, and tells how much was compared: actions by command, or in the
+/// whole script where a server alone does several things at once.
 fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/etcd-raft/testdata");
     let Ok(script) = fs::read_to_string(format!("{folder}/{name}.txt")) else {

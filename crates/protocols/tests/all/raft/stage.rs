@@ -1,4 +1,4 @@
-//! What the stories share: a run, and questions to it.
+//! Shared test helpers: a run, and questions to it.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! A causal store: what clients saw is held to the definitions of causal consistency.
+//! A causal store: client histories are checked against the definitions of causal consistency.
 
 use lightcone_check::{Data, Model, Question, judge};
 use lightcone_protocols::causal::Causal;

@@ -1,4 +1,4 @@
-//! Stories of small real systems: a store with partial quorums, one that keeps causes before effects, and a search over shards.
+//! Tests of small real systems: a store with partial quorums, one that keeps causes before effects, and a search over shards.
 
 mod causal;
 mod dynamo;

@@ -1,4 +1,4 @@
-//! What the stories share: plays a scenario, answers questions about what happened, and makes trouble.
+//! Shared test helpers: plays a scenario, answers questions about what happened, and makes trouble.
 
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -173,7 +173,7 @@ pub fn trouble(seed: u64, usual: Scenario, until: Ns) -> Scenario {
     scenario.push(CALM, Action::Heal { from: None, to: None });
     for node in (0..scenario.nodes).map(NodeId::server) {
         scenario.push(CALM, Action::Resume { node });
-        // A crash inside an activation waits for that activation: whoever is down is soon put up again.
+        // A crash inside an activation waits for that activation: a crashed node is soon restarted.
         let mut now = CALM;
         while now < until - Ns::s(3) {
             scenario.push(now, Action::Recover { node });

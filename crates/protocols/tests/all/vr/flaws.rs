@@ -1,4 +1,4 @@
-//! What each rule is for: without it, a write is lost that a client knows to be done.
+//! Shows why each rule is needed: without it, an acknowledged write is lost.
 
 use lightcone_protocols::vr::Vr;
 use lightcone_sim::scenario::Action;

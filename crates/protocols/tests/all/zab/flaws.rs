@@ -1,4 +1,4 @@
-//! What each rule is for. With the usual seed, C leads first.
+//! Shows why each rule is needed. With the usual seed, C leads first.
 
 use lightcone_protocols::zab::Zab;
 use lightcone_sim::scenario::Action;

@@ -1,4 +1,4 @@
-//! What was done to the system from outside, such as a partition, as bars below those of the clients.
+//! Injected faults, such as a partition, as bars below those of the clients.
 
 use lightcone_check::read::Fault;
 use lightcone_diagram::calls::{Call, Fate};
