@@ -21,7 +21,7 @@ async function once({ context, page }, browser, base) {
   const { seconds, silence, text } = await page.evaluate(search);
   const trace = JSON.parse((await browser.stopTracing()).toString());
   await context.close();
-  if (!text.includes(STATES)) throw new Error(`not all states were gone through: ${text}`);
+  if (!text.includes(STATES)) throw new Error(`not all states were explored: ${text}`);
   return { seconds, silence, busy: busiest(trace.traceEvents) };
 }
 

@@ -50,7 +50,7 @@
   async function show() {
     const asked = location.hash.replace(/^#\/?/, "");
     const [, id, step] = /^([a-z0-9-]+\/[a-z0-9-]+)(?:\/(\d+))?$/.exec(asked) ?? [];
-    // What is no lab's address is explained by the program.
+    // The program explains addresses that name no lab.
     if (asked && !labs.includes(id)) return;
     const text = await read(id ?? "course");
     // The program may have come meanwhile, or the reader have gone on.

@@ -350,7 +350,7 @@ fn dropped(actions: Actions) -> Callback<DragEvent> {
     })
 }
 
-/// What is picked is let go of once an edit, or taking one back, has put something else in its place.
+/// Clears the selection once an edit or undo has replaced the selected item.
 #[hook]
 fn use_gone(run: &Run, pick: &UseStateHandle<Option<Pick>>) -> Option<Pick> {
     let before = use_mut_ref(|| run.clone());

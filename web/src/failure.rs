@@ -26,7 +26,7 @@ pub fn keep(shelf: &Shelf) {
 /// What a page says when it fails.
 #[derive(Clone, Copy, Debug)]
 pub struct Apology {
-    /// That it has stopped.
+    /// Says that it has stopped.
     pub title: &'static str,
     /// What became of what was done.
     pub text: &'static str,

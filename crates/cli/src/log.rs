@@ -55,7 +55,7 @@ pub(crate) struct Log<'a> {
     pub(crate) text: Cow<'a, str>,
     /// Names of the files, and how many lines there are before each.
     files: Vec<(&'a str, u32)>,
-    /// What is to be said of how the further files were read, with their names.
+    /// Notes on how the further files were read, with their names.
     notes: Vec<String>,
 }
 

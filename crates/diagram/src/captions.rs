@@ -420,7 +420,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Labels an arrow. What has been said before is said again only in whole, and well apart.
+    /// Labels an arrow. A label is repeated only in full, and well apart.
     fn arrow(&mut self, place: u32, label: &str, again: bool) -> bool {
         let arrow = &self.layout.weave.arrows[place as usize];
         let Some(shaft) = Shaft::of(arrow, &self.layout.lanes) else { return false };

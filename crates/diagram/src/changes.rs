@@ -94,7 +94,7 @@ impl Writer<'_> {
         place: usize,
         event: &EventRecord,
     ) -> Option<Word> {
-        // That a client is nothing but a client again is seen by the bar that ends there.
+        // The end of the bar already shows that a client is back in its plain role.
         let after = line.statuses[place].1.filter(|after| !id.node.is_client() || after.epoch.is_some())?;
         let whole = self.session.role_words(after);
         let epoch = &whole[after.role.len()..];

@@ -49,7 +49,7 @@ pub(crate) struct Stretch {
 pub(crate) struct Folds {
     /// By sender, then by message.
     pub told: Vec<Vec<MessageSummary>>,
-    /// What forged forms say: not what their senders said.
+    /// Summaries of rewritten messages, which differ from those sent.
     pub forged: Map<MsgId, MessageSummary>,
     /// By node, then by event: only routine happens at it.
     pub quiet: Vec<Vec<bool>>,
@@ -158,8 +158,8 @@ fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> V
     told
 }
 
-/// Whether a message says more than the one before it on its link: routine another epoch or another fate, anything
-/// else another text or that it arrived. That one loss by chance is over is no news.
+/// Whether a message says more than the one before it on its link: routine another epoch or another fate, anything else
+/// another text or that it arrived. The end of a single random loss is not news.
 fn is_news(before: &Last, now: &Last) -> bool {
     if !now.routine {
         return now.fate == FateKind::Delivered || now.fate != before.fate || now.label != before.label;

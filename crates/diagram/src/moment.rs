@@ -9,7 +9,7 @@ use lightcone_sim::trace::{Instant, Trace};
 use crate::view::Selected;
 use crate::weave::Arrow;
 
-/// What is drawn of a run is drawn for a moment.
+/// A run is always drawn at a particular moment.
 pub(crate) struct Moment<'a> {
     pub session: &'a dyn Session,
     pub trace: &'a Trace,

@@ -226,7 +226,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
     }
 }
 
-/// What stands on a bar: what was asked, and what was told once it was.
+/// A bar's label: the request, and the response once it has arrived.
 fn words(told: Option<&(String, Option<String>)>, open: bool) -> String {
     match told {
         Some((asked, Some(answer))) if !open => format!("{asked} → {answer}"),

@@ -102,7 +102,7 @@ impl Writer<'_> {
             return;
         }
         self.at_events("log-word", &mut |event, (lane, x)| {
-            // What folds is told by the first of its events.
+            // A fold is labelled by its first event.
             let is_told = !layout.folds.is_quiet(lane, event.index);
             let Some(words) = session.words(event).filter(|_| is_told) else { return Vec::new() };
             let last = layout.folds.bunch(lane, event.index).map_or(event.index, |bunch| bunch.last);

@@ -104,7 +104,7 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
 /// What an event was, and what it sent: `D: election timeout; sends vote? 2 to A, B (lost), C`.
 pub fn sentence(session: &dyn Session, id: EventId, told: Key) -> String {
     let trace = session.trace();
-    // What is said to several is said once.
+    // A message sent to several nodes is listed once.
     let mut sent: Vec<(String, String)> = Vec::new();
     for seq in trace.sends(id) {
         let message = MsgId::new(id.node, seq);

@@ -117,7 +117,7 @@ pub(crate) struct Weave {
 }
 
 impl Weave {
-    /// Gives everything in a run its place. What is known of the same run at another zoom is not worked out again.
+    /// Gives everything in a run its place. Reuses results computed for the same run at another zoom.
     pub fn new(
         known: Option<&Weave>,
         session: &dyn Session,
@@ -346,7 +346,7 @@ impl Weave {
     }
 }
 
-/// When a message is over, and how much of its way it makes. What is lost by chance is lost after 60 % of it.
+/// When a message is over, and how much of its way it makes. A randomly dropped message is lost after 60 % of it.
 pub(crate) fn ending(message: &MessageRecord) -> (Instant, f64) {
     let fate = message.fate;
     match fate.kind {

@@ -42,7 +42,7 @@ impl Lab {
         self.opening.as_ref().unwrap_or(&self.claim)
     }
 
-    /// What closes it, unless it was said at the beginning.
+    /// The closing text, unless it was shown at the beginning.
     pub fn recap(&self) -> Option<&str> {
         self.opening.is_some().then_some(&self.claim)
     }
@@ -69,7 +69,7 @@ pub struct Step {
     pub look: Look,
     /// A scenario of its own, from here on.
     pub scenario: Option<Scenario>,
-    /// What is so in its run, and is told in its prose.
+    /// Facts about its run that its prose states.
     pub shows: Vec<Predicate>,
     /// Tables whose cells are runs.
     pub tables: Vec<Table>,
@@ -79,7 +79,7 @@ pub struct Step {
     pub task: Option<Task>,
 }
 
-/// What to look at. What is absent stays as it is.
+/// What to look at. Absent settings stay unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Look {
     /// Where the playhead goes.

@@ -166,8 +166,8 @@ fn messages_each(
     (answered > 0).then(|| sent.count() as f64 / answered as f64)
 }
 
-/// How many round trips between places lie in the chain of causes from a call to its answer. What was on its way before the call
-/// does not count.
+/// How many round trips between places lie in the chain of causes from a call to its answer. Messages in flight before the
+/// call do not count.
 fn trips(session: &dyn Session, id: OpId) -> f64 {
     let (trace, network) = (session.trace(), &session.scenario().network);
     let Some(call) = trace.lane(id.client).and_then(|lane| lane.ops.iter().find(|call| call.id == id)) else {

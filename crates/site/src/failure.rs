@@ -9,7 +9,7 @@ pub enum Failure {
     Address {
         /// The port that was asked for.
         port: u16,
-        /// What the system said.
+        /// The operating system's error.
         source: io::Error,
     },
     /// The server stopped accepting connections.

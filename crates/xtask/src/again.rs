@@ -28,7 +28,7 @@ impl Failed {
         }
     }
 
-    /// What node is to be told so that it runs just these again, if they are all that failed, and few.
+    /// Arguments that make node rerun just these, if they are all that failed, and few.
     pub fn again(&self, failed: u64) -> Option<Vec<String>> {
         let is_known = self.names.len() as u64 == failed;
         let patterns = self.names.iter().map(|name| format!("--test-name-pattern=^{}$", escaped(name)));

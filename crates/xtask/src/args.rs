@@ -38,7 +38,7 @@ cargo xtask size
 cargo xtask bench
     measures how fast runs are, natively and in WebAssembly in turn
 cargo xtask bench-explore
-    measures how fast schedules are gone through, natively, in WebAssembly and
+    measures how fast schedules are explored, natively, in WebAssembly and
     beside Stateright, and how much memory that takes
 cargo xtask bench-check
     measures how fast clients' histories are judged, natively, in WebAssembly

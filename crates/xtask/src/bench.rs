@@ -13,9 +13,9 @@ use crate::tools;
 /// A package of benchmarks: its name, and its folder in `tests`.
 type Package = (&'static str, &'static str);
 
-/// That of runs and the explorer.
+/// The benchmark of runs and the explorer.
 const RUNS: Package = ("lightcone-bench", "bench");
-/// That of the checkers of histories, which needs no protocol.
+/// The benchmark of the checkers of histories, which needs no protocol.
 const CHECKERS: Package = ("lightcone-bench-check", "bench-check");
 /// The script with which node runs a package's library.
 const SCRIPT: &str = "run.cjs";

@@ -20,7 +20,7 @@ pub enum Failure {
     NotStarted {
         /// The command as one would type it.
         command: String,
-        /// What the system said.
+        /// The operating system's error.
         source: io::Error,
     },
     /// A command ran and reported failure; what was wrong stands in its own output above.
@@ -36,7 +36,7 @@ pub enum Failure {
         doing: &'static str,
         /// The file or folder.
         path: PathBuf,
-        /// What the system said.
+        /// The operating system's error.
         source: io::Error,
     },
     /// The page could not be put together.

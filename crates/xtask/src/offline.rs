@@ -55,7 +55,7 @@ fn collect(folder: &Path, under: &str, files: &mut Vec<BuiltFile>) -> Result<(),
     Ok(())
 }
 
-/// What the worker is told.
+/// The build description passed to the worker.
 struct Build {
     version: String,
     /// The parts of each page, in its folder or below, by the path of that folder.

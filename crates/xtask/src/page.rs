@@ -109,8 +109,8 @@ impl Quality {
     }
 }
 
-/// What rustc is told beside what its caller wants: a program says where a panic came from, and that should name a crate
-/// and not the machine that built it.
+/// Flags for rustc in addition to the caller's: a program says where a panic came from, and that should name a crate and
+/// not the machine that built it.
 pub fn flags(root: &Path, sources: &[PathBuf], more: &[&str]) -> OsString {
     let mut flags = match (env::var_os("CARGO_ENCODED_RUSTFLAGS"), env::var("RUSTFLAGS")) {
         (Some(encoded), _) => vec![encoded],

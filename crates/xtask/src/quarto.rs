@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::command;
 use crate::project::Project;
 
-/// What is installed where Quarto is missing.
+/// The package to install if Quarto is missing.
 const PACKAGE: &str = "quarto=1.9";
 
 /// How Quarto is called, a word a line: the one on PATH, or one that micromamba installs once from conda-forge.

@@ -159,7 +159,7 @@ fn apt_install(packages: &[&str]) -> Result<(), Failure> {
 /// What the browser tests run on.
 pub struct BrowserTools {
     node: PathBuf,
-    /// What the tests are told by variables: which browser, and where it is.
+    /// Environment variables for the tests: which browser, and where it is.
     told: Vec<(&'static str, OsString)>,
     /// The whole browser, where the tests run in one without a window.
     whole: Option<PathBuf>,

@@ -432,7 +432,7 @@ const AT_ONCE: &str = "--test-concurrency=2";
 /// What failed gets the machine for itself: of two such options the last one counts.
 const ONE_BY_ONE: &str = "--test-concurrency=1";
 
-/// What node is told. A page that hangs must not hold everything up for ever.
+/// Arguments for node. A page that hangs must not hold everything up for ever.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
 
 fn browser_stage(

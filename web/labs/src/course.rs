@@ -27,7 +27,7 @@ impl PartialEq for Known {
     }
 }
 
-/// What is told of the lab of this id.
+/// The summary of the lab with this id.
 pub fn summary_of(id: &str) -> Option<&'static Summary> {
     course().iter().find(|lab| lab.id == id)
 }

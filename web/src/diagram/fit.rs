@@ -75,7 +75,7 @@ pub fn use_fit(
                 (x, if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - gutter)
             };
             let (zoom, fits) = fitting(at);
-            // What is too much for a mark each is counted.
+            // Show counts when there are too many events for individual marks.
             let zoom = if long && !fits { from_afar() } else { zoom };
             look.dispatch(LookAction::Fitted(zoom, fits));
         }

@@ -12,8 +12,8 @@ use crate::store::pick::Pick;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
-/// The other branch as a document of its own. What is done to it is done to the branch. One that cannot be opened, such as a
-/// long log after a reload, is shown no longer.
+/// The other branch as a document of its own. Actions on it apply to the branch. One that cannot be opened, such as a long
+/// log after a reload, is shown no longer.
 #[hook]
 pub fn use_other(branch: &Branch, work: &UseReducerHandle<Work>) -> UseReducerHandle<Work> {
     let actions = use_actions();

@@ -331,7 +331,7 @@ fn meaning(two: Two<'_>, overlay: &Overlay, node: &NodeRef, event: &MouseEvent) 
     match target::under(event.target(), trace) {
         Some(Target::Lane(lane)) => match near() {
             Some((side, Target::Event(id))) => (side, Click::Pick(Some(Pick::Event(id)))),
-            // What is done to a node is done to the branch at work.
+            // Node actions apply to the current branch.
             _ => (Side::First, Click::Menu(lane, place.and_then(|place| time(overlay, place)))),
         },
         Some(target) => match click_on(trace, target).unwrap_or(Click::Nothing) {

@@ -11,7 +11,7 @@ use crate::diagram::pane::Plan;
 use crate::diagram::zoom::use_zoom;
 use crate::store::look::Look;
 
-/// What is in sight is told in steps of so many px, so that scrolling redraws now and then and not always.
+/// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
 const STEP: f64 = 256.0;
 /// While playing, the playhead comes no farther than this part of what is in sight.
 const FAR: f64 = 0.72;
@@ -84,7 +84,7 @@ pub fn use_scroll(
         let to = kept_at(*anchor.borrow(), plan, playing, (true, first), whole - plan.0.gutter())?;
         let last = (plan.0.length() + plan.0.gutter() - whole).max(0.0);
         let to = to.clamp(0.0, last);
-        // What is in sight in the end is told, and not what would be if the playhead were not followed.
+        // Report the final viewport, after following the playhead.
         let x = plan.0.x_of(playing.now.instant());
         let room = room(&element, flow, plan.0.gutter());
         let to = followed(x, (to, room), reach(plan, playing.playing)).filter(|_| !pointed).unwrap_or(to);

@@ -23,7 +23,7 @@ use crate::store::look::{Look, LookAction};
 const FINEST: f64 = 0.02;
 /// So long after the last turn of the wheel what was stretched is drawn anew, in ms.
 const REST_MS: u32 = 90;
-/// What was stretched or pressed more than this is drawn anew at once.
+/// A picture stretched or shrunk by more than this is redrawn at once.
 const MOST: f64 = 3.0;
 
 /// What zooming needs: the element that scrolls, what it shows, and what is to stay in its place.

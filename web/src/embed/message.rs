@@ -60,7 +60,7 @@ pub struct Letter {
     pub asked: Result<Request, String>,
 }
 
-/// Reads a message by its fields. What is none of ours is nothing.
+/// Reads a message by its fields. Returns `None` for foreign messages.
 pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
     let version = fields.get(MARK)?;
     let of = short(fields.get("type").and_then(Value::as_str).unwrap_or_default());

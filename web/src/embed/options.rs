@@ -97,8 +97,8 @@ pub struct Options {
 }
 
 impl Options {
-    /// Reads the parameters of an address, each by its name. What is not understood is as usual, but for a list of origins: one
-    /// without any that can be, such as an empty one, lets nobody speak.
+    /// Reads the parameters of an address, each by its name. Invalid options take their defaults, except for the origins: a
+    /// list with no valid origin, such as an empty one, accepts no messages.
     pub fn read(parameter: impl Fn(&str) -> Option<String>) -> Options {
         let word = |name: &str| parameter(name).unwrap_or_default();
         let sight = word("view");

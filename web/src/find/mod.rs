@@ -35,7 +35,7 @@ const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/find.css"));
 pub enum Find {
     /// How many were found, or what is wrong with the question.
     Results(ResultsProps),
-    /// What was found and what is lit, on a diagram.
+    /// Search matches and highlights on a diagram.
     Marks(MarksProps),
     /// What a request's duration consisted of.
     Request(RequestProps),

@@ -173,7 +173,8 @@ pub fn scenario_at_start() -> Option<Scenario> {
     Some(document.scenario)
 }
 
-/// What the address asks for when the page starts; the code that runs it is here. What cannot be read is said, and the usual document opens.
+/// What the address asks for when the page starts; the code that runs it is here. Unreadable input is reported, and the
+/// default document opens.
 pub fn at_start(shelf: &Shelf) -> Option<(Work, Look)> {
     let asked = dom::fragment();
     let mut shelf = shelf.borrow_mut();

@@ -57,7 +57,7 @@ pub enum How {
     Trace(Kind),
 }
 
-/// What is heard of files that are being read.
+/// Updates from files that are being read.
 #[derive(Clone, Debug)]
 pub enum Heard {
     /// So much is read, in percent.

@@ -8,7 +8,7 @@ use lightcone_formats::import;
 pub enum Kind {
     /// A scenario or a document of this page.
     Ours,
-    /// What clients asked and were told.
+    /// Clients' invocations and responses.
     History,
     /// A log of text, whose events an expression finds.
     Log,

@@ -121,7 +121,7 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
     Ok((kind(&first.name(), &head.text), head))
 }
 
-/// Opens a document of this page. What is far too large is not read.
+/// Opens a document of this page. Files that are far too large are not read.
 async fn ours(actions: &Actions, files: &[File]) {
     let opening = match files.first() {
         Some(file) if file.size() > MAX_FILE as f64 => {

@@ -57,7 +57,7 @@ pub enum Order {
     Black,
 }
 
-/// One end of the way between the two windows. What is no message of theirs is not heard.
+/// One end of the way between the two windows. Foreign messages are ignored.
 pub struct Channel {
     channel: Option<BroadcastChannel>,
     listener: Option<EventListener>,
@@ -131,5 +131,5 @@ pub fn open_window(page: &str, number: u64) -> bool {
     matches!(opened, Ok(Some(_)))
 }
 
-/// What is said where it did not.
+/// The message shown if it did not.
 pub const NOT_OPENED: &str = "The browser did not open the window with notes: allow pop-ups for this page.";

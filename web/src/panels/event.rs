@@ -69,7 +69,7 @@ struct EventProps {
     id: EventId,
     run: Run,
     scenario: Rc<Scenario>,
-    /// What happens after this is not told.
+    /// Later events are not shown.
     told: Key,
 }
 

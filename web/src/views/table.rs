@@ -148,7 +148,7 @@ fn counted(rows: usize) -> String {
     if rows == 1 { "1 event".to_owned() } else { format!("{rows} events") }
 }
 
-/// What of the run's fates a reader is told: in a quiz, what is known at the playhead.
+/// The point up to which the run's fates are shown: in a quiz, what is known at the playhead.
 fn known_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }

@@ -9,10 +9,10 @@ use serde_json::Value;
 use crate::history::Outcome;
 use crate::runs::Told;
 
-/// What a client was told.
+/// The response that a client received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// It is done. That a `cas` found another value is such an answer too.
+    /// It is done. This includes a `cas` that found another value.
     Done,
     /// No.
     Refused,
@@ -25,7 +25,7 @@ pub struct Call {
     pub operation: u32,
     /// When its client was asked for it, in true time: people wait from then on.
     pub at: Ns,
-    /// What the client was told; `None`: nothing, or that nobody knows.
+    /// The client's response; `None` if there was none or the outcome is unknown.
     pub answer: Option<Answer>,
     /// How long it waited for that, or has waited in vain up to the end of the run.
     pub waited: Ns,

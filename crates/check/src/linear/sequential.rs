@@ -73,7 +73,7 @@ pub trait Sequential {
     /// What the object holds after a call; `None` if the call cannot have returned what it did.
     fn apply(&self, state: &Self::State, call: &Self::Call) -> Option<Self::State>;
 
-    /// What can be told of a call before it is clear when it is done. It makes judging faster and changes no verdict.
+    /// Facts known about a call before its place in the order is fixed. It makes judging faster and changes no verdict.
     fn hint(&self, _: &Self::Call) -> Hint<Self::State> {
         Hint::default()
     }
@@ -101,7 +101,7 @@ pub enum Answer<'a> {
     Unknown,
 }
 
-/// What can be told of a call whatever the object holds.
+/// Facts about a call that hold in every state of the object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hint<S> {
     /// The only state in which it can have returned what it did.

@@ -14,7 +14,7 @@ use super::registers::{Registers, writes};
 use super::rules::{Clash, Guarantees, Known, Rule};
 use super::sources::contradiction;
 
-/// What is tried to make a contradiction smaller; most are small already.
+/// The budget for shrinking a contradiction; most are small already.
 const BUDGET: Budget = Budget { steps: 2_000_000, bytes: 1 << 26 };
 
 /// Why operations contradict a rule.

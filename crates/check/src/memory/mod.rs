@@ -1,9 +1,9 @@
 //! Registers, judged by an order for each process: causal consistency in its three forms, PRAM, and the session guarantees.
 //!
-//! Nobody needs to agree on one order of everything here, so a history is not explained by one. What is asked is whether each client could
-//! see what it saw, given what it had seen before; `rules` says how, model by model, with its sources. That is decided in polynomial time where
-//! it is known which write each read saw. Where a value was written more than once to a key it is not, and any choice will do
-//! that explains the history: `sources` searches for one, within the budget.
+//! Nobody needs to agree on one order of everything here, so a history is not explained by one. The question is whether
+//! each client could see what it saw, given what it had seen before; `rules` says how, model by model, with its sources.
+//! That is decided in polynomial time where it is known which write each read saw. Where a value was written more than once
+//! to a key it is not, and any choice will do that explains the history: `sources` searches for one, within the budget.
 //!
 //! Two things are the same for all models. A write of which nobody knows whether it happened did so if somebody read it, and what its
 //! client did later need not come after it; what failed did not happen. A value that nobody wrote is never right to read.

@@ -17,7 +17,7 @@ pub(super) struct Event {
     pub(super) value: Value,
     pub(super) index: Option<u64>,
     pub(super) time: Option<u64>,
-    /// What went wrong, if that is said.
+    /// The error, if the file gives one.
     pub(super) error: Option<String>,
     /// Whether it is a read that must see all that was done before (Maelstrom's `:final? true`).
     pub(super) is_final: bool,

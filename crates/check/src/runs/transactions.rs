@@ -113,7 +113,7 @@ fn keys(operations: &[Operation]) -> BTreeMap<String, bool> {
 
 /// A step as steps on single items: of those that match a predicate, also what is not there.
 fn items(step: Value, keys: &BTreeMap<String, bool>, is_told: bool) -> Vec<Value> {
-    // What is read of an item that is not there.
+    // The value read from a missing item.
     let nothing = |key: &str| if is_told && keys.get(key) == Some(&true) { json!([]) } else { Value::Null };
     let key = step[1].as_str().unwrap_or_default();
     let Some(beginning) = key.strip_suffix('*') else {
@@ -127,7 +127,8 @@ fn items(step: Value, keys: &BTreeMap<String, bool>, is_told: bool) -> Vec<Value
     keys.keys().filter(|key| key.starts_with(beginning)).map(read).collect()
 }
 
-/// What was computed, and not told: what others read and nobody else wrote. Without such a thing the write is left out.
+/// Infers computed but unreported values: those that others read and nobody else wrote. Without such a thing the write is
+/// left out.
 fn guess(operations: &mut [Operation]) {
     let of = |f: &str| -> BTreeSet<(String, String)> {
         let steps = all_steps(operations).filter(|step| step[0] == f && step[2].is_string());

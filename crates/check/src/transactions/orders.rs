@@ -43,9 +43,9 @@ pub(super) enum Level {
 pub(super) enum Time {
     /// None.
     None,
-    /// That of each client's own transactions.
+    /// The order of each client's own transactions.
     Session,
-    /// That of transactions of which one had ended before the other began.
+    /// Real-time order: one transaction ended before the other began.
     Real,
 }
 

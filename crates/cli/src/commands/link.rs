@@ -35,7 +35,7 @@ pub(super) fn run(
 pub(super) fn fragment(registry: &[ProtocolEntry], ran: &mut Ran<'_>, at: Option<Ns>) -> String {
     let end = ran.end();
     let document = &mut ran.document;
-    // What is usual need not be said, and then the link may be a readable one.
+    // Omit defaults, which may allow a readable link.
     settings::abbreviate(&mut document.scenario, ran.entry);
     document.playhead = at.map(Key::end_of).or(document.playhead);
     document.sealed = Some(Seal::of(ran.session.as_ref(), document.playhead.unwrap_or(end)));

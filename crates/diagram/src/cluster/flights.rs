@@ -12,7 +12,7 @@ use crate::weave::ending;
 
 /// So many of the last events are searched for messages whose end is still to be seen.
 const RECENT: usize = 256;
-/// What is lost stays in sight at least so long.
+/// The minimum time for which a lost message stays visible.
 const LINGERS: Ns = Ns::ms(8);
 /// A message that is held stands after this part of its way, as in the space-time diagram.
 const HELD: f64 = 0.3;

@@ -61,7 +61,7 @@ impl Index {
     /// Of each event, whether it is all of this.
     fn matching(&self, session: &dyn Session, terms: &[Term]) -> Vec<bool> {
         let mut found = vec![true; self.events.len()];
-        // What is quick to tell comes first; a text is looked for once in all of it.
+        // Check cheap terms first; each text term takes one pass over the whole index.
         let (texts, others): (Vec<&Term>, Vec<&Term>) =
             terms.iter().partition(|term| matches!(term.what, What::Text(_)));
         for term in others {

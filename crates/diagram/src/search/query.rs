@@ -63,7 +63,7 @@ pub(super) enum What {
     Is(Trait),
 }
 
-/// What can be said of an event after `is:`.
+/// The event properties allowed after `is:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trait {
     /// It failed, or something that must always hold is violated there.

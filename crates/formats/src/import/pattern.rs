@@ -27,7 +27,7 @@ pub const KNOWN: [(&str, &str); 8] = [
         r"^(?<timestamp>\d+) (?<host>\S*) (?<clock>{.*})\n(?<event>.*)",
     ),
 ];
-/// What parts the executions of a log that holds several, where nothing else is said.
+/// The default delimiter between the executions in one log.
 pub const DELIMITER: &str = "^=== (?<trace>.*) ===$";
 
 /// Reads an expression. `^` and `$` stand for the ends of lines, as they do there.

@@ -108,7 +108,7 @@ pub struct State {
     best: Option<Answer>,
 }
 
-/// What an answer told.
+/// The content of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Answer {
     round_trip: Ns,

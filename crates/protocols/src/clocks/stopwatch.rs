@@ -68,7 +68,7 @@ pub enum Msg {
     Resolved(OpId, Ret),
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// The name server took so long.

@@ -68,7 +68,7 @@ impl fmt::Display for Commit {
     }
 }
 
-/// What a client is told: its transaction's timestamp.
+/// The response to a client: its transaction's timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Timestamp(pub LocalNs);
 

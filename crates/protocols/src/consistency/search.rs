@@ -109,7 +109,7 @@ impl fmt::Display for Query {
     }
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// So many shards of so many have answered, and found so many documents: `3/4: 5 found`.
@@ -175,7 +175,7 @@ pub struct Gathered {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Query>,
-    /// What it was told last.
+    /// The last response.
     last: Option<Ret>,
     /// How many searches are over, and how many of them were answered.
     requests: (u32, u32),

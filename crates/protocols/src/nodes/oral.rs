@@ -48,7 +48,7 @@ impl Default for Params {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Order {
-    /// What a general does who was told nothing, or hears as much for the one as for the other.
+    /// The default when a general receives no order, or a tie.
     Retreat,
     /// The other.
     Attack,
@@ -68,7 +68,7 @@ impl fmt::Display for Order {
 pub struct Word {
     /// Through whose mouths it came: the commander first, the sender last.
     pub path: Vec<NodeId>,
-    /// What he says that he was told.
+    /// The order that he claims to have received.
     pub value: Order,
 }
 

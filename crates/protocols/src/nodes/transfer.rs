@@ -9,7 +9,7 @@
 //!   code, as HMAC is: RFC 2104). Who has no secret cannot make the number that fits another content.
 //!
 //! **This is a model and no cryptography.** The secret stands below for everybody to read, and the mixing function is none
-//! that would withstand an attack. What is modelled is who can compute what: neither the network nor a script is offered the
+//! that would withstand an attack. The model captures who can compute what: neither the network nor a script is offered the
 //! number that fits a forged order.
 //!
 //! What the bank cannot believe it refuses, and the client sends it again; so it does when it hears nothing. Each order has

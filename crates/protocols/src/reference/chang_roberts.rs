@@ -173,7 +173,7 @@ impl Protocol for ChangRoberts {
 struct Correct {
     /// What each node last was.
     nodes: Vec<(NodeId, State)>,
-    /// What has been said to be wrong, so that it is said once.
+    /// The violation already reported, to avoid duplicates.
     said: Option<String>,
 }
 

@@ -185,7 +185,7 @@ impl Protocol for Echo {
 #[derive(Clone, Debug, Default)]
 struct Family {
     nodes: Vec<(NodeId, State)>,
-    /// What has been said to be wrong, so that it is said once.
+    /// The violation already reported, to avoid duplicates.
     said: Option<String>,
 }
 

@@ -36,7 +36,7 @@ type Pace = (Ns, Ns);
 const AT_ONCE: Pace = (Ns::ms(1), Ns::ms(20));
 /// What is done in its own time.
 const SOON: Pace = (Ns::ms(20), Ns::ms(200));
-/// What is done by one who has lost patience.
+/// The pace of actions taken on a timeout.
 const LATER: Pace = (Ns::ms(100), Ns::s(1));
 
 /// The rules that a node may follow, and how soon a run does.
@@ -122,7 +122,7 @@ impl RmState {
         Status { role: self.word(), weight, epoch: None }
     }
 
-    /// That it has decided, so that no other may decide otherwise: consistency of [`tcommit`].
+    /// Records that it has decided, so that no other may decide otherwise: consistency of [`tcommit`].
     fn milestone(self, me: NodeId) -> Option<Milestone> {
         let is = match self {
             RmState::Committed => 1,
@@ -143,7 +143,7 @@ trait Managed: Protocol {
     fn manager(state: &Self::State) -> Option<RmState>;
 }
 
-/// The explorer's predicate that a resource manager has decided.
+/// The explorer's milestone for a resource manager's decision.
 fn decided<P: Managed>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let manager = local.state.as_ref().and_then(P::manager);
     manager.and_then(|state| state.milestone(me)).into_iter().collect()

@@ -40,7 +40,7 @@ impl Program {
         self.progress.is_over(op)
     }
 
-    /// What its client is told when it has ended.
+    /// The result for its client when it ends.
     pub fn end(self, outcome: &Outcome) -> Ret {
         self.progress.end(outcome)
     }

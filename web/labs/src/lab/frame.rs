@@ -73,7 +73,7 @@ impl Frame {
         let _ = element.set_attribute(TOLD, &fragment);
         match self.window().filter(|_| element.has_attribute("src")) {
             Some(window) => {
-                // What is in the frame is our own page; if ever it is not, there is nothing to do for the lab.
+                // The frame holds our own page; if ever it is not, there is nothing to do for the lab.
                 let _ = window.location().replace(&address);
             }
             None => element.set_src(&address),

@@ -34,7 +34,7 @@ pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Command>) {
         let own = {
             let (frame, obey) = (frame.clone(), obey.clone());
             listener(&document(), EventListenerPhase::Bubble, move |event| {
-                // What is open above the page has the keys: the browser closes it with Escape.
+                // An open popover has the keys: the browser closes it with Escape.
                 let is_covered = document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
                 // Nobody may look into a frame with an origin of its own.
                 let sandbox = frame.element().and_then(|element| element.content_document());

@@ -34,7 +34,7 @@ pub struct Heard {
 }
 
 impl Heard {
-    /// What was said of a model.
+    /// The verdict for a model.
     pub fn of(&self, model: Model) -> Option<&Rc<Verdict>> {
         self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
     }
@@ -47,7 +47,7 @@ impl Heard {
     }
 }
 
-/// Judges a history, and again whenever it is another one or more may be spent. What was known before is shown meanwhile.
+/// Judges a history, and again whenever it is another one or more may be spent. Earlier results are shown meanwhile.
 #[hook]
 pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
     let heard = use_state(Rc::<Heard>::default);
@@ -81,7 +81,7 @@ async fn all(
     is_wanted: &Cell<bool>,
     tell: &impl Fn(Heard),
 ) {
-    // What was clicked is drawn first.
+    // Render the click first.
     TimeoutFuture::new(0).await;
     let data = about.1;
     let mut heard = Heard { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };

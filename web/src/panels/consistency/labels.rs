@@ -3,7 +3,7 @@
 use lightcone_check::{History, Operation, Outcome};
 use serde_json::Value;
 
-/// What was done and what was told: `read x → 5`, `cas x 1 2`, `r x 1, append y 2`.
+/// The call and its result: `read x → 5`, `cas x 1 2`, `r x 1, append y 2`.
 pub fn operation(operation: &Operation) -> String {
     let is_ok = operation.outcome == Outcome::Ok;
     if operation.f == "txn" {

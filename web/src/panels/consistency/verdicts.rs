@@ -39,7 +39,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
     use_effect_with((chosen.clone(), props.onchoose.clone()), |(chosen, onchoose)| {
         onchoose.emit(chosen.clone())
     });
-    // What was looked into here is shown no longer once this is closed.
+    // Closing this clears the selection made here.
     use_effect_with(props.onchoose.clone(), |onchoose| {
         let onchoose = onchoose.clone();
         move || onchoose.emit(None)

@@ -131,7 +131,7 @@ impl Job {
         let job = job.clone();
         tell.set(Heard::Under(Under { report: Report::default(), ms: 0.0 }));
         spawn_local(async move {
-            // What was clicked is drawn first.
+            // Render the click first.
             TimeoutFuture::new(0).await;
             let heard = match put(&scenario, &asking) {
                 Ok(asked) => search(&job, number, asked, (&scenario, &asking), &tell).await,

@@ -153,7 +153,7 @@ pub fn small(text: &str) -> Result<u16, String> {
     whole(text).map(|number| u16::try_from(number).unwrap_or(u16::MAX))
 }
 
-/// What is wrong with a text that is not what was wanted.
+/// The error for a text that is not of the expected form.
 pub fn no_number(text: &str, wanted: &str) -> String {
     format!("“{}” is not {wanted}", text.chars().take(20).collect::<String>())
 }

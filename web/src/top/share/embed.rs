@@ -31,7 +31,7 @@ impl Shown {
         }
     }
 
-    /// What the element is told.
+    /// The element's attributes.
     fn attributes(&self) -> String {
         match self {
             Shown::Run(fragment) => format!("src=\"{}\"", escaped(fragment)),

@@ -11,7 +11,7 @@ pub use small::{Consensus, Counter, Mutex};
 use ecow::EcoString;
 use serde_json::Value;
 
-/// What is wrong with an operation that a type does not have.
+/// The error for an operation that a type does not have.
 pub(crate) fn unknown(f: &str, known: &str) -> String {
     let shown: String = f.chars().filter(|c| !c.is_control()).take(40).collect();
     format!("there is no `{shown}` here; there are {known}")

@@ -86,7 +86,7 @@ pub enum Msg {
     Heard(Name),
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// The fact is taken.

@@ -31,7 +31,7 @@ pub enum Type {
     Rga,
     /// A text. A letter has a number between those of its neighbours.
     Logoot,
-    /// A text. What was typed together stays together.
+    /// A text. Text typed together stays together.
     Fugue,
     /// A number. Merging adds both: the same news twice counts twice (not idempotent).
     Sum,

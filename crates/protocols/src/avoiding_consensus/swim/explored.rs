@@ -1,7 +1,7 @@
 //! Failure detector invariants, and a small system in which all schedules are searched.
 //!
-//! SWIM finds every crash. That it never takes a living member for dead, it can promise only where messages arrive in time:
-//! its small system is synchronous.
+//! SWIM finds every crash. It avoids declaring a live member dead only where messages arrive in time: its small system is
+//! synchronous.
 
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;

@@ -55,7 +55,7 @@ pub type News = (NodeId, Standing);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Members {
     known: Map<NodeId, Standing>,
-    /// What is still to be told, and to how many others it has been told.
+    /// Updates still to spread, and how many members each has been sent to.
     untold: Map<NodeId, u32>,
 }
 

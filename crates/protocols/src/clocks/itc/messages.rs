@@ -138,7 +138,7 @@ impl FromStr for Op {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// It is done, and this is the process's stamp now.

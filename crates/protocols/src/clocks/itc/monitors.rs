@@ -22,8 +22,9 @@ fn update(latest: &mut Latest, seen: &Seen<'_, Itc>) -> bool {
     true
 }
 
-/// *Stamps are ordered as what is known*: one is less than another exactly if all that the one process had heard of the other
-/// had heard of, too. What they have heard of is told by a vector clock that has an entry for every process that ever was.
+/// *Stamps are ordered as what is known*: one is less than another exactly if all that the one process had heard of the
+/// other had heard of, too. Their causal history is tracked by a vector clock that has an entry for every process that ever
+/// was.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
     latest: Latest,

@@ -84,7 +84,7 @@ impl FromStr for Enter {
     }
 }
 
-/// What a client is told: the request with which it was served.
+/// The response to a client: the request with which it was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Served(pub Request);
 

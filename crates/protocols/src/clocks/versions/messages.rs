@@ -158,7 +158,7 @@ impl FromStr for Op {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// These values stand beside one another.

@@ -222,7 +222,7 @@ impl Bully {
         }
     }
 
-    /// Nothing is left to do but to wait: the coordinator for the next check, the others for the coordinator.
+    /// All nodes now wait: the coordinator for the next check, the others for the coordinator.
     fn rest(&self, server: &mut Server, ctx: &mut Ctx<'_, Bully>) {
         let vector = ctx.stable();
         let leads = vector.standing == Standing::Normal && vector.coordinator == Some(server.me);

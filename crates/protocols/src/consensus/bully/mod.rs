@@ -185,7 +185,7 @@ impl FromStr for Who {
     }
 }
 
-/// What a client is told: the coordinator of the node that it asked.
+/// The response to a client: the coordinator of the node that it asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Coordinator(pub Option<NodeId>);
 

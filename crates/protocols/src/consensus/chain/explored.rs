@@ -9,7 +9,7 @@ use super::{Chain, Params, Stable, State, Variant};
 
 /// A server has whatever its successor has, in the same order (§3.1).
 const PROPAGATION: &str = "update propagation";
-/// What is acknowledged once is so for ever: all histories agree about it.
+/// An acknowledged write is permanent: all histories agree on it.
 const ACKNOWLEDGED: &str = "one history";
 
 /// A write reaches the tail.

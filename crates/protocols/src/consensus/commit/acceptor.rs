@@ -59,7 +59,7 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Phase 1b. What managers have said until then is accepted with it.
+    /// Phase 1b. The managers' votes so far are accepted with it.
     pub(super) fn promise(&mut self, from: NodeId, txn: Txn, ballot: Ballot) {
         if self.is_too_late(from, txn, ballot) {
             return;

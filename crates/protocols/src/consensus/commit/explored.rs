@@ -17,7 +17,7 @@ const COMMITTED: &str = "a transaction commits";
 /// Some schedule aborts, although nobody said no.
 const ABORTED: &str = "a transaction aborts";
 
-/// What a manager said of a transaction, as [`Milestone::about`] has it.
+/// A manager's vote on a transaction, as [`Milestone::about`] has it.
 fn vote_subject(txn: u64, manager: NodeId) -> u64 {
     txn << 16 | u64::from(manager.number())
 }

@@ -11,7 +11,7 @@ use crate::two_phase_commit::messages::{Decision, Vote};
 /// A ballot; `None`: ballot 0, which belongs to the managers themselves.
 pub type Ballot = Option<paxos::messages::Ballot>;
 
-/// What managers have said, or what was proposed for them.
+/// The managers' votes, or the votes proposed for them.
 pub type Votes = Map<NodeId, Vote>;
 
 /// The round of a ballot.
@@ -172,7 +172,7 @@ pub enum Timer {
     Retry,
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Ret {
     /// Which transaction the call became.

@@ -28,7 +28,7 @@ fn consensus(contents: &mut Contents, op: &Op) -> Ret {
 impl Explored for Paxos {
     const PROPERTIES: &'static [&'static str] = &[AGREEMENT];
     const LOOKS_AT_ALL: bool = true;
-    // What was accepted once is a milestone.
+    // Each acceptance is a milestone.
     const STAYS_BROKEN: bool = true;
     const SOMETIMES: &'static [&'static str] = &[CHOSEN];
     const OBJECT: Option<Object<Paxos>> = Some(consensus);

@@ -184,7 +184,7 @@ impl FromStr for Op {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// This value was chosen, which need not be the one proposed.

@@ -12,7 +12,7 @@ use super::{Paxos, Stable, State};
 /// Acceptances are history: an acceptor that goes on to accept something else, or loses its disk, has still accepted.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
-    /// What each acceptor's disk said last.
+    /// The latest proposal on each acceptor's disk.
     last: Map<NodeId, Proposal>,
     /// Who ever accepted what, and where.
     accepted: Map<Proposal, Map<NodeId, EventId>>,

@@ -18,7 +18,7 @@ impl Step<'_, '_> {
         self.checkpoint(self.ctx.me(), n, digest);
     }
 
-    /// A checkpoint is *stable* if a quorum has the same state there. What was said about the requests before it is deleted.
+    /// A checkpoint is *stable* if a quorum has the same state there. Messages about earlier requests are deleted.
     pub(super) fn checkpoint(&mut self, from: NodeId, n: Index, digest: Digest) {
         if self.replica.checkpoints.get(&from).is_some_and(|(known, _)| *known >= n) {
             return;

@@ -20,9 +20,9 @@ pub struct Stable {
     pub is_changing: bool,
     /// How its view has begun, for those who have missed it.
     pub new_view: Option<Arc<NewView>>,
-    /// What the primary of this view has told it, by number.
+    /// Proposals received from this view's primary, by number.
     pub accepted: TreeMap<Index, Proposal>,
-    /// What a quorum was told, by number, each in the last view in which that was so.
+    /// Proposals that a quorum received, by number, each from the last view in which it did.
     pub prepared: TreeMap<Index, Proposal>,
     /// What it has executed. Terms are unused.
     pub executed: Log,
@@ -44,7 +44,7 @@ pub struct Replica {
     pub machine: Machine,
     /// Requests that it knows of and has not executed.
     pub waiting: Map<(NodeId, Serial), Arc<Request>>,
-    /// What backups were told, this one included.
+    /// The backups' prepare votes, including its own.
     pub prepares: Votes,
     /// Who knows that a quorum was told so.
     pub commits: Votes,

@@ -172,7 +172,7 @@ pub struct Client {
     pub learned: Option<Value>,
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// This value was chosen, which need not be the one proposed.

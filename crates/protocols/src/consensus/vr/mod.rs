@@ -104,7 +104,7 @@ pub enum Variant {
     RecoveringVotes,
     /// A recovering replica believes answers to questions that it asked before its last crash.
     NoNonce,
-    /// What a replica said before it lost its memory still counts. This is the published rule.
+    /// Messages that a replica sent before losing its memory still count. This is the published rule.
     CountOldMessages,
     /// A replica that has missed the beginning of a view discards what is not committed before it has the rest. This is the
     /// published rule.

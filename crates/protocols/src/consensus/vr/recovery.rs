@@ -13,7 +13,7 @@ use super::{Variant, Vr};
 use crate::raft::{Index, Log};
 use lightcone_sim::protocol::Ctx;
 
-/// What a recovering replica has been told.
+/// The responses that a recovering replica has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovering {
     /// The value that answers must carry.

@@ -117,7 +117,7 @@ pub enum Ask {
     Write(Arc<Request>),
     /// The value of a key, as this server has it.
     Read(crate::raft::Op),
-    /// That this server catches up with all that is committed.
+    /// Asks this server to catch up with everything committed.
     Sync,
 }
 

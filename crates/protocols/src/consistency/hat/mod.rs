@@ -139,7 +139,7 @@ pub enum State {
     Client(Box<Client>),
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// It is done, and this was read and written.
@@ -331,7 +331,7 @@ fn half() -> Scenario {
 /// effects of a transaction are observed by another, all of them are).
 #[derive(Clone, Debug, Default)]
 struct AtomicView {
-    /// What was said of each client last, so that it is said once.
+    /// The last report about each client, to avoid duplicates.
     said: Map<NodeId, (String, String)>,
 }
 

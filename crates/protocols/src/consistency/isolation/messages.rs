@@ -98,11 +98,11 @@ pub struct Msg {
     pub place: u32,
     /// Which life of the store it is about, counted from its crashes; 0: the transaction has not begun.
     pub life: u32,
-    /// What is said of it.
+    /// The message's content.
     pub body: Body,
 }
 
-/// What is said.
+/// A message's content.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     /// By a client.
@@ -122,7 +122,7 @@ pub enum Timer {
     Silence(NodeId),
 }
 
-/// What a transaction did, as its client was told.
+/// A transaction's action, as reported to its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Did {
     /// It read this.
@@ -133,7 +133,7 @@ pub enum Did {
     Append(Key, i64),
 }
 
-/// What a client is told of its transaction.
+/// A transaction's result for its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// It committed, and did this.

@@ -5,8 +5,8 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::{STORE, TxnStore};
 
-/// What is committed is as the application wants it. Each transaction alone sees to that; whether all together do is a matter
-/// of isolation.
+/// Committed data satisfies the application's constraint. Each transaction alone sees to that; whether all together do is a
+/// matter of isolation.
 pub const CONSTRAINT: &str = "constraint";
 
 /// Watches [`CONSTRAINT`], and reports once until it holds again.

@@ -101,7 +101,7 @@ impl Progress {
         self.did.push(Did::Read(items, seen.clone()));
     }
 
-    /// What its client is told when it has ended.
+    /// The result for its client when it ends.
     pub fn end(self, outcome: &Outcome) -> Ret {
         match outcome {
             Outcome::Committed => Ret::Committed(self.did),

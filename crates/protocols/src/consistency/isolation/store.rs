@@ -113,7 +113,7 @@ impl Store {
         let Some(before) = before.filter(|_| level.reads(How::ByCursor) == Duration::Cursor) else {
             return false;
         };
-        // What was also written stays locked.
+        // Items that were also written stay locked.
         open.locks.get(&before) == Some(&Mode::Read) && open.locks.remove(&before).is_some()
     }
 

@@ -93,7 +93,7 @@ impl Monitor<Deposits> for Order {
     }
 }
 
-/// What a client was told to be in the account is there.
+/// Every deposit acknowledged to a client is in the account.
 #[derive(Clone, Default)]
 struct Kept {
     /// What each client waits for.

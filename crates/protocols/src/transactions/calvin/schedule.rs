@@ -61,7 +61,7 @@ pub struct Schedule {
     early: Map<Call, Map<u16, Seen>>,
     /// What this server has read for each transaction.
     pub read: TreeMap<Call, Seen>,
-    /// What clients were told, or would be, of their last transactions here.
+    /// The result of each client's last transaction here, whether sent or not.
     pub ended: Map<NodeId, (Call, Ret)>,
 }
 

@@ -33,7 +33,7 @@ pub enum Question {
     MissReads,
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Answer(pub Ret);
 

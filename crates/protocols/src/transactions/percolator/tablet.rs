@@ -33,7 +33,7 @@ pub struct Cell {
     pub rolled_back: List<Timestamp>,
 }
 
-/// That a transaction's value is committed.
+/// Records that a transaction's value is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
     /// Its commit timestamp.

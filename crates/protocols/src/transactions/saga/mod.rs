@@ -105,7 +105,7 @@ impl fmt::Display for Op {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// All steps are done.

@@ -48,7 +48,7 @@ pub enum Question {
     Advance(Timestamp),
 }
 
-/// That a client commits.
+/// A client's commit request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Commit {
     /// How old the transaction is.
@@ -93,7 +93,7 @@ pub enum Entry {
     Prepare(Txn, Prepared),
     /// A transaction has ended. The coordinator writes what itself has to write along with that.
     End(Txn, Fate, Writes),
-    /// Nothing will be committed up to this timestamp, but for what is prepared.
+    /// Only prepared transactions can still commit up to this timestamp.
     Safe(Timestamp),
 }
 

@@ -149,7 +149,7 @@ impl fmt::Display for Run {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     /// It is committed, or aborted.

@@ -254,7 +254,7 @@ impl FromStr for Op {
     }
 }
 
-/// What clients are told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Ret {
     /// Which transaction the call became.

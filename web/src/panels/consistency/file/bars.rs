@@ -20,7 +20,7 @@ use crate::panels::consistency::{Chosen, SharedHistory, labels};
 use crate::parts::button::Button;
 use crate::style;
 
-/// What is in sight is told in steps of so many px.
+/// The viewport is reported in steps of this many px.
 const STEP: f64 = 256.0;
 
 /// What [`Bars`] is drawn from.
@@ -104,7 +104,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     let zooming = |sign: Sign, word: &'static str, to: f64| {
         let (asked, node, from) = (asked.clone(), node.clone(), zoom);
         let onclick = Callback::from(move |_: MouseEvent| {
-            // What is in the middle stays there.
+            // Keep the centre fixed.
             if let Some(element) = node.cast::<Element>() {
                 let half = f64::from(element.client_width()) / 2.0;
                 let middle = (f64::from(element.scroll_left()) + half) / from;
