@@ -1,4 +1,4 @@
-//! Ben-Or's consensus tests: given these inputs and this trouble, this is decided.
+//! Tests of Ben-Or's consensus: given these inputs and this trouble, this is decided.
 
 use crate::story::*;
 use lightcone_protocols::ben_or::BenOr;

@@ -1,4 +1,4 @@
-//! The bully election tests: the highest node that is up leads, as long as every message arrives in time.
+//! Tests of the bully election: the highest node that is up leads, as long as every message arrives in time.
 
 use crate::story::*;
 use lightcone_protocols::bully::Bully;

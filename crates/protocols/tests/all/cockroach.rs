@@ -1,4 +1,4 @@
-//! CockroachDB's transactions tests: serializable, with clocks that differ.
+//! Tests of CockroachDB's transactions: serializable, with clocks that differ.
 
 use crate::registers::answers;
 use crate::shared_log::longer;

@@ -1,4 +1,4 @@
-//! Replicated data types tests: what the three forms and the laws of merging promise, and what happens without them.
+//! Tests of replicated data types: what the three forms and the laws of merging promise, and what happens without them.
 
 use crate::story::*;
 use lightcone_protocols::avoiding_consensus::crdt::data::Type;

@@ -1,4 +1,4 @@
-//! Sagas tests: all steps are done in the end, or none is, and meanwhile others see a part of them.
+//! Tests of sagas: all steps are done in the end, or none is, and meanwhile others see a part of them.
 
 use crate::registers::answers;
 use crate::shared_log::longer;

@@ -1,4 +1,4 @@
-//! Independent shards tests: each is a log of its own, and nobody holds a transaction on two of them together.
+//! Tests of independent shards: each is a log of its own, and nobody holds a transaction on two of them together.
 
 use crate::registers::answers;
 use crate::story::*;

@@ -1,4 +1,4 @@
-//! A single writer tests: its transactions are strictly serializable, and readers never wait.
+//! Tests of a single writer: its transactions are strictly serializable, and readers never wait.
 
 use crate::registers::{answers, cut};
 use crate::story::*;

@@ -1,4 +1,4 @@
-//! One vote tests: given this scenario, this is chosen, or nothing is for ever.
+//! Tests of one vote: given this scenario, this is chosen, or nothing is for ever.
 
 use crate::story::*;
 use lightcone_protocols::vote::Vote;
