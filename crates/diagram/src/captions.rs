@@ -1,4 +1,4 @@
-//! What wants to be said in a chunk of the picture, and where each saying finds room.
+//! Collects a chunk's captions and places them.
 //!
 //! A chunk's captions depend on the run and the view alone, never on the playhead: a step moves no word. No caption
 //! reaches beyond its chunk, so chunks need not know of each other.
@@ -420,7 +420,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Labels an arrow. What has been said before is said again only in whole, and well apart.
+    /// Labels an arrow. A label is repeated only in full, and well apart.
     fn arrow(&mut self, place: u32, label: &str, again: bool) -> bool {
         let arrow = &self.layout.weave.arrows[place as usize];
         let Some(shaft) = Shaft::of(arrow, &self.layout.lanes) else { return false };

@@ -1,4 +1,4 @@
-//! What changes on a lane, in words: roles and epochs, crashes and recoveries.
+//! Labels for changes on a lane: roles and epochs, crashes and recoveries.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::sorted::sort_by;
@@ -94,7 +94,7 @@ impl Writer<'_> {
         place: usize,
         event: &EventRecord,
     ) -> Option<Word> {
-        // That a client is nothing but a client again is seen by the bar that ends there.
+        // The end of the bar already shows that a client is back in its plain role.
         let after = line.statuses[place].1.filter(|after| !id.node.is_client() || after.epoch.is_some())?;
         let whole = self.session.role_words(after);
         let epoch = &whole[after.role.len()..];

@@ -1,4 +1,4 @@
-//! The events of a run as rows of a table: what each was and did in one sentence, and which of them a reader asks for.
+//! The event table: a one-sentence row for each event of a run, and row filters.
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
@@ -104,7 +104,7 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
 /// What an event was, and what it sent: `D: election timeout; sends vote? 2 to A, B (lost), C`.
 pub fn sentence(session: &dyn Session, id: EventId, told: Key) -> String {
     let trace = session.trace();
-    // What is said to several is said once.
+    // A message sent to several nodes is listed once.
     let mut sent: Vec<(String, String)> = Vec::new();
     for seq in trace.sends(id) {
         let message = MsgId::new(id.node, seq);

@@ -1,10 +1,10 @@
-//! What is told of a lab before it is fetched. The build makes it from the lab's own file: this module belongs to the crate's
-//! build script as well, so it uses nothing of the crate's.
+//! A lab's summary, available before the lab is fetched. The build makes it from the lab's own file: this module belongs to
+//! the crate's build script as well, so it uses nothing of the crate's.
 
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
-/// What is told of a lab before it is fetched.
+/// A lab's summary, available before the lab is fetched.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
     /// Its id: `raft/election`. Its file is of the same name.

@@ -1,4 +1,4 @@
-//! Browser tests that failed, by what node says of them at its end, so that they can be run a second time.
+//! Finds failed browser tests in node's summary so that they can be rerun.
 //!
 //! A browser on a busy machine may answer too late for a test, and a test that fails for another reason fails again.
 
@@ -28,7 +28,7 @@ impl Failed {
         }
     }
 
-    /// What node is to be told so that it runs just these again, if they are all that failed, and few.
+    /// Arguments that make node rerun just these, if they are all that failed, and few.
     pub fn again(&self, failed: u64) -> Option<Vec<String>> {
         let is_known = self.names.len() as u64 == failed;
         let patterns = self.names.iter().map(|name| format!("--test-name-pattern=^{}$", escaped(name)));

@@ -1,4 +1,4 @@
-//! The labs of the course: what is told of each is here with the page, and its text is fetched when it is wanted.
+//! The course's labs: summaries ship with the page, and texts are fetched on demand.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ impl PartialEq for Known {
     }
 }
 
-/// What is told of the lab of this id.
+/// The summary of the lab with this id.
 pub fn summary_of(id: &str) -> Option<&'static Summary> {
     course().iter().find(|lab| lab.id == id)
 }

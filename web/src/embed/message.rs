@@ -1,4 +1,4 @@
-//! What the embedding window and the frame say to each other. Nothing here touches a browser.
+//! Messages between the embedding window and the frame. Nothing here touches a browser.
 //!
 //! docs/frames.md tells it for those who embed. A message is an object; of one that comes in only [`FIELDS`] are looked
 //! at, each as text, number or truth, so that whatever else stands in it does nothing.
@@ -60,7 +60,7 @@ pub struct Letter {
     pub asked: Result<Request, String>,
 }
 
-/// Reads a message by its fields. What is none of ours is nothing.
+/// Reads a message by its fields. Returns `None` for foreign messages.
 pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
     let version = fields.get(MARK)?;
     let of = short(fields.get("type").and_then(Value::as_str).unwrap_or_default());

@@ -1,5 +1,5 @@
-//! Files from elsewhere. What each is, is seen from its content: a document of ours opens, what clients saw is judged, and a
-//! log or a trace of a real system becomes a run.
+//! File import. What each is, is seen from its content: a document of ours opens, what clients saw is judged, and a log or
+//! a trace of a real system becomes a run.
 //!
 //! A trace tells by itself what is an event. A log has an expression that finds them, and a sheet on which that is written,
 //! with what it finds on the first lines.
@@ -121,7 +121,7 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
     Ok((kind(&first.name(), &head.text), head))
 }
 
-/// Opens a document of this page. What is far too large is not read.
+/// Opens a document of this page. Files that are far too large are not read.
 async fn ours(actions: &Actions, files: &[File]) {
     let opening = match files.first() {
         Some(file) if file.size() > MAX_FILE as f64 => {

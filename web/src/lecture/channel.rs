@@ -1,5 +1,5 @@
-//! What the page and the window with notes tell each other: both are of this host and in this browser, so no server and
-//! no other machine hears it.
+//! The channel between the page and the notes window. Both share a host and a browser, so nothing reaches a server or
+//! another machine.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -57,7 +57,7 @@ pub enum Order {
     Black,
 }
 
-/// One end of the way between the two windows. What is no message of theirs is not heard.
+/// One end of the way between the two windows. Foreign messages are ignored.
 pub struct Channel {
     channel: Option<BroadcastChannel>,
     listener: Option<EventListener>,
@@ -131,5 +131,5 @@ pub fn open_window(page: &str, number: u64) -> bool {
     matches!(opened, Ok(Some(_)))
 }
 
-/// What is said where it did not.
+/// The message shown if it did not.
 pub const NOT_OPENED: &str = "The browser did not open the window with notes: allow pop-ups for this page.";

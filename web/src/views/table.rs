@@ -148,13 +148,13 @@ fn counted(rows: usize) -> String {
     if rows == 1 { "1 event".to_owned() } else { format!("{rows} events") }
 }
 
-/// What of the run's fates a reader is told: in a quiz, what is known at the playhead.
+/// The point up to which the run's fates are shown: in a quiz, what is known at the playhead.
 fn known_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
-/// Whoever chose the table goes on in it with the arrow keys. A page that opens takes no focus, nor does one in a frame
-/// that has none.
+/// Once the user chooses the table, the arrow keys move within it. A page that opens takes no focus, nor does one in a
+/// frame that has none.
 #[hook]
 fn use_focus(node: &NodeRef, chosen: bool) {
     use_effect_with(node.clone(), move |node| {

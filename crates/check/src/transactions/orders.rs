@@ -1,4 +1,4 @@
-//! Is there an order of versions under which no forbidden circle arises?
+//! Searches for a version order without a forbidden cycle.
 //!
 //! What reads show of that order is given; for registers that is little, and the question is NP-complete in general
 //! (Papadimitriou 1979; Biswas and Enea 2019, section 4). So: if one of two orders of two writes would close a circle, the other
@@ -43,9 +43,9 @@ pub(super) enum Level {
 pub(super) enum Time {
     /// None.
     None,
-    /// That of each client's own transactions.
+    /// The order of each client's own transactions.
     Session,
-    /// That of transactions of which one had ended before the other began.
+    /// Real-time order: one transaction ended before the other began.
     Real,
 }
 

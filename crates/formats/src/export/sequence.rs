@@ -1,4 +1,4 @@
-//! What Mermaid and PlantUML have in common: a run as a sequence of arrows and notes.
+//! Shared by the Mermaid and PlantUML exports: a run as a sequence of arrows and notes.
 //!
 //! A sequence diagram has one arrow a row. An arrow stands where its message arrived or was lost, so one cannot see when it
 //! was sent, which others it crossed, or how long anything took.
@@ -11,7 +11,7 @@ use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
 use super::{plain, summary};
 use crate::lines::{Line, Lines};
 
-/// What readers of such a diagram are told that it lacks.
+/// The omissions that such a diagram lists for its readers.
 pub(super) const LACKS: [&str; 3] = [
     "An arrow stands where its message arrived or was lost: when it was sent, and which others it crossed, is not shown.",
     "Nor are true time, the nodes' clocks and what happened before what.",

@@ -30,7 +30,7 @@ pub struct Cristian {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -108,7 +108,7 @@ pub struct State {
     best: Option<Answer>,
 }
 
-/// What an answer told.
+/// The content of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Answer {
     round_trip: Ns,

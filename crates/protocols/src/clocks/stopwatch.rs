@@ -26,7 +26,7 @@ pub struct Stopwatch {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -68,7 +68,7 @@ pub enum Msg {
     Resolved(OpId, Ret),
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// The name server took so long.
@@ -232,7 +232,7 @@ impl Stopwatch {
     }
 }
 
-/// What must hold: nothing takes less than no time.
+/// Invariants: nothing takes less than no time.
 #[derive(Clone, Debug, Default)]
 struct NoNegativeDuration(Map<NodeId, u32>);
 

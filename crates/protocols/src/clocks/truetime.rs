@@ -32,7 +32,7 @@ pub struct TrueTime {
     params: Params,
 }
 
-/// What can be set.
+/// Parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Params {
@@ -68,7 +68,7 @@ impl fmt::Display for Commit {
     }
 }
 
-/// What a client is told: its transaction's timestamp.
+/// The response to a client: its transaction's timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Timestamp(pub LocalNs);
 

@@ -1,7 +1,7 @@
 //! Election of a leader on a ring (Chang and Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in Circular
 //! Configurations of Processes*, 1979; Merz's specification `ChangRoberts`): the smallest identity of those that begin wins.
 //!
-//! Which nodes begin is chance, and in an exploration every choice is gone through.
+//! The initiators are random, and the explorer tries every choice.
 
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -173,7 +173,7 @@ impl Protocol for ChangRoberts {
 struct Correct {
     /// What each node last was.
     nodes: Vec<(NodeId, State)>,
-    /// What has been said to be wrong, so that it is said once.
+    /// The violation already reported, to avoid duplicates.
     said: Option<String>,
 }
 

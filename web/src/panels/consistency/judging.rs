@@ -1,4 +1,4 @@
-//! A history on its way to its verdicts: model after model, with a small budget each, and the page answers in between.
+//! Checks a history one model at a time, with a small budget each, so that the page stays responsive.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use crate::panels::consistency::SharedHistory;
 
 /// Steps of a search that take about a tenth of a second.
 pub const FIRST_STEPS: u64 = 100_000;
-/// How many times as many whoever asks for more is given.
+/// The factor by which the budget grows when the user asks for more.
 pub const MORE: u64 = 16;
 /// Bytes that one search may hold.
 const BYTES: u64 = 400_000_000;
@@ -34,7 +34,7 @@ pub struct Heard {
 }
 
 impl Heard {
-    /// What was said of a model.
+    /// The verdict for a model.
     pub fn of(&self, model: Model) -> Option<&Rc<Verdict>> {
         self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
     }
@@ -47,7 +47,7 @@ impl Heard {
     }
 }
 
-/// Judges a history, and again whenever it is another one or more may be spent. What was known before is shown meanwhile.
+/// Judges a history, and again whenever it is another one or more may be spent. Earlier results are shown meanwhile.
 #[hook]
 pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
     let heard = use_state(Rc::<Heard>::default);
@@ -81,7 +81,7 @@ async fn all(
     is_wanted: &Cell<bool>,
     tell: &impl Fn(Heard),
 ) {
-    // What was clicked is drawn first.
+    // Render the click first.
     TimeoutFuture::new(0).await;
     let data = about.1;
     let mut heard = Heard { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };

@@ -1,4 +1,4 @@
-//! A run that takes longer: it is computed a stretch at a time, and the page lives in between.
+//! Computes a long run in slices so that the page stays responsive.
 //!
 //! After an edit the run before it stands on the page until the new one has come to the playhead, or is all there; so
 //! nothing is drawn that would be drawn anew at once. It is kept until then, and stands again if the person cancels.
@@ -12,7 +12,7 @@ use crate::store::work::Work;
 
 /// For so long the new run may be awaited before a part of it is shown, in ms: most are all there by then.
 const AWAIT_MS: f64 = 150.0;
-/// What takes longer than this is told of, in ms.
+/// Progress is shown for computations longer than this, in ms.
 const PATIENCE_MS: f64 = 200.0;
 
 /// How far a run has come.

@@ -1,4 +1,4 @@
-//! What stands here, for pages of others: code to paste.
+//! Code to embed the current view in other pages.
 
 use lightcone_formats::link::Document;
 use yew::prelude::*;
@@ -31,7 +31,7 @@ impl Shown {
         }
     }
 
-    /// What the element is told.
+    /// The element's attributes.
     fn attributes(&self) -> String {
         match self {
             Shown::Run(fragment) => format!("src=\"{}\"", escaped(fragment)),

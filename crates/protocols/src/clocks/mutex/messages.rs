@@ -1,4 +1,4 @@
-//! Requests, and what is said about them.
+//! Requests and their messages.
 
 use std::fmt;
 use std::str::FromStr;
@@ -22,7 +22,7 @@ impl fmt::Display for Request {
     }
 }
 
-/// What nodes send one another. Processes stamp what they send one another with their clock's time.
+/// Protocol messages. Processes stamp what they send one another with their clock's time.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Body {
     /// Client to process: enter for me.
@@ -84,7 +84,7 @@ impl FromStr for Enter {
     }
 }
 
-/// What a client is told: the request with which it was served.
+/// The response to a client: the request with which it was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Served(pub Request);
 

@@ -18,7 +18,7 @@ impl Step<'_, '_> {
         self.checkpoint(self.ctx.me(), n, digest);
     }
 
-    /// A checkpoint is *stable* if a quorum has the same state there. What was said about the requests before it is deleted.
+    /// A checkpoint is *stable* if a quorum has the same state there. Messages about earlier requests are deleted.
     pub(super) fn checkpoint(&mut self, from: NodeId, n: Index, digest: Digest) {
         if self.replica.checkpoints.get(&from).is_some_and(|(known, _)| *known >= n) {
             return;
@@ -65,8 +65,8 @@ impl Step<'_, '_> {
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
         }
         if is_changing || view < mine {
-            // It wants to leave that view, or has left it. To repeat its words is no new promise, and whoever is still there may need
-            // them: too few may want to leave.
+            // It wants to leave that view, or has left it. Resending its messages promises nothing new, and replicas still
+            // in that view may need them: too few may want to leave it.
             self.say_again(from, view, executed);
             return self.show_view(from);
         }

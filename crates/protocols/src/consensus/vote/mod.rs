@@ -133,7 +133,7 @@ pub enum Msg {
     Propose(Value),
     /// An acceptor to a learner.
     Vote(Value),
-    /// Whoever recovers to an acceptor: vote no more, and tell me what you have voted.
+    /// From a recovering node to an acceptor: stop voting and report your vote.
     Ask,
     /// The answer.
     Report(Option<Value>),
@@ -172,7 +172,7 @@ pub struct Client {
     pub learned: Option<Value>,
 }
 
-/// What a client is told.
+/// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// This value was chosen, which need not be the one proposed.

@@ -1,12 +1,12 @@
-//! What must hold, watched from outside: the application's own rule about its data.
+//! Invariant monitors: the application's own rule about its data.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::{STORE, TxnStore};
 
-/// What is committed is as the application wants it. Each transaction alone sees to that; whether all together do is a matter
-/// of isolation.
+/// Committed data satisfies the application's constraint. Each transaction alone sees to that; whether all together do is a
+/// matter of isolation.
 pub const CONSTRAINT: &str = "constraint";
 
 /// Watches [`CONSTRAINT`], and reports once until it holds again.

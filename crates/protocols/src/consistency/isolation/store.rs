@@ -113,7 +113,7 @@ impl Store {
         let Some(before) = before.filter(|_| level.reads(How::ByCursor) == Duration::Cursor) else {
             return false;
         };
-        // What was also written stays locked.
+        // Items that were also written stay locked.
         open.locks.get(&before) == Some(&Mode::Read) && open.locks.remove(&before).is_some()
     }
 
@@ -166,7 +166,7 @@ impl Store {
         false
     }
 
-    /// Locks were given up: whoever waited for no others goes on, in the order in which they came.
+    /// Locks were released: resume, in arrival order, the transactions that waited for no other locks.
     fn wake(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let mut place = 0;
         while let Some((client, request)) = self.waiting.get(place).cloned() {
