@@ -4,7 +4,6 @@ use lightcone_explore::{NEVER_STUCK, Narrowed, Network, Watched};
 use lightcone_protocols::Registered;
 use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
 use lightcone_sim::ids::Nodes;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::{Run, Starter};
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
