@@ -63,7 +63,7 @@ test("branches are named, stand as a tree, and can be taken out", async (t) => {
   assert.deepEqual(await names(page), ["First", "The leader crashes", "Branch 3"]);
   const depth = (row) => row.evaluate((row) => row.style.getPropertyValue("--depth").trim());
   assert.deepEqual(await Promise.all([0, 1, 2].map((place) => depth(rows(page).nth(place)))), ["0", "1", "2"]);
-  await telling(page, () => page.getByRole("button", { name: "Take out The leader crashes" }).click());
+  await telling(page, () => page.getByRole("button", { name: "Remove The leader crashes" }).click());
   assert.deepEqual(await names(page), ["First", "Branch 3"]);
   assert.equal(await depth(rows(page).nth(1)), "1");
 });

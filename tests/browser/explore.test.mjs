@@ -21,7 +21,7 @@ async function asking(t, url, options = {}) {
   return { ...opened, panel };
 }
 
-const go = (page) => page.getByRole("button", { name: "Go through every schedule" }).click();
+const go = (page) => page.getByRole("button", { name: "Search every schedule" }).click();
 const field = (page, name) => page.locator(`[name="explore ${name}"]`);
 
 /** The answer of this sort, which has come into sight: what it says first, and what is to be done about it. */
@@ -94,7 +94,7 @@ test("the first question comes to an answer, and one that does not leads to one 
   await field(page, "memory, MB").fill("3");
   await go(page);
   assert.match(await answer(page, "open"), /within \d+ steps/);
-  await page.getByRole("button", { name: "Ask the same with 1 time-out in all" }).click();
+  await page.getByRole("button", { name: "Search again with 1 time-out in all" }).click();
   assert.equal(await field(page, "time-outs").inputValue(), "1");
 });
 
@@ -103,7 +103,7 @@ test("what clients are told is held to an order of their calls, from the start o
   await field(page, "from").selectOption("here");
   await field(page, "what").selectOption("linearizable");
   await go(page);
-  await page.getByText("what clients saw before this moment is not known: begin at the start").waitFor();
+  await page.getByText("earlier answers to clients are unknown at this moment: search from the start").waitFor();
   await field(page, "from").selectOption("start");
   await panel.locator(".explore details > summary").first().click();
   await field(page, "calls of each client").fill("1");
@@ -134,7 +134,7 @@ test("where memory is full, the answer is how far it came", async (t) => {
   await field(page, "time-outs").fill("");
   await field(page, "memory, MB").fill("3");
   await go(page);
-  assert.match(await answer(page, "open"), /Not finished: the memory .* within \d+ steps/s);
+  assert.match(await answer(page, "open"), /Not finished: out of memory.* within \d+ steps/s);
 });
 
 test("what cannot be asked is said in its place", async (t) => {
@@ -142,11 +142,11 @@ test("what cannot be asked is said in its place", async (t) => {
   await field(page, "time-outs").fill("many");
   await page.getByText("“many” is not a number from 0 to 15, for time-outs", { exact: true }).waitFor();
   await go(page);
-  await page.getByText(/This cannot be asked: “many”/).waitFor();
+  await page.getByText(/Cannot run this search: “many”/).waitFor();
   await field(page, "time-outs").fill("1");
   await field(page, "what").selectOption("shown");
   await go(page);
-  await page.getByText(/what role shows is still to be written/).waitFor();
+  await page.getByText(/enter a value for role/).waitFor();
 });
 
 test("a protocol that cannot be gone through says so", async (t) => {
@@ -165,7 +165,7 @@ test("all 296,448 states of two-phase commit among eight are gone through; alike
   await go(page);
   await page.getByText(/any of the 920 states, which stand for 296\u202f448,/).waitFor();
   await page.getByText("What was assumed").click();
-  await page.getByText(/interchangeable nodes are one/).waitFor();
+  await page.getByText(/interchangeable nodes count as one/).waitFor();
 });
 
 test("a reduction that cannot be had is refused in a sentence", async (t) => {
@@ -174,13 +174,13 @@ test("a reduction that cannot be had is refused in a sentence", async (t) => {
   await page.getByText("What may go wrong, and limits").click();
   await field(page, "symmetry").check();
   await go(page);
-  await page.getByText(/This cannot be asked: no symmetry: /).waitFor();
+  await page.getByText(/Cannot run this search: no symmetry: /).waitFor();
   await field(page, "symmetry").uncheck();
   await field(page, "por").check();
   await field(page, "what").selectOption("shown");
   await field(page, "value").fill("leader");
   await go(page);
-  await page.getByText(/This cannot be asked: no partial-order reduction: /).waitFor();
+  await page.getByText(/Cannot run this search: no partial-order reduction: /).waitFor();
 });
 
 for (const [place, viewport] of [["desk", { width: 1440, height: 900 }], ["phone", { width: 390, height: 844 }]]) {

@@ -137,7 +137,7 @@ test("while it plays, what comes first stays at the top of the list, in sight", 
 test("a link to a moment far beyond the end shows the end, and says so", async (t) => {
   const { page } = await open(t, { url: "#raft?t=999999s", viewport: SIZE });
   await ready(page);
-  assert.match(await trouble(page), /^This run ends at \d+\.000 s, and is shown there: 999999\.000 s/);
+  assert.match(await trouble(page), /^This run ends at \d+\.000 s, so the playhead is there\. The link asks for 999999\.000 s/);
   const { clock } = await playhead(page);
   assert.equal(Number.parseFloat(clock), Number.parseFloat((await trouble(page)).match(/at ([\d.]+) s/)[1]));
 });

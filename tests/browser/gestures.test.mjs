@@ -75,7 +75,7 @@ test("an arrowhead is dragged: the message arrives when it is let go, and one un
   assert.match(entry, new RegExp(`${id}\\) arrives`));
   assert.equal(await page.locator(".script-row.inert").count(), 0);
   // Without a time it does not wait for ever.
-  await page.getByRole("button", { name: /^Take out: .* arrives/ }).click();
+  await page.getByRole("button", { name: /^Remove: .* arrives/ }).click();
   await until(async () => (await script(page)).length === 0, "an empty script");
   await press(page, "u", "u");
   assert.deepEqual(await script(page), []);

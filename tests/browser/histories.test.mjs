@@ -55,7 +55,7 @@ test("what Raft told its clients is linearizable, and each operation takes effec
   await page.locator(".layer-witness .witness-point").first().waitFor();
   const bars = await page.locator(".layer-ops rect.op").count();
   assert.ok((await page.locator(".layer-witness .witness-point").count()) > 0 && bars > 0);
-  await page.getByText("Each operation can have taken effect at its diamond").waitFor();
+  await page.getByText("Each operation could have taken effect at its diamond").waitFor();
   await shot("histories-holds");
   // Nobody had asked for anything at the beginning, and what was chosen is gone with it.
   await press(page, "Home");
@@ -94,9 +94,9 @@ test("the map says what a model forbids, and whether it can be had during a part
   await until(async () => (await sequential.getAttribute("data-standing")) === "holds", "the verdict");
   await sequential.focus();
   await page.getByText(/Clients may not disagree about the order in which things happened/).waitFor();
-  await page.getByText("Cannot be had during a partition.").waitFor();
+  await page.getByText("Not achievable during a partition.").waitFor();
   await page.locator('[data-place="monotonic-reads"]').hover();
-  await page.getByText("Can be had during a partition.", { exact: true }).waitFor();
+  await page.getByText("Achievable during a partition.", { exact: true }).waitFor();
 });
 
 test("a dropped history opens as bars, a stale read is ringed, and the run is as it was when that is closed", async (t) => {
@@ -170,7 +170,7 @@ test("ten thousand operations are scrolled through, and only what is in sight is
   await bars.evaluate((bars) => bars.scrollTo(400_000, 0));
   await until(async () => (await first()) !== begin, "other bars");
   assert.ok((await page.locator(".file-bars svg *").count()) < 1_000);
-  await page.getByRole("button", { name: "All in sight" }).click();
+  await page.getByRole("button", { name: "Fit all" }).click();
   await page.getByText(/2\u202f000 operations; zoom in to see each/).first().waitFor({ state: "attached" });
 });
 

@@ -150,7 +150,7 @@ test("letters can be turned off as keys; arrows and Space go on", async (t) => {
   await ready(page);
   await pause(page);
   await page.getByRole("button", { name: "Diagram options" }).click();
-  await page.getByRole("checkbox", { name: /Letters and signs are keys/ }).uncheck();
+  await page.getByRole("checkbox", { name: /Single-key shortcuts/ }).uncheck();
   await page.keyboard.press("Escape");
   for (const key of ["p", "v", "J", "?", "s"]) await page.keyboard.press(key);
   assert.equal(await page.locator("[data-sheet], [data-lecture]").count(), 0);

@@ -31,7 +31,7 @@ test("the list leads to the first lab, back to where one was, and to what was an
   });
   await page.reload();
   await page.getByRole("region", { name: "Review" }).getByRole("link", { name: "A node is a state machine: Two at once" }).click();
-  await page.getByText("What comes is hidden until you choose, or step on.").waitFor();
+  await page.getByText("The rest of the run is hidden until you answer or step forward.").waitFor();
   assert.equal(await because.count(), 0, "it is asked as if for the first time");
   await page.getByRole("button", { name: "One is told the result" }).click();
   await page.getByRole("link", { name: "The review is done: back to the labs" }).click();

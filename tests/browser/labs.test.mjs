@@ -47,7 +47,7 @@ test("home lists the labs of the course, and finds by words", async (t) => {
   await search.fill("leader crash");
   await until(async () => (await cards.locator("h3").first().innerText()) === "Electing a leader", "the best fit first");
   await search.fill("xylophone");
-  await page.getByText("No lab has these words.").waitFor();
+  await page.getByText("No lab matches these words.").waitFor();
 });
 
 test("with reduced motion no picture moves", async (t) => {
@@ -291,7 +291,7 @@ test("a lab on the same host opens by its address, and none from elsewhere", asy
   await go("nowhere.md");
   await page.getByRole("alert").getByText("there is no such file").waitFor();
   await go("https://example.org/lab.md");
-  await page.getByRole("alert").getByText("this page's own host only").waitFor();
+  await page.getByRole("alert").getByText("the same host as this page").waitFor();
 });
 
 test("an address that leads nowhere says so, and shows what there is", async (t) => {
@@ -353,11 +353,11 @@ test("the run that an answer speaks of can be seen, and left again", async (t) =
   await answer.click();
   await page.getByRole("button", { name: "See that run" }).click();
   await sandbox.locator('[data-monitor="agreement"][data-violated="true"]').waitFor();
-  await page.getByText("This is the run that an answer speaks of.").waitFor();
+  await page.getByText("This run belongs to an answer.").waitFor();
   await shot("lab-what-if");
   await page.getByRole("button", { name: "Start again" }).click();
   await sandbox.locator('[data-monitor="agreement"][data-violated="false"]').waitFor();
-  await page.getByText("This is the run that an answer speaks of.").waitFor({ state: "hidden" });
+  await page.getByText("This run belongs to an answer.").waitFor({ state: "hidden" });
 });
 
 test("a step is handed on by a link, and by code that shows it on another page", async (t) => {

@@ -127,7 +127,7 @@ test("when the page fails, it says so, and a reload brings everything back", asy
   await crash.click();
   const failure = page.getByRole("alert").filter({ hasText: "Lightcone has stopped" });
   await failure.waitFor();
-  assert.match(await failure.innerText(), /not of your scenario/);
+  assert.match(await failure.innerText(), /not in your scenario/);
   const link = await failure.getByRole("textbox", { name: "Link to the scenario" }).inputValue();
   await shot("failure");
 
@@ -153,7 +153,7 @@ test("whoever fears that the scenario is at fault begins afresh", async (t) => {
     };
   });
   await page.keyboard.press("End");
-  await page.getByRole("link", { name: /Begin afresh/ }).click();
+  await page.getByRole("link", { name: /Start over/ }).click();
   await ready(page);
   assert.deepEqual(await script(page), []);
 });

@@ -132,7 +132,7 @@ test("a remark that was pinned to an event stands in the notes when it has happe
 
 test("a window with notes whose page is gone says so", async (t) => {
   const { page } = await open(t, { url: "?notes=17", viewport: { width: 900, height: 640 } });
-  await page.getByText("Waiting for the page of the lecture").waitFor();
+  await page.getByText("Waiting for the lecture window").waitFor();
 });
 
 test("a hand without keys steps, and ends the lecture", async (t) => {

@@ -58,7 +58,7 @@ test("the diagram is one stop of Tab, and says how one goes through it", async (
   await tabTo(page, "Marks of the diagram");
   const { role, description } = await heard(page);
   assert.equal(role, "application");
-  assert.match(description, /^Arrows go from mark to mark/);
+  assert.match(description, /^Arrow keys move from mark to mark/);
   await page.keyboard.press("Tab");
   assert.equal(await page.evaluate(() => document.activeElement.closest(".scroll")), null, "one stop");
 });

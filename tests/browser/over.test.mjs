@@ -9,7 +9,7 @@ import { open } from "./harness.mjs";
 const SIZE = { width: 1440, height: 900 };
 
 const pane = (page) => page.locator(".over-pane");
-const legend = (page) => pane(page).getByRole("list", { name: "What is drawn how" }).getByRole("listitem").allTextContents();
+const legend = (page) => pane(page).getByRole("list", { name: "Overlay legend" }).getByRole("listitem").allTextContents();
 const picked = (page) => page.locator("[data-pick]");
 const own = (page, side, kind) => pane(page).locator(`svg.body g[data-side=${side}] .${side === "second" ? "only-second" : "only-first"}[data-target^="${kind} "]`);
 
@@ -53,7 +53,7 @@ test("by the switch, and by its key, two branches lie over one another and side 
   assert.match(both, /^both: \d+ events$/);
   assert.match(first, /^only Branch 2: \d+$/);
   assert.match(second, /^only First: \d+$/);
-  assert.equal(parting, "They part at 0.900 s.");
+  assert.equal(parting, "They diverge at 0.900 s.");
   await press(page, "ArrowRight", "ArrowRight", "ArrowRight", "ArrowRight", "ArrowRight", "ArrowRight");
   assert.ok((await own(page, "second", "event").count()) > 3);
   assert.ok((await own(page, "first", "event").count()) > 3);

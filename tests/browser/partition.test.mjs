@@ -76,7 +76,7 @@ test("the editor says what is cut now and what a cut would bring, before and aft
   assert.equal(await then(), outlook);
 
   await telling(page, () => sheet.getByRole("button", { name: "Cut this link" }).click());
-  assert.equal(await now(), "Now lost on its way: A → B.");
+  assert.equal(await now(), "Messages are now lost on these links: A → B.");
   assert.equal((await script(page)).length, 3);
 });
 

@@ -48,7 +48,7 @@ for (const url of ["#raft?until=1s&t=700ms", "#2pc?seed=4&view.scale=logical&vie
     const [from, to] = [await time("From"), await time("To")];
     const part = from ? ["--from", from, "--to", to] : [];
     assert.ok(part.length > 0 || !url.startsWith("#raft"), "all of a long run");
-    for (const [size, name] of [["As large as it is"], ["A slide (16:9)", "slide"], ["A column of a paper", "column"]]) {
+    for (const [size, name] of [["Natural size"], ["A slide (16:9)", "slide"], ["A column of a paper", "column"]]) {
       await choose(page, "For", size);
       const { text } = await download(page, () => picture.getByRole("button", { name: "Save SVG" }).click());
       assertSame(text, printed("draw", link, "-o", "-", ...part, ...(name ? ["--size", name] : [])), `the picture, ${size}`);

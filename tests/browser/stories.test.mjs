@@ -182,7 +182,7 @@ test("what was done is changed and taken out in the script", async (t) => {
   await row.locator(".script-time").click();
   await page.waitForFunction(() => document.querySelector(".clock").textContent === "0.300 s");
   assert.equal((await card(page, "D")).condition, "down");
-  await telling(page, () => row.getByRole("button", { name: "Take out: D crashes" }).click());
+  await telling(page, () => row.getByRole("button", { name: "Remove: D crashes" }).click());
   assert.deepEqual(await script(page), []);
   assert.equal((await card(page, "D")).condition, "up");
 });
@@ -300,7 +300,7 @@ test("an event that is picked tells its clocks, and what it could know and bring
 test("a message that is picked says what it carries and what becomes of it", async (t) => {
   const { page } = await raft(t, { steps: 12 });
   const rows = page.getByRole("list", { name: "What may happen next" }).getByRole("listitem");
-  await rows.getByTitle("Look into this message").first().click();
+  await rows.getByTitle("Inspect this message").first().click();
   const look = page.locator(".look-message");
   await look.waitFor();
   assert.equal(await look.locator("[data-fate]").getAttribute("data-fate"), "in-flight");

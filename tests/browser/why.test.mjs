@@ -37,8 +37,8 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   const why = async (row) => (await row.locator(".next-due").getAttribute("title")).replace("Why not yet? ", "");
   const message = page.locator(".next-row.message").first();
   const timer = page.locator(".next-row.timer").first();
-  assert.match(await why(message), /^It is on its way: .* of .* are behind it/);
-  assert.match(await why(timer), /^It fires when the clock of \w+ is there: in/);
+  assert.match(await why(message), /^It is on its way: .* of .* have passed/);
+  assert.match(await why(timer), /^It fires when it is due by \w+'s clock: in/);
   const to = (await message.locator(".next-way").textContent()).split("→")[1].trim();
   const id = await message.getAttribute("data-pending");
   const same = page.locator(`.next-row[data-pending="${id}"]`);
@@ -50,7 +50,7 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   assert.match(await why(same), new RegExp(`${to} is down`));
   await press(page, "u");
   await toNode(page, to, "Pause");
-  assert.match(await why(same), new RegExp(`${to} stands still, and handles it when it goes on`));
+  assert.match(await why(same), new RegExp(`${to} is paused and will handle it after resuming`));
   await press(page, "u");
   await page.getByRole("switch", { name: "hold all" }).click();
   assert.match(await why(page.locator(".next-row.timer").first()), /^Everything waits for you/);

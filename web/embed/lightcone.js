@@ -202,7 +202,7 @@
 
     /** Goes to a step, from 1. */
     goto(step) {
-      if (!isCount(Number(step))) throw new RangeError(`steps are counted from 1: ${step} is none`);
+      if (!isCount(Number(step))) throw new RangeError(`steps are counted from 1: ${step} is not a step`);
       this.#step = Number(step);
       this.#draw();
       if (this.#isLive) this.#ask({ type: "goto", step: this.#step });
@@ -377,7 +377,7 @@
         return null;
       }
       if (/^data:/i.test(written)) {
-        this.#miss("The file of this run has become part of the page. With `data-external=\"1\"`, Pandoc leaves it outside.");
+        this.#miss("The file of this run has become part of the page. Add `data-external=\"1\"` so that Pandoc does not embed it.");
         return null;
       }
       if (!PAGES.test(home ?? "")) {

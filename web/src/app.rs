@@ -294,7 +294,7 @@ pub fn overlay(
             menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, work: work.clone() }))
         }
         Some(Pop::Jump) => {
-            let title = format!("On from {}", when(work));
+            let title = format!("Jump ahead from {}", when(work));
             let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
             html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
         }

@@ -37,7 +37,7 @@ pub struct Apology {
 /// What this page says.
 pub const APOLOGY: Apology = Apology {
     title: "Lightcone has stopped",
-    text: "This is a fault of the page, not of your scenario. Reload the page to go on; the line below opens the scenario as it last stood.",
+    text: "This is a bug in the page, not in your scenario. Reload the page to continue. The link in the box below opens the latest version of your scenario.",
     scenario: true,
 };
 
@@ -60,9 +60,7 @@ pub fn show_protocol_not_fetched(name: &str) {
 pub fn show_not_fetched(part: &str, more: &str) {
     let document = document();
     let Some(line) = document.get_element_by_id("starting-line") else { return };
-    line.set_text_content(Some(&format!(
-        "{part} could not be loaded: a part of the page did not come. {more} "
-    )));
+    line.set_text_content(Some(&format!("{part} could not be loaded: a download failed. {more} ")));
     // As below: start.js reloads.
     if let Ok(again) = document.create_element("button") {
         again.set_id("reload");
@@ -99,7 +97,7 @@ fn show(apology: Apology, info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     let reload = make("button", "Reload")?;
     reload.set_id("reload");
     ways.append_child(&reload)?;
-    let afresh = make("a", "Begin afresh, without the scenario")?;
+    let afresh = make("a", "Start over, without the scenario")?;
     afresh.set_attribute("href", &dom::base())?;
     if apology.scenario {
         ways.append_child(&afresh)?;

@@ -172,7 +172,7 @@ pub fn Lazy(props: &LazyProps) -> Html {
         <div class="lazy">
             <p class="small" role="status" hidden={!*came}>{ "Loading…" }</p>
             <div role="alert" hidden={*came}>
-                <p>{ "This part of the page could not be loaded. Your run is as it was." }</p>
+                <p>{ "This part of the page could not be loaded. Your run is unchanged." }</p>
                 { Button::new(Sign::Reset, "Try again", again).worded().html() }
             </div>
         </div>

@@ -31,7 +31,7 @@ pub fn time(text: &str) -> Result<Ns, String> {
     let text = text.trim();
     let is_bare = !text.is_empty() && text.chars().all(|c| c.is_ascii_digit() || c == '.');
     if is_bare && text != "0" && text.len() <= 20 {
-        return Err(format!("`{text}` of what? Write {text}ms or {text}s."));
+        return Err(format!("`{text}` needs a unit. Write {text}ms or {text}s."));
     }
     text.parse()
 }
@@ -92,8 +92,9 @@ fn in_a_step_or_over(
     match (&entry.action, session.trace().event(id)?.kind) {
         (Action::CrashInside { event, .. }, _) => {
             let done = session.explain(*event).and_then(|told| told.effects.last().cloned());
-            let done =
-                done.map_or("Nothing came of that step".to_owned(), |done| format!("It {done}, and no more"));
+            let done = done.map_or("That step had no effect".to_owned(), |done| {
+                format!("It {done}, and did nothing more")
+            });
             Some(format!("{} crashes in the middle of a step. {done}.", name(scenario, event.node)))
         }
         (Action::Partition { .. }, EventKind::Heal) => {

@@ -75,9 +75,9 @@ pub(crate) enum Command {
         #[arg(short, long, value_name = "FILE")]
         output: Option<PathBuf>,
     },
-    /// Show how the log of a real system is read: its events, and why other lines hold none.
+    /// Show how the log of a real system is read: its events, and why other lines are not events.
     // An argument that is changed goes behind the others: so that of further files is changed as well.
-    #[command(mut_arg("scenario", |arg| arg.value_name("LOG").help("A log, or `-` for standard input. It may be packed with gzip")))]
+    #[command(mut_arg("scenario", |arg| arg.value_name("LOG").help("A log, or `-` for standard input. It may be compressed with gzip")))]
     #[command(mut_arg("more", |arg| arg))]
     Import {
         #[command(flatten)]
@@ -240,7 +240,7 @@ pub(crate) struct ExploreArgs {
     /// Merge states that differ only in the names of interchangeable nodes.
     #[arg(long)]
     pub(crate) symmetry: bool,
-    /// Partial-order reduction: do not try commuting steps in every order. Violations need not be the shortest then.
+    /// Partial-order reduction: do not try commuting steps in every order. Violations may then not be the shortest.
     #[arg(long)]
     pub(crate) por: bool,
     /// Print the progress to standard error every second, as lines. On a terminal it is shown without this.
@@ -254,7 +254,7 @@ pub(crate) struct ExploreArgs {
 /// What to check, and how.
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
-    /// A history, or `-` for standard input. It may be packed with gzip.
+    /// A history, or `-` for standard input. It may be compressed with gzip.
     #[arg(value_name = "FILE")]
     pub(crate) file: String,
     /// The type of the data [default: recognised from the operations]

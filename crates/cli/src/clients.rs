@@ -37,7 +37,7 @@ pub(crate) fn document(
     let history = file.history;
     let points = points(&history, &faults);
     if points.is_empty() {
-        return Failure::bad("there is no operation of a client in this history");
+        return Failure::bad("this history has no client operations");
     }
     let mut lanes: Vec<String> = history.processes.iter().map(|name| lane(name)).collect();
     lanes.extend(faults.first().map(|fault| fault.by.to_string()));

@@ -35,7 +35,7 @@ pub(crate) fn document(
         let names = names(&executions);
         writeln!(
             streams.err,
-            "lightcone: the first of {} executions; --execution chooses among {names}",
+            "lightcone: opened the first of {} executions; --execution chooses among {names}",
             executions.len()
         )?;
     }
@@ -66,7 +66,7 @@ impl<'a> Log<'a> {
         let Some(kind) = Kind::of(content).or(wants_log.then_some(Kind::ShiViz)) else {
             return match args.more.first() {
                 None => Ok(None),
-                Some(_) => Failure::bad("this is no log, and only logs are read from several files"),
+                Some(_) => Failure::bad("this is not a log, and only logs can consist of several files"),
             };
         };
         let mut log = Log { kind, text: content.into(), files: vec![(&args.scenario, 0)], notes: Vec::new() };

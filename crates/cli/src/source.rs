@@ -132,8 +132,8 @@ fn no_clocks(content: &str) -> String {
     let line = content.lines().next().unwrap_or_default().trim();
     let line: String = line.chars().filter(|c| !c.is_control()).take(60).collect();
     format!(
-        "this is a log without vector clocks, which say what happened before what (it begins `{line}`); a line with one is like \
-         `A {{\"A\": 2, \"B\": 1}}`"
+        "this log has no vector clocks to say what happened before what (it begins `{line}`). A line with \
+         a clock looks like `A {{\"A\": 2, \"B\": 1}}`"
     )
 }
 
@@ -152,7 +152,7 @@ pub(crate) fn unknown_json(content: &str) -> Option<String> {
         .collect();
     (!is_ours && !names.is_empty()).then(|| {
         format!(
-            "this is JSON, and neither a scenario nor a trace or history of a kind that is read: it has {}{}",
+            "this is JSON, but not a scenario or a supported kind of trace or history: it has {}{}",
             names.join(", "),
             if fields.len() > names.len() { ", …" } else { "" }
         )
@@ -164,7 +164,7 @@ fn entry<'a>(registry: &'a [ProtocolEntry], name: &str) -> Result<&'a ProtocolEn
     found.ok_or_else(|| {
         let name: String = name.chars().take(40).collect();
         Failure::BadInput(format!(
-            "unknown protocol `{name}` in the scenario. `lightcone list` names those that there are, such as raft, paxos and 2pc"
+            "unknown protocol `{name}` in the scenario. `lightcone list` names the protocols, such as raft, paxos and 2pc"
         ))
     })
 }

@@ -193,7 +193,7 @@ pub(crate) fn under_way(
         head(pen, &format!("{key}h"), &format!("head ghost-head{more}"), shaft, tip, unit)
             .hue(arrow.epoch)
             .target(Target::Head(arrow.id))
-            .title(format!("{} lands here unless something befalls it", arrow.id));
+            .title(format!("{} lands here unless a fault stops it", arrow.id));
     }
     pen.circle(format!("{key}d"), format!("in-flight-dot{more}"), end, 2.6 * unit).hue(arrow.epoch);
 }
@@ -242,7 +242,7 @@ fn title(moment: &Moment<'_>, arrow: &Arrow, told: Option<&MsgView>) -> String {
             None => format!("arrives at {}", arrow.over.0),
         },
         FateKind::Dropped => match moment.trace.replaced_by(arrow.id) {
-            Some(form) => format!("altered at {}: {form} goes on in its place", arrow.over.0),
+            Some(form) => format!("altered at {}: {form} travels in its place", arrow.over.0),
             None => format!("lost at {}", arrow.over.0),
         },
         FateKind::Cut => format!("cut off at {}", arrow.over.0),

@@ -244,7 +244,7 @@ pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &E
         (EventKind::Crash, _) => format!("{node} crashes; its disk stays"),
         (EventKind::Cut, _) => format!("{node} no longer hears some nodes"),
         (EventKind::Heal, _) => format!("{node} hears some nodes again"),
-        (EventKind::Byzantine, _) => format!("{node} turns byzantine: it no longer says what it means"),
+        (EventKind::Byzantine, _) => format!("{node} turns byzantine: it may send false messages"),
         (kind, _) => match kind.in_words() {
             Some((what, _)) => format!("{node}{what}"),
             None => format!("{node}: {}", kind.name()),

@@ -46,8 +46,10 @@ impl Network {
             Network::Multiset => "a multiset: messages arrive in any order, each once",
             Network::Set => "a set that only grows: a message may arrive any number of times",
             Network::Fifo => "a queue for each link: messages arrive in the order in which they were sent",
-            Network::InboxSet => "a set for each receiver: messages arrive in any order, like ones as one",
-            Network::Shared => "shared variables: what one writes, all see at once",
+            Network::InboxSet => {
+                "a set for each receiver: messages arrive in any order, and equal ones count as one"
+            }
+            Network::Shared => "shared variables: all nodes see each write at once",
         }
     }
 }
@@ -64,7 +66,7 @@ impl FromStr for Network {
     fn from_str(text: &str) -> Result<Network, String> {
         Network::ALL.into_iter().find(|network| network.name() == text).ok_or_else(|| {
             let names: Vec<&str> = Network::ALL.into_iter().map(Network::name).collect();
-            format!("`{text}` is no network: there are {}", names.join(", "))
+            format!("`{text}` is not a network. The networks are {}", names.join(", "))
         })
     }
 }

@@ -50,7 +50,7 @@ impl<P: Explored> Start<P> {
             milestones.dedup();
         }
         if let Some(violation) = run.trace().violations().first() {
-            return Err(format!("{} is violated before this moment already", violation.monitor));
+            return Err(format!("{} is already violated before this moment", violation.monitor));
         }
         let here = run.here()?;
         let (cut_off, asking) = (here.cut_off, here.asking.clone());

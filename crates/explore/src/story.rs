@@ -132,17 +132,17 @@ impl<'a> Teller<'a> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
         if run.watches(found.property) && !is_broken {
             return Err(Untold(format!(
-                "played again, the story does not break {}: what a node picks cannot be told",
+                "the replayed run does not violate {}: a run cannot reproduce a node's random choices",
                 found.property
             )));
         }
         if found.property == LINEARIZABLE && run.is_explained() {
-            return Err(Untold("played again, an order of the calls explains all answers".to_owned()));
+            return Err(Untold("in the replayed run, an order of the calls explains all answers".to_owned()));
         }
         if let Watched::Shown(shown) = &self.space.tables.watched {
             let nodes = self.space.tables.nodes.iter();
             if nodes.filter(|&node| run.shows(node, shown)).count() < usize::from(shown.servers.max(1)) {
-                return Err(Untold("played again, the story does not come to what was asked for".to_owned()));
+                return Err(Untold("the replayed run does not reach the requested state".to_owned()));
             }
         }
         Ok(())
@@ -172,7 +172,7 @@ impl<'a> Teller<'a> {
         // A copy first: who asks for a message that is to come again has made one.
         let found = waiting.iter().find(|id| id.is_copy()).or(waiting.first());
         found.copied().ok_or_else(|| {
-            Untold(format!("no message waits that says {}", self.space.model.letter_in_full(number)))
+            Untold(format!("no waiting message says {}", self.space.model.letter_in_full(number)))
         })
     }
 
@@ -224,7 +224,7 @@ impl<'a> Teller<'a> {
         let model = &self.space.model;
         let Some((field, value)) = model.lie_of(message, lie) else {
             let [truth, lie] = [message, lie].map(|number| model.letter_in_full(number));
-            return Err(Untold(format!("no number of {truth} makes {lie} of it")));
+            return Err(Untold(format!("changing one number cannot turn {truth} into {lie}")));
         };
         if self.space.rules.network == Network::Set {
             let message = self.message(message)?;

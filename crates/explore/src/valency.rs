@@ -258,6 +258,6 @@ impl Game {
             place += 1;
         }
         let words = space.words(event);
-        Err(AtAnEnd(format!("after {words}, one decision is left, whatever comes before")))
+        Err(AtAnEnd(format!("after {words}, only one decision is possible, whatever happens before it")))
     }
 }

@@ -142,7 +142,7 @@ fn predicted(prediction: &Prediction, right: &[bool], say: &mut impl FnMut(bool,
 fn solved(task: &Task, entry: &ProtocolEntry, scenario: &Scenario, say: &mut impl FnMut(bool, String)) {
     let solved = with(scenario, &task.solution);
     let what = match task.kind {
-        TaskKind::Action => "the action's solution does it",
+        TaskKind::Action => "the action's solution completes it",
         TaskKind::Challenge => "the challenge's solution reaches its goal",
     };
     match run(entry, &solved) {

@@ -275,7 +275,7 @@ fn name_of(event: &Event<'_>) -> &'static str {
 
 fn kind_of(tag: &Tag<'_>) -> &'static str {
     match tag {
-        Tag::Image { .. } => "images: what is seen is the run itself",
+        Tag::Image { .. } => "images: a lab shows the run itself",
         Tag::Table(_) => "tables",
         _ => "such parts",
     }

@@ -27,7 +27,7 @@ pub(crate) const MAX_EVENTS: u64 = 1_000_000;
 pub fn read(file: &str, text: &str, registry: &[ProtocolEntry]) -> Result<Lab, BadLab> {
     let bad = |line, text: &str| BadLab { file: file.to_owned(), line, text: text.to_owned() };
     if text.len() > MAX_SIZE {
-        return Err(bad(1, "this is larger than a lab may be (256 kB)"));
+        return Err(bad(1, "this is too large for a lab (the limit is 256 kB)"));
     }
     let text = text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n");
     let Some(rest) = text.strip_prefix("+++\n") else {
@@ -144,7 +144,7 @@ impl<'a> Reader<'a> {
             return Err(Trouble::new(format!("there is no block `{kind}`: {}", instead(kind, KINDS))));
         }
         if self.lab.steps.is_empty() {
-            return Err(Trouble::new(format!("a block `{kind}` stands in a step, after its `## heading`")));
+            return Err(Trouble::new(format!("a block `{kind}` must be in a step, after its `## heading`")));
         }
         match kind {
             "look" => self.look(source),

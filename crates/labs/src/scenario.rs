@@ -13,7 +13,9 @@ pub(crate) fn of_protocol<'a>(
     registry: &'a [ProtocolEntry],
 ) -> Result<(Scenario, &'a ProtocolEntry), Trouble> {
     let Some(toml::Value::String(name)) = table.get("protocol") else {
-        return Err(Trouble::new("a lab's scenario names its `protocol`").near("[scenario]", "[scenario]"));
+        return Err(
+            Trouble::new("a lab's scenario must name its `protocol`").near("[scenario]", "[scenario]")
+        );
     };
     let Some(entry) = registry.iter().find(|entry| entry.name == name) else {
         let known = registry.iter().map(|entry| entry.name);
@@ -63,7 +65,7 @@ pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec
     let read = |value: Value| {
         let shown = value.to_string();
         serde_json::from_value(value)
-            .map_err(|error| Trouble::new(format!("the entry {shown} does not read: {error}")))
+            .map_err(|error| Trouble::new(format!("the entry {shown} is invalid: {error}")))
     };
     values.into_iter().map(read).collect()
 }

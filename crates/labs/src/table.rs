@@ -79,7 +79,7 @@ impl Table {
         let runs: usize = block.column.iter().map(|column| column.cases.len().max(1)).sum();
         if runs == 0 || block.row.is_empty() || runs * block.row.len() > MAX_RUNS {
             return Err(Trouble::new(format!(
-                "a table has from one cell to {MAX_RUNS} runs in all of its cells"
+                "a table must have at least one cell, and at most {MAX_RUNS} runs in all"
             )));
         }
         let mut rows = Vec::new();
@@ -87,7 +87,7 @@ impl Table {
             if row.are.len() != block.column.len() {
                 let (are, columns) = (row.are.len(), block.column.len());
                 return Err(Trouble::new(format!(
-                    "`{}` says what {are} cells are, and there are {columns} columns",
+                    "`{}` lists {are} cells, but there are {columns} columns",
                     row.name
                 )));
             }
@@ -136,7 +136,7 @@ fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<
             cases.iter().map(case).collect()
         }
         _ => Err(Trouble::new(format!(
-            "the column `{}` has one of `when`, `cases` and `measure`",
+            "the column `{}` needs exactly one of `when`, `cases` and `measure`",
             column.name
         ))),
     }

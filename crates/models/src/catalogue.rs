@@ -84,14 +84,14 @@ const MODELS: &[Model] = &[
         settings: &[
             ("nodes", "servers", 3),
             ("clients", "clients that write", 0),
-            ("ops", "writes of each client", 1),
+            ("ops", "writes per client", 1),
             ("noop", "whether a leader begins its term with an entry that does nothing", 1),
-            ("reads", "reads of each client, after its writes", 0),
+            ("reads", "reads per client, after its writes", 0),
             ("lease", "units for which a leader answers reads by itself; 0: reads go through the log", 0),
-            ("patience", "units of the shortest election timeout, where clocks go on", 1),
+            ("patience", "units of the shortest election timeout, if clocks advance", 1),
             (
                 "narrow",
-                "1: nobody hears of a term that is over, candidates do not ask again, leaders send no heartbeats",
+                "1: no messages of past terms arrive, candidates do not ask again, leaders send no heartbeats",
                 0,
             ),
             ("max_entries", "entries that one message carries at most", 16),
@@ -107,11 +107,7 @@ const MODELS: &[Model] = &[
             ),
             ("transfer", "whether leaders hand over to other servers", 0),
             ("pre_vote", "whether a server asks who would vote for it before it begins a term", 0),
-            (
-                "removals",
-                "further clients that each remove a server: the first the last one, the next the one before it",
-                0,
-            ),
+            ("removals", "extra clients that each remove one server, starting with the last server", 0),
             (
                 "variant",
                 "the rule that is left out: 0 none, 1 vote-not-persisted, 2 vote-without-log-check, \
@@ -197,8 +193,8 @@ const MODELS: &[Model] = &[
         settings: &[
             ("nodes", "servers", 3),
             ("clients", "clients that write", 1),
-            ("ops", "writes of each client", 1),
-            ("reads", "reads of each client, after its writes", 0),
+            ("ops", "writes per client", 1),
+            ("reads", "reads per client, after its writes", 0),
             ("prepare", "promises that make a leader; 0: a majority", 0),
             ("accept", "acceptors that choose a command; 0: a majority", 0),
             (
@@ -251,10 +247,10 @@ const MODELS: &[Model] = &[
             ("acceptors", "acceptors", 3),
             ("proposers", "proposers, each with a value of its own: 1 to 4", 3),
             ("quorum", "votes that choose a value; 0: a majority", 0),
-            ("liars", "acceptors that vote for all that is proposed", 0),
+            ("liars", "acceptors that vote for every proposal", 0),
             ("learners", "clients that hear the votes; 0: all", 0),
             ("recovery", "whether one more client ends the vote and learns what it may have chosen", 0),
-            ("silent", "silent acceptors that a recovery does without", 0),
+            ("silent", "silent acceptors that a recovery does not wait for", 0),
             ("variant", "what acceptors vote for: 0 what they hear first, 1 water, whatever was proposed", 0),
         ],
         broken_by: &[],
@@ -285,8 +281,12 @@ const MODELS: &[Model] = &[
         network: Network::Multiset,
         settings: &[
             ("nodes", "processes: the last begins with 1, the others with 0", 3),
-            ("rounds", "after so many a process gives up; 0: never", 1),
-            ("coin", "where nobody proposes: 0 flip one, 1 take what the last other one reported", 0),
+            ("rounds", "rounds after which a process gives up; 0: never", 1),
+            (
+                "coin",
+                "if nobody proposes: 0 flip a coin, 1 take the value that the last other process reported",
+                0,
+            ),
         ],
         broken_by: &[],
         ask: |context| {
@@ -305,15 +305,15 @@ const MODELS: &[Model] = &[
         summary: two_generals::TwoGenerals::SUMMARY,
         network: Network::Multiset,
         settings: &[
-            ("messengers", "messengers that go to and fro in all", 3),
+            ("messengers", "total number of messengers, in both directions", 3),
             ("plan", "whether A means to attack at all", 1),
             (
                 "rule_a",
-                "when A attacks: 0 if all came that it waits for; else 1 and a sum of powers of two, 2^k if it does so \
-                 after k messengers (1: never)",
+                "when A attacks: 0 if every expected messenger arrived; otherwise 1 plus the sum of 2^k \
+                 for each k where A attacks after k messengers (1: never)",
                 0,
             ),
-            ("rule_b", "the same of B", 0),
+            ("rule_b", "the same for B", 0),
         ],
         broken_by: &[],
         ask: |context| {
@@ -340,7 +340,7 @@ const MODELS: &[Model] = &[
         summary: "A gift card of 100 that several clients spend at once, on a store of transactions",
         network: Network::Multiset,
         settings: &[
-            ("clients", "clients, each of which orders for 100 and pays by the card", 2),
+            ("clients", "clients, each of which places an order of 100 and pays with the card", 2),
             (
                 "level",
                 "the isolation level: 0 degree-0, 1 read-uncommitted, 2 read-committed, 3 cursor-stability, \
@@ -348,11 +348,7 @@ const MODELS: &[Model] = &[
                 2,
             ),
             ("lock", "whether the card is read with a lock (`SELECT … FOR UPDATE`)", 0),
-            (
-                "scope",
-                "whether the card is read in a transaction of its own, before that in which it pays",
-                0,
-            ),
+            ("scope", "whether the card is read in a separate transaction, before the one that pays", 0),
         ],
         broken_by: &[],
         ask: |context| {

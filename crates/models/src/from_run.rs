@@ -169,10 +169,10 @@ pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String>
     let entry = entries().find(|entry| entry.protocol == scenario.protocol);
     let Some(entry) = entry else {
         let names: Vec<&str> = entries().map(|entry| entry.protocol).collect();
-        return Err(format!("{} cannot be gone through: there are {}", scenario.protocol, names.join(", ")));
+        return Err(format!("{} cannot be explored. The models are {}", scenario.protocol, names.join(", ")));
     };
     if scenario.params.contains_key(TRANSPORT) {
-        return Err("what goes over connections cannot be gone through".to_owned());
+        return Err("runs over connections cannot be explored".to_owned());
     }
     may_ask(question)?;
     may_stand(scenario, &question.watched)?;
@@ -230,10 +230,10 @@ fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
         assumed.insert(0, format!("from {} ms of this run on", at.0 / 1_000_000));
     }
     if question.strategy.symmetry {
-        assumed.push("states that differ only in the names of interchangeable nodes are one".to_owned());
+        assumed.push("states that differ only in the names of interchangeable nodes count as one".to_owned());
     }
     if question.strategy.por {
-        assumed.push("what commutes is not tried in every order".to_owned());
+        assumed.push("independent steps are not tried in every order".to_owned());
     }
     assumed
 }
@@ -242,7 +242,7 @@ fn assumed(question: &RunQuestion, mut assumed: Vec<String>) -> Vec<String> {
 fn may_ask(question: &RunQuestion) -> Result<(), String> {
     may_reduce(question)?;
     if question.watched.is_only(LINEARIZABLE) && question.at.is_some() {
-        return Err("what clients saw before this moment is not known: begin at the start".to_owned());
+        return Err("earlier answers to clients are unknown at this moment: search from the start".to_owned());
     }
     Ok(())
 }
@@ -276,7 +276,7 @@ fn may_reduce(question: &RunQuestion) -> Result<(), String> {
             refused("what clients see depends on the order of all their calls")
         }
         RunQuestion { network: Network::Shared, .. } => {
-            refused("where all see at once what is written, nothing commutes")
+            refused("with shared variables, no steps are independent")
         }
         _ => Ok(()),
     }

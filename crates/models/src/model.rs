@@ -165,5 +165,5 @@ fn watched(
     if all.contains(&name.as_str()) {
         return Ok(Watched::Only(name.clone()));
     }
-    Err(format!("`{name}` is not watched here: there are {}", all.join(", ")))
+    Err(format!("`{name}` is not checked here. The properties are {}", all.join(", ")))
 }

@@ -8,7 +8,7 @@ use lightcone_sim::single_step::Local;
 /// Elections to the point, and no news of what is over. Whoever is to hear of a newer term does so by the vote that it is
 /// asked for, in one step; a refusal would take two.
 pub(crate) const RAFT: Narrowed<Raft> = Narrowed {
-    words: "nobody hears of a term that is over, candidates do not ask again, leaders send no heartbeats",
+    words: "no messages of past terms arrive, candidates do not ask again, leaders send no heartbeats",
     fires: |_, _, local, timer| match (server(local), timer) {
         (Some(server), Timer::Election) => matches!(server.role, Role::Follower { .. }),
         (Some(_), Timer::Heartbeat) => false,

@@ -150,7 +150,7 @@ impl Setup {
 }
 
 fn no_operation(text: &str, why: &dyn std::fmt::Display) -> String {
-    format!("`{text}` is no operation: {why}")
+    format!("`{text}` is not an operation: {why}")
 }
 
 fn in_words(setup: &Setup, narrowed: Option<&str>) -> Vec<String> {
@@ -165,7 +165,7 @@ fn in_words(setup: &Setup, narrowed: Option<&str>) -> Vec<String> {
             0 => "all together".to_owned(),
             apart => format!("at most {apart} units apart"),
         };
-        assumed.push(format!("each clock goes on {} times at most, {apart}", ticks.most));
+        assumed.push(format!("each clock advances at most {} times, {apart}", ticks.most));
     }
     assumed.extend(narrowed.map(str::to_owned));
     assumed

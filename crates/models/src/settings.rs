@@ -15,20 +15,20 @@ pub type Setting = (&'static str, &'static str, u64);
 pub const FAULTS: &[Setting] = &[
     ("drops", "messages that may be lost", 0),
     ("duplicates", "messages that may be doubled", 0),
-    ("crashes", "crashes after which the disk is as it was", 0),
-    ("amnesias", "crashes after which the disk is empty", 0),
+    ("crashes", "crashes that keep the disk", 0),
+    ("amnesias", "crashes that lose the disk", 0),
     ("inside", "crashes between two effects of one step", 0),
     ("cuts", "partitions of the network in two", 0),
-    ("lies", "messages of servers in which a number may be one more or one less than it should", 0),
+    ("lies", "server messages in which a number may be off by one", 0),
     ("timeouts", "timers that may fire, in all; 0: any number", 0),
-    ("ticks", "how often each clock goes on; 0: clocks stand still, and timers fire at any moment", 0),
-    ("apart", "units by which two clocks may differ; 0: all go on together", 100),
+    ("ticks", "how many times each clock advances; 0: clocks stand still, and timers fire at any moment", 0),
+    ("apart", "units by which two clocks may differ; 0: all advance together", 100),
     (
         "synchronous",
-        "1: messages arrive in time, with all that they set off: before any timer fires that was set after they were sent",
+        "1: a message, and all messages that it triggers, arrive before any timer that was set after it was sent",
         0,
     ),
-    ("idle", "whether messages arrive that change nothing; 0: they stay under way", 1),
+    ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 1),
 ];
 
 /// What is asked.
@@ -63,9 +63,9 @@ impl<'a> Settings<'a> {
         for (name, value) in set {
             if !known.iter().chain(FAULTS).any(|(other, ..)| other == name) {
                 let names: Vec<&str> = known.iter().chain(FAULTS).map(|(name, ..)| *name).collect();
-                return Err(format!("`{name}` cannot be set here: there are {}", names.join(", ")));
+                return Err(format!("`{name}` cannot be set here. The settings are {}", names.join(", ")));
             }
-            value.parse::<u64>().map_err(|_| format!("`{name}` is a number, not `{value}`"))?;
+            value.parse::<u64>().map_err(|_| format!("`{name}` must be a number, not `{value}`"))?;
         }
         Ok(settings)
     }
@@ -78,7 +78,7 @@ impl<'a> Settings<'a> {
         // A lease ends by a clock, so that clocks go on where there is one.
         let ticks = if name == "ticks" && self.has_lease()? { Some(1) } else { None };
         let value: u64 = set.or(ticks).or(usual.map(|(_, _, usual)| *usual)).unwrap_or(0);
-        T::try_from(value).map_err(|_| format!("`{name}` cannot be {value}: that is too much"))
+        T::try_from(value).map_err(|_| format!("`{name}` cannot be {value}: that is too large"))
     }
 
     fn has_lease(&self) -> Result<bool, String> {
@@ -89,7 +89,7 @@ impl<'a> Settings<'a> {
     pub(crate) fn ticks(&self, clients: bool) -> Result<Option<Ticks>, String> {
         let ticks = Ticks { most: self.number("ticks")?, unit: UNIT, apart: self.number("apart")?, clients };
         if ticks.most == 0 && self.has_lease()? {
-            return Err("a lease ends by a clock: `ticks` must be 1 or more, so that clocks go on".to_owned());
+            return Err("a lease needs clocks that advance: `ticks` must be 1 or more".to_owned());
         }
         Ok(Some(ticks).filter(|ticks| ticks.most > 0))
     }

@@ -18,7 +18,7 @@ pub fn ask_written(words: &str, limits: Limits) -> Result<Query, String> {
     })?;
     let mut question = Question { limits, ..Question::default() };
     while let Some(option) = words.next() {
-        let value = words.next().ok_or_else(|| format!("`{option}` lacks its value"))?;
+        let value = words.next().ok_or_else(|| format!("`{option}` needs a value"))?;
         match option {
             "--set" => {
                 let (key, number) =
@@ -26,7 +26,7 @@ pub fn ask_written(words: &str, limits: Limits) -> Result<Query, String> {
                 question.set.push((key.to_owned(), number.to_owned()));
             }
             "--network" => question.network = Some(value.parse()?),
-            _ => return Err(format!("`{option}` is not known here: there are --set and --network")),
+            _ => return Err(format!("`{option}` is not known here. The options are --set and --network")),
         }
     }
     model.ask(&question)

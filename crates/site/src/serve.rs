@@ -56,7 +56,8 @@ impl Server {
 
     /// Goes on serving until the program is stopped. It returns only if the server fails.
     pub fn forever(self) -> Failure {
-        let stopped = self.stopped.recv().unwrap_or_else(|_| io::Error::other("none of its threads is left"));
+        let stopped =
+            self.stopped.recv().unwrap_or_else(|_| io::Error::other("all of its threads have ended"));
         Failure::Serving(stopped)
     }
 }

@@ -15,24 +15,24 @@ cargo xtask serve [--port N] [--under /PATH/] [--draft|--no-build]
     (port 8080, or a free one where that is busy; 0 takes any free port);
     a draft is compiled sooner and runs slower, to look at an edit
 cargo xtask build [--address URL]
-    writes the page to dist/, for any folder of any static host; told at which
-    address that will be, it has other sites show what a link to a lab is
+    writes the page to dist/, for any folder of any static host; with
+    --address, other sites can show previews of links to labs
 cargo xtask package [--no-build]
     writes to target/packages/ what people install: the program with its page,
-    the page for any static host, the npm package, the extension of Quarto,
+    the page for any static host, the npm package, the Quarto extension,
     and their checksums
 cargo xtask pack FOLDER [--draft|--no-build]
-    builds the page and writes it as the program includes it: a build of
-    lightcone-cli that finds the folder's whole path in LIGHTCONE_PAGE has it
+    builds the page and packs it into FOLDER; to include it in lightcone-cli,
+    build that with LIGHTCONE_PAGE set to the folder's absolute path
 cargo xtask test [fmt|eslint|clippy|native|wasm|page|packages|browser|firefox]...
                  [--firefox] [--lean]
-    runs every check, or only those named; firefox is the golden runs and the
-    main stories in Firefox, and --firefox all that Chromium does; with --lean
-    what was compiled for one stage is removed when no later one needs it, for
-    a small disk
+    runs every check, or only those named; the firefox stage runs the golden
+    runs and the main stories in Firefox, and --firefox runs all that Chromium
+    does; --lean saves disk space by removing build output that no later stage
+    needs
 cargo xtask test --quick
-    checks what changed since the last commit in a minute or two: the format,
-    clippy's findings, also in what uses it, and its own tests
+    checks what changed since the last commit in a minute or two: its format,
+    clippy on it and on the code that uses it, and its own tests
 cargo xtask size
     builds the page and measures what its first view transfers
 cargo xtask bench
@@ -129,7 +129,7 @@ fn build(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
     match (words.next().as_deref(), words.next()) {
         (None, _) => Ok(Task::Build { address: None }),
         (Some("--address"), Some(address)) => nothing_more(words, Task::Build { address: Some(address) }),
-        (Some("--address"), None) => Err(Failure::Usage("--address wants an address".to_owned())),
+        (Some("--address"), None) => Err(Failure::Usage("--address expects an address".to_owned())),
         (Some(other), _) => Err(Failure::Usage(format!("build has no option `{other}`"))),
     }
 }
@@ -143,7 +143,7 @@ fn package(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
 }
 
 fn pack(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    let folder = words.next().ok_or_else(|| Failure::Usage("pack wants a folder".to_owned()))?;
+    let folder = words.next().ok_or_else(|| Failure::Usage("pack expects a folder".to_owned()))?;
     let build = match words.next().as_deref() {
         None => Some(Quality::Release),
         Some("--draft") => Some(Quality::Draft),
@@ -161,13 +161,13 @@ fn serve(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
                 let value = words.next().unwrap_or_default();
                 let number = value
                     .parse()
-                    .map_err(|_| Failure::Usage(format!("--port wants 0 to 65535, not `{value}`")))?;
+                    .map_err(|_| Failure::Usage(format!("--port expects 0 to 65535, not `{value}`")))?;
                 port = Some(number);
             }
             "--under" => {
                 let value = words.next().unwrap_or_default();
                 under = Prefix::parse(&value).ok_or_else(|| {
-                    Failure::Usage(format!("--under wants a path like /some/where/, not `{value}`"))
+                    Failure::Usage(format!("--under expects a path like /some/where/, not `{value}`"))
                 })?;
             }
             "--no-build" => build = None,
@@ -187,8 +187,7 @@ fn test(words: impl Iterator<Item = String>) -> Result<Task, Failure> {
     let named = names
         .into_iter()
         .map(|word| {
-            Stage::named(&word)
-                .ok_or_else(|| Failure::Usage(format!("there is no stage `{word}` of the test")))
+            Stage::named(&word).ok_or_else(|| Failure::Usage(format!("there is no test stage `{word}`")))
         })
         .collect::<Result<Vec<_>, _>>()?;
     let wanted = |stage: &Stage| if named.is_empty() { stage.is_usual() } else { named.contains(stage) };

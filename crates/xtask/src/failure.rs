@@ -50,7 +50,7 @@ pub enum Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Failure::Usage(what) => write!(f, "{what}; `cargo xtask help` lists what there is."),
+            Failure::Usage(what) => write!(f, "{what}; `cargo xtask help` lists the tasks."),
             Failure::Missing { thing, remedy } => write!(f, "{thing} is missing: {remedy}."),
             Failure::NotStarted { command, source } => {
                 write!(f, "`{command}` could not be started: {source}.")

@@ -41,7 +41,7 @@ pub fn script(project: &Project, program: &Program, sheet: &str) -> Result<Strin
     // It stands in a page, where these would end it, or hide its end.
     let lower = script.to_ascii_lowercase();
     if let Some(bad) = ["</script", "<script", "<!--", "\r"].into_iter().find(|bad| lower.contains(bad)) {
-        return Err(Failure::Page(format!("{bad:?} stands in its scripts")));
+        return Err(Failure::Page(format!("its scripts contain {bad:?}")));
     }
     let hash = STANDARD.encode(Sha256::digest(&script));
     Ok(format!("//sha256-{hash}\n{script}"))

@@ -215,7 +215,7 @@ fn rates_and_lies_that_make_no_sense_are_refused_with_a_reason() {
     for (fault, reason) in [
         (fault(What::Crash, Ns::ZERO, Ns::ZERO, None), "every"),
         (fault(What::Crash, Ns::s(1), Ns::s(2), Some(Ns::s(1))), "min"),
-        (fault(What::Clock, Ns::s(1), Ns::ZERO, None), "a clock needs `max`"),
+        (fault(What::Clock, Ns::s(1), Ns::ZERO, None), "a clock fault needs `max`"),
     ] {
         let said = refused(&|scenario| scenario.faults.push(fault.clone()));
         assert!(said.contains(reason), "{said}");

@@ -26,7 +26,7 @@ use web_sys::Element;
 pub fn begin() {
     show_failures(Apology {
         title: "The labs have stopped",
-        text: "This is a fault of the page. What you have done so far is kept.",
+        text: "This is a bug in the page. Your progress is saved.",
         scenario: false,
     });
     spawn_local(async {

@@ -61,7 +61,7 @@ pub fn recall() -> Option<Known> {
 pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
     let name = file.name();
     if file.size() > MAX_BYTES {
-        return open.emit(Err(Refused::Missing(format!("{name} is larger than a lab may be."))));
+        return open.emit(Err(Refused::Missing(format!("{name} is too large for a lab."))));
     }
     let blob = Blob::from(web_sys::Blob::from(file));
     spawn_local(async move {
@@ -93,7 +93,7 @@ pub fn fetch(path: String, open: Callback<Opening>) {
     spawn_local(async move {
         let missing = |why: String| Refused::Missing(format!("The lab {path} could not be opened: {why}."));
         let found = match own(&path) {
-            None => Err("labs are opened from this page's own host only".to_owned()),
+            None => Err("labs must come from the same host as this page".to_owned()),
             Some(address) => fetched(&address).await,
         };
         open.emit(match found {

@@ -173,7 +173,7 @@ fn steps(onstep: &Callback<usize>, place: Option<usize>, count: usize) -> Html {
         Button::new(sign, label, onclick).hint(hint).class("quiet").disabled(to.is_none())
     };
     let before =
-        step(Sign::Previous, "The difference before", "X", place.and_then(|place| place.checked_sub(1)));
+        step(Sign::Previous, "Previous difference", "X", place.and_then(|place| place.checked_sub(1)));
     let next = step(Sign::Next, "Next difference", "x", Some(place.map_or(0, |place| place + 1)));
     html! {
         <>

@@ -208,7 +208,7 @@ fn use_request(actions: &Actions, node: NodeId, scenario: &Scenario, when: Optio
                 }
                 Err(why) => actions
                     .work
-                    .dispatch(WorkAction::Complain(format!("“{}” is no operation: {why}.", op.trim()))),
+                    .dispatch(WorkAction::Complain(format!("“{}” is not an operation: {why}.", op.trim()))),
             }
         })
     };

@@ -302,12 +302,12 @@ fn legend(two: Two<'_>, overlay: &Overlay, until: Key) -> Html {
     };
     let parts = overlay.common().parting().at.filter(|at| *at <= until);
     let words = match parts {
-        Some(at) => format!("They part at {}.", words::clock(at.at)),
+        Some(at) => format!("They diverge at {}.", words::clock(at.at)),
         None if until == Key::end_of(Ns::NEVER) => "The same to the end.".to_owned(),
         None => "The same so far.".to_owned(),
     };
     html! {
-        <ul class="over-legend lightcone over small" aria-label="What is drawn how">
+        <ul class="over-legend lightcone over small" aria-label="Overlay legend">
             { row("in-both", html! { <><line class="arrow" x1="1" y1="7" x2="33" y2="7" /><circle class="event" cx="17" cy="7" r="4" /></> }, format!("both: {}", events(both))) }
             { row("only-first", html! { <><line class="arrow only-first" x1="1" y1="7" x2="33" y2="7" /><path class="event" d="M17 1l5 10h-10z" /></> }, format!("only {}: {one}", two.names[0])) }
             { row("only-second", html! { <><line class="arrow only-second" x1="1" y1="7" x2="33" y2="7" /><path class="event only-second" d="M17 13l-5 -10h10z" /></> }, format!("only {}: {other}", two.names[1])) }

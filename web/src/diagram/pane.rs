@@ -38,7 +38,7 @@ use crate::store::work::{Touch, Work, WorkAction};
 use crate::views::sights::sights;
 
 /// How one goes through a diagram with keys.
-pub const HOW: &str = "Arrows go from mark to mark, along a lane and across. “>” and “<” follow messages, Enter opens what can be done, “?” tells all keys.";
+pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
 /// How close lanes come where there is little room, in heights of the text.
 const TIGHT: f64 = 2.8;
 /// No frame of playing passes over more than this.
@@ -215,7 +215,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     };
     let lit_words = match &props.lit {
         Some(lit) => (!lit.stretches.is_empty()).then(|| format!("only in {}", lit.name)),
-        None => frame.glow.as_ref().map(|_| "what the change can have affected".to_owned()),
+        None => frame.glow.as_ref().map(|_| "what the change may have affected".to_owned()),
     };
     let wanted = use_state_eq(|| false);
     let onfocus = {
@@ -387,7 +387,7 @@ fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
                         fetched.set(true);
                     }
                     Err(_) => work.dispatch(WorkAction::Complain(
-                        "These clocks could not be loaded: a part of the page did not come. Nothing else has changed."
+                        "These clocks could not be loaded: a download failed. Nothing else has changed."
                             .to_owned(),
                     )),
                 }

@@ -57,13 +57,13 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
             { labels(actions, shown.labels) }
             { more(actions, shown.options_open) }
             { shown.search }
-            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit can have changed", actions.working(WorkAction::Trace))
+            <span class="changed" hidden={shown.changed.is_none()}>{ Button::new(Sign::Eye, "What the last edit may have changed", actions.working(WorkAction::Trace))
                 .text("What changed").hint("w").class("quiet").pressed(shown.changed == Some(true)).html() }</span>
             <span class={classes!("small", if shown.overview { "unseen" } else { "cramped" })} role="status" hidden={!shown.cramped && !shown.overview}>{ far }</span>
             <span class="zoom" role="group" aria-label="Zoom">
                 { Button::new(Sign::Minus, "Zoom out", actions.looking(LookAction::Nearer(false))).hint("[").class("quiet").html() }
                 { Button::new(Sign::Plus, "Zoom in", actions.looking(LookAction::Nearer(true))).hint("]").class("quiet").html() }
-                { Button::new(Sign::Fit, if shown.fits { "Fit no longer: back to the size before" } else { "Fit all so far into the window" }, actions.looking(LookAction::Fit))
+                { Button::new(Sign::Fit, if shown.fits { "Return to the previous zoom" } else { "Fit the run so far into the window" }, actions.looking(LookAction::Fit))
                     .text("Fit").hint("f").class("quiet").pressed(shown.fits).html() }
             </span>
         </div>
@@ -72,7 +72,7 @@ pub fn toolbar(actions: &Actions, shown: Toolbar) -> Html {
 
 fn far_words(shown: &Toolbar) -> &'static str {
     match shown.scale {
-        _ if shown.overview => "Seen from afar: bars count events. Zoom in, or click twice, to see each.",
+        _ if shown.overview => "Zoomed out: bars count events. Zoom in or double-click to see each event.",
         TimeScale::True => "",
         TimeScale::Warped | TimeScale::Logical => "Not all fits: try “true” time",
     }

@@ -122,7 +122,7 @@ async fn run(fragment: &str) -> Result<Document, String> {
 
 async fn lesson(id: &str) -> Result<Rc<dyn Lesson>, String> {
     if !id.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '/' | '-' | '_')) {
-        return Err("this is no lab's name".to_owned());
+        return Err("this is not a valid lab name".to_owned());
     }
     let text = text::of_course(id).await?;
     code::fetch(&text).await.map_err(|why| why.to_string())?;

@@ -204,7 +204,7 @@ fn use_opening(
     })
 }
 
-const SUPERSEDED: &str = "Something else was asked for meanwhile.";
+const SUPERSEDED: &str = "A newer request replaced this one.";
 
 /// A frame lets the page around it show through only where both say that they are light, which is what a page says that says
 /// nothing. What is then scrolled below the heads of the lanes has to end where they begin, since nothing covers it.

@@ -71,7 +71,7 @@ pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
     let asked = if version.as_f64() == Some(f64::from(VERSION)) {
         request(fields)
     } else {
-        Err(format!("This frame speaks version {VERSION} of the messages: `{MARK}` has to be {VERSION}."))
+        Err(format!("This frame uses message version {VERSION}: `{MARK}` must be {VERSION}."))
     };
     Some(Letter { id: id.cloned(), of, asked })
 }
@@ -80,13 +80,13 @@ fn request(fields: &Map<String, Value>) -> Result<Request, String> {
     let text = |name: &str| match fields.get(name) {
         Some(Value::String(text)) if text.chars().count() <= LONGEST => Ok(text.as_str()),
         Some(Value::String(_)) => Err(format!("`{name}` is longer than {LONGEST} characters.")),
-        _ => Err(format!("`{name}` is missing, or no text.")),
+        _ => Err(format!("`{name}` is missing or is not a string.")),
     };
     Ok(match text("type")? {
         "goto" => {
             let step = fields.get("step").and_then(Value::as_f64);
             let step = step.filter(|step| (1.0..=STEPS).contains(step) && step.fract() == 0.0);
-            Request::GoTo(step.ok_or("`step` has to be a whole number from 1 on.")? as usize)
+            Request::GoTo(step.ok_or("`step` must be a whole number, 1 or greater.")? as usize)
         }
         "next" => Request::Next,
         "previous" => Request::Previous,

@@ -14,7 +14,7 @@ use crate::store::search::{Search, SearchAction};
 use crate::store::work::Work;
 
 /// What can be asked.
-const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, -word. Enter goes to the next, Shift+Enter to the one before. Key: /";
+const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
 /// The field, what came of it, and a way to the slowest request.
 pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, pick: Option<Pick>) -> Html {

@@ -81,8 +81,8 @@ pub fn Results(props: &ResultsProps) -> Html {
             html! {
                 <span class="search-found">
                     <span class="small" role="status">{ count }</span>
-                    { Button::new(Sign::Up, "The event found before", step(true)).hint("X").class("quiet").disabled(none).html() }
-                    { Button::new(Sign::Down, "The next event found", step(false)).hint("x").class("quiet").disabled(none).html() }
+                    { Button::new(Sign::Up, "Previous match", step(true)).hint("X").class("quiet").disabled(none).html() }
+                    { Button::new(Sign::Down, "Next match", step(false)).hint("x").class("quiet").disabled(none).html() }
                 </span>
             }
         }

@@ -112,7 +112,7 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     if let Some(wild) = wild {
         let (wild, end) = (words::clock(wild.at), words::clock(end));
         work.complain(format!(
-            "This run ends at {end}, and is shown there: {wild}, as the link asks, is too far beyond."
+            "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
         ));
     }
     if document.playhead.is_none() {

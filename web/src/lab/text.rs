@@ -13,7 +13,7 @@ const AT_HAND: &str = "LIGHTCONE_LABS";
 pub async fn of_course(id: &str) -> Result<String, String> {
     if let Some(labs) = at_hand() {
         let found = Reflect::get(&labs, &id.into()).ok().and_then(|text| text.as_string());
-        return found.ok_or_else(|| "this page does not hold it".to_owned());
+        return found.ok_or_else(|| "this page does not include it".to_owned());
     }
     let page = document().document_element();
     let folder = page.and_then(|page| page.get_attribute("data-course")).unwrap_or_default();

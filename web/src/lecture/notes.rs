@@ -67,7 +67,7 @@ fn Notes(props: &NotesProps) -> Html {
     let class = classes!("page", "notes-page", "large", if dark { "dark" } else { "light" });
     let Some(slip) = (*slip).clone() else {
         return html! {
-            <main {class}><p role="status">{ "Waiting for the page of the lecture. If it was closed, open the notes from it anew." }</p></main>
+            <main {class}><p role="status">{ "Waiting for the lecture window. If you closed it, start the lecture again and reopen the notes from there." }</p></main>
         };
     };
     let press = |order_of: Order| {
@@ -88,11 +88,11 @@ fn Notes(props: &NotesProps) -> Html {
                 <h1>{ format!("{}: notes", slip.title) }</h1>
                 <span>{ slip.place }</span>
                 <span class="notes-time" role="timer">{ format!("{}:{:02}", *seconds / 60, *seconds % 60) }</span>
-                { Button::new(Sign::Reset, "Clock to zero", reset).class("quiet").html() }
+                { Button::new(Sign::Reset, "Reset the clock", reset).class("quiet").html() }
             </header>
             <section class="notes-part notes-now" aria-label="Now" tabindex="0"><h2>{ "Now" }</h2><p>{ slip.now }</p>{ for slip.prose.into_iter().map(|text| html! { <p class="notes-prose">{ text }</p> }) }{ for slip.remarks.into_iter().map(|text| html! { <p class="notes-remark">{ text }</p> }) }</section>
             <section class="notes-part next" aria-label="Next"><h2>{ "Next" }</h2><p>{ slip.next }</p><p hidden={slip.highlight.is_empty()}><kbd>{ "Page Down" }</kbd>{ " " }{ slip.highlight }</p></section>
-            <p class="small notes-how" hidden={is_bare}>{ "Your own notes stand here: pin one to an event (click it, “Pin a note”), and it comes up when the run does." }</p>
+            <p class="small notes-how" hidden={is_bare}>{ "Your own notes appear here. Click an event and choose “Pin a note”. The note appears when the run reaches that event." }</p>
             <section class="notes-part" aria-label="Your notes" hidden={slip.coming.is_empty()}><h2>{ "Your notes ahead" }</h2>{ for slip.coming.into_iter().map(|text| html! { <p>{ text }</p> }) }</section>
             <footer class="transport-keys" role="group" aria-label="Playhead">
                 { Button::new(Sign::ToStart, "To start", press(Order::ToStart)).html() }

@@ -39,7 +39,7 @@ pub fn second_log(actions: &Actions) -> Html {
 /// The tools of a comparison: how the two are drawn, the way over to the other, and the end of it.
 /// `over` says whether they lie over one another; `None`: they cannot.
 pub fn compared(actions: &Actions, over: Option<bool>, id: u32, name: &str) -> Html {
-    let close = Button::new(Sign::Cross, "Compare no longer", actions.working(WorkAction::Beside(None)));
+    let close = Button::new(Sign::Cross, "End the comparison", actions.working(WorkAction::Beside(None)));
     let go = Button::new(Sign::Go, format!("Go to {name}"), actions.working(WorkAction::Switch(id)));
     let as_ = |word: &'static str, is_over: bool| {
         let pressed = if Some(is_over) == over { "true" } else { "false" };
@@ -78,7 +78,7 @@ pub fn branches(actions: &Actions, work: &Work) -> Html {
                 } else {
                     { Button::new(Sign::Go, format!("Go to {}", branch.name), actions.working(WorkAction::Switch(id))).text("Go").class("quiet").html() }
                     { Button::new(Sign::Eye, format!("Compare with {}", branch.name), actions.working(compare)).text("Compare").class("quiet").pressed(is_beside).html() }
-                    { Button::new(Sign::Cross, format!("Take out {}", branch.name), actions.working(WorkAction::DropBranch(id))).class("quiet").html() }
+                    { Button::new(Sign::Cross, format!("Remove {}", branch.name), actions.working(WorkAction::DropBranch(id))).class("quiet").html() }
                 }
             </li>
         }
@@ -87,9 +87,9 @@ pub fn branches(actions: &Actions, work: &Work) -> Html {
         <div class="branches">
             <ul aria-label="Branches">{ for all.tree().into_iter().map(row) }</ul>
             <p class="small" hidden={!all.list.is_empty()}>{ if is_recorded(&work.scenario) {
-                "Open a second log beside this one. What only one of them has is lit."
+                "Open a second log beside this one. Their differences are highlighted."
             } else {
-                "One story so far. “Branch here” keeps it, and lets you try another beside it."
+                "There is one branch so far. “Branch here” keeps it and lets you try another beside it."
             } }</p>
         </div>
     }

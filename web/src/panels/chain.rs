@@ -60,7 +60,7 @@ fn beginning(session: &dyn Session, scenario: &Scenario, id: EventId) -> String 
         }
         Some(Cause::Op(_)) => format!("Someone asked {} for it.", words::name(scenario, id.node)),
         Some(Cause::Chance) => "That is one of the scenario's random faults.".to_owned(),
-        Some(Cause::Local) => "Nothing that is in the log comes before that.".to_owned(),
+        Some(Cause::Local) => "The log shows no earlier cause.".to_owned(),
         _ => "That is how the run begins.".to_owned(),
     }
 }

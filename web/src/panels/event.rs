@@ -118,7 +118,7 @@ fn title(title: &str) -> Html {
     html! {
         <>
             <h3>{ format!("{}…", &title[..end]) }</h3>
-            <details class="whole"><summary>{ "All of it" }</summary><p>{ title }</p></details>
+            <details class="whole"><summary>{ "Full text" }</summary><p>{ title }</p></details>
         </>
     }
 }
@@ -141,7 +141,7 @@ fn span(actions: &Actions, run: &Run, id: EventId) -> Html {
         <>
             <div class="row" key="path">
                 if find::has_path(&*session, id) { { light(Sign::Later, "Critical path", id) } }
-                if let Some(request) = request { { light(Sign::Up, "Of the whole request", request) } }
+                if let Some(request) = request { { light(Sign::Up, "Path of the whole request", request) } }
             </div>
             <dl key="attributes" class="attributes" hidden={attributes.is_empty()}>{ for attributes.lines().enumerate().map(row) }</dl>
         </>
@@ -256,7 +256,7 @@ fn consequences(
     let rows: Vec<Html> = messages.chain(timers).map(row).collect();
     html! {
         <div class="consequences" hidden={rows.is_empty()}>
-            <h4>{ "What came of it" }</h4>
+            <h4>{ "Consequences" }</h4>
             <ul>{ for rows }</ul>
         </div>
     }
@@ -282,7 +282,7 @@ fn effects(
             actions.act(intervention.clone());
         });
         let label = if after == 0 {
-            "Crash before all of it".to_owned()
+            "Crash before any effect".to_owned()
         } else {
             format!("Crash after effect {after}")
         };
@@ -335,7 +335,7 @@ fn use_notes(actions: &Actions, run: &Run, scenario: &Scenario, id: EventId) -> 
         Action::Note { event, text } if *event == id => Some(html! {
             <li key={entry.id.to_string()} class="note-row">
                 <span>{ text }</span>
-                { Button::new(Sign::Cross, "Take the note out", actions.acting(Intervention::Remove(entry.id))).class("quiet").html() }
+                { Button::new(Sign::Cross, "Remove the note", actions.acting(Intervention::Remove(entry.id))).class("quiet").html() }
             </li>
         }),
         _ => None,

@@ -76,7 +76,7 @@ fn Jump(props: &JumpProps) -> Html {
                 actions.look.dispatch(LookAction::See(ViewKind::Table));
             })
         };
-        (onclick, "Search what was said…", "in the table of events")
+        (onclick, "Search the messages…", "in the table of events")
     } else {
         let actions = actions.clone();
         let onclick = Callback::from(move |_: MouseEvent| explore_here(&actions));

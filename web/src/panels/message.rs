@@ -40,7 +40,7 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     let last = scenario.script.iter().filter(by_hand).max_by_key(|entry| entry.id);
     let is_lost = last.is_some_and(|entry| matches!(entry.action, Action::Drop { .. }));
     let undo = last.map(|entry| {
-        let label = format!("Take out: {}", words::action(&entry.action, scenario, &*session));
+        let label = format!("Remove: {}", words::action(&entry.action, scenario, &*session));
         Button::new(Sign::Undo, label, actions.acting(Intervention::Remove(entry.id)))
             .text("Undo this")
             .html()
@@ -57,7 +57,7 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
                     { Button::new(Sign::Go, "The event that handled it", actions.picking(Some(Pick::Event(handler)))).text(format!("handled by {handler}")).html() }
                 }
                 if let Some(sent) = sent {
-                    { Button::new(Sign::Go, "Go to its sending", going(actions, sent)).worded().html() }
+                    { Button::new(Sign::Go, "Go to where it was sent", going(actions, sent)).worded().html() }
                 }
             </div>
             <div class="row">
@@ -76,10 +76,10 @@ fn fate(trace: &Trace, record: &MessageRecord, is_replaced: bool, scenario: &Sce
     let to = words::name(scenario, record.to);
     let network = &scenario.network;
     let has_queue = network.queue.is_some() || network.links.iter().any(|link| link.queue.is_some());
-    let by_hand = if record.by_hand { " Its way was changed by hand." } else { "" };
+    let by_hand = if record.by_hand { " Its delivery was changed by hand." } else { "" };
     let fate = match record.fate_at(now.instant()) {
         _ if now.instant() < record.sent => "It has not been sent yet.".to_owned(),
-        FateKind::InFlight if record.is_held() => "It is held until someone lets it go.".to_owned(),
+        FateKind::InFlight if record.is_held() => "It is held until it is released.".to_owned(),
         FateKind::InFlight => "It is under way.".to_owned(),
         FateKind::Delivered if !trace.is_timed() => {
             format!("{to} handled it at {}.", trace.when(record.fate.at.0))
@@ -89,17 +89,15 @@ fn fate(trace: &Trace, record: &MessageRecord, is_replaced: bool, scenario: &Sce
             words::clock(record.fate.at.0),
             words::span(record.fate.at.0.since(record.sent.0))
         ),
-        FateKind::Dropped if is_replaced => {
-            "It was altered: another form of it goes on in its place.".to_owned()
-        }
+        FateKind::Dropped if is_replaced => "It was altered: a changed copy travels in its place.".to_owned(),
         FateKind::Dropped if record.never_left() && has_queue && !record.by_hand => {
             "The queue at its sender had no room for it.".to_owned()
         }
         FateKind::Dropped if record.never_left() => "It never left: its sender kept it back.".to_owned(),
         FateKind::Dropped => "It was lost on the way.".to_owned(),
-        FateKind::Cut => format!("It was stopped: the way to {to} is cut."),
+        FateKind::Cut => format!("It was stopped: the link to {to} is cut."),
         FateKind::ToCrashed => {
-            format!("It came to nobody: {to} was down at {}.", words::clock(record.fate.at.0))
+            format!("Nobody received it: {to} was down at {}.", words::clock(record.fate.at.0))
         }
     };
     fate + by_hand

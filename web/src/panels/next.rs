@@ -158,7 +158,7 @@ impl Row<'_> {
         };
         let doomed = self.cut || (pending.doomed && !self.quiz);
         let doom = match (self.cut, doomed) {
-            (true, _) => "its way is cut",
+            (true, _) => "its link is cut",
             (false, true) => "will be lost",
             (false, false) => "",
         };
@@ -196,7 +196,7 @@ impl Row<'_> {
         };
         match self.pending.what {
             PendingWhat::Message { id, .. } => html! {
-                <button type="button" class="next-head" title="Look into this message" onclick={actions.picking(Some(Pick::Message(id)))}>{ words }</button>
+                <button type="button" class="next-head" title="Inspect this message" onclick={actions.picking(Some(Pick::Message(id)))}>{ words }</button>
             },
             PendingWhat::Timer(_) => html! { <span class="next-head">{ words }</span> },
         }

@@ -151,7 +151,7 @@ fn in_force(links: &[Link], scenario: &Scenario) -> String {
     if let Some(groups) = parted(links) {
         return format!("Cut now: {}. No group hears another.", words::groups(&groups, scenario));
     }
-    let mut told = String::from("Now lost on its way:");
+    let mut told = String::from("Messages are now lost on these links:");
     for (place, &(from, to)) in links.iter().enumerate() {
         let is_same = place > 0 && links[place - 1].0 == from;
         if !is_same {
@@ -391,7 +391,13 @@ mod tests {
         assert_eq!(told(links_between(&three, false)), "Cut now: A C | B | D. No group hears another.");
         let shown = present(&links_between(&three, false), &scenario).expect("a partition");
         assert_eq!(groups(&shown), [vec![b], vec![d], vec![a, c]]);
-        assert_eq!(told(links_between(&three, true)), "Now lost on its way: A → B D; C → B D.");
-        assert_eq!(told(vec![(a, b), (a, c), (b, a)]), "Now lost on its way: A → B C; B → A.");
+        assert_eq!(
+            told(links_between(&three, true)),
+            "Messages are now lost on these links: A → B D; C → B D."
+        );
+        assert_eq!(
+            told(vec![(a, b), (a, c), (b, a)]),
+            "Messages are now lost on these links: A → B C; B → A."
+        );
     }
 }

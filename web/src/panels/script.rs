@@ -93,7 +93,7 @@ impl Row<'_> {
             .expanded(self.is_open);
         let out = Button::new(
             Sign::Cross,
-            format!("Take out: {words}"),
+            format!("Remove: {words}"),
             actions.acting(Intervention::Remove(entry.id)),
         );
         let goto = {

@@ -134,7 +134,7 @@ fn folded(props: &SideProps, name: &str) -> bool {
 fn request(actions: &Actions, props: &SideProps) -> Html {
     let Some(request) = props.request else { return html! { <span key="request" /> } };
     let close = actions.looking(LookAction::Search(SearchAction::Light(None)));
-    let close = Button::new(Sign::Cross, "Light it no longer", close).class("quiet").html();
+    let close = Button::new(Sign::Cross, "Hide the path", close).class("quiet").html();
     fold(actions, "request", "Critical path", close, folded(props, "request"), &|| {
         let with = Find::request(props.work.run.clone(), request, props.pick);
         html! { <Lazy part={FIND.with(with)} /> }
@@ -153,7 +153,7 @@ fn look(actions: &Actions, props: &SideProps) -> Html {
     match props.pick {
         Some(pick) => picked(actions, props, (&props.work, pick), ""),
         None => {
-            html! { <p class="small nothing-picked" hidden={!props.narrow}>{ "Tap an arrow or a dot in the diagram to look into it." }</p> }
+            html! { <p class="small nothing-picked" hidden={!props.narrow}>{ "Tap an arrow or a dot in the diagram to inspect it." }</p> }
         }
     }
 }
@@ -168,8 +168,10 @@ fn picked(
         Pick::Event(id) => ("Event", words::id(&work.scenario, id)),
         Pick::Message(id) => ("Message", id.to_string()),
     };
-    let close =
-        Button::new(Sign::Cross, "Look no longer", actions.picking(None)).hint("Esc").class("quiet").html();
+    let close = Button::new(Sign::Cross, "Clear the selection", actions.picking(None))
+        .hint("Esc")
+        .class("quiet")
+        .html();
     let title = format!("{title} {id}{branch}");
     fold(actions, "look", title, close, folded(props, "look"), &|| {
         let with = LookProps { actions: actions.clone(), work: work.clone(), pick };
@@ -261,7 +263,7 @@ fn setup(actions: &Actions, props: &SideProps) -> Html {
 
 fn consistency(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
-    let holds = html! { <span class="small">{ "held to consistency models" }</span> };
+    let holds = html! { <span class="small">{ "checked against consistency models" }</span> };
     fold(actions, "saw", "What clients saw", holds, folded(props, "saw"), &|| {
         let with = Consistency::panel(work.run.clone(), work.now, work.playing);
         html! { <Lazy part={CONSISTENCY.with(with)} /> }

@@ -23,12 +23,12 @@ pub fn waits_for(
         PendingWhat::Message { id, to } => {
             let Some(record) = session.trace().message(id) else { return String::new() };
             if gesture::is_cut(session, id, now) {
-                return format!("The way from {} to {} is cut: it cannot arrive.", node(id.node), node(to));
+                return format!("The link from {} to {} is cut: it cannot arrive.", node(id.node), node(to));
             }
             let then = match condition(to) {
-                Some(Condition::Down) => format!(" {} is down: nobody would be there.", node(to)),
+                Some(Condition::Down) => format!(" {} is down and cannot receive it.", node(to)),
                 Some(Condition::Paused) => {
-                    format!(" {} stands still, and handles it when it goes on.", node(to))
+                    format!(" {} is paused and will handle it after resuming.", node(to))
                 }
                 _ => String::new(),
             };
@@ -37,7 +37,7 @@ pub fn waits_for(
                 None => "You hold it: release it, or deliver it.".to_owned(),
                 Some(_) if quiz => "It is on its way.".to_owned(),
                 Some(due) => format!(
-                    "It is on its way: {} of {} are behind it{}.",
+                    "It is on its way: {} of {} have passed{}.",
                     words::span(now.at.since(record.sent.0)),
                     words::span(due.0.since(record.sent.0)),
                     if pending.doomed { ", and it will be lost" } else { "" }
@@ -48,14 +48,16 @@ pub fn waits_for(
         PendingWhat::Timer(id) => {
             let who = node(id.node);
             match (condition(id.node), pending.due) {
-                (Some(Condition::Paused), _) => format!("{who} stands still: it fires when {who} goes on."),
+                (Some(Condition::Paused), _) => {
+                    format!("{who} is paused. The timer fires when {who} resumes.")
+                }
                 _ if everything => {
                     "Everything waits for you: let it fire, or turn “hold all” off.".to_owned()
                 }
-                (_, None) => "You keep it from firing.".to_owned(),
-                _ if quiz => format!("It fires when the clock of {who} is there."),
+                (_, None) => "You are keeping it from firing.".to_owned(),
+                _ if quiz => format!("It fires when it is due by {who}'s clock."),
                 (_, Some(due)) => format!(
-                    "It fires when the clock of {who} is there: in {}, unless {who} sets it anew.",
+                    "It fires when it is due by {who}'s clock: in {}, unless {who} resets it.",
                     words::span(due.0.since(now.at))
                 ),
             }

@@ -59,7 +59,7 @@ fn Write(props: &WriteProps) -> Html {
     html! {
         <div class="editors">
             { for (0..props.scenario.nodes).map(NodeId::server).map(editor) }
-            <p class="small">{ "Type into both, take one offline, and see what they make of it. With each change, 100 ms pass. When one is back, a second passes, and they have compared." }</p>
+            <p class="small">{ "Take one replica offline, type into both, and see how they merge. Each change takes 100 ms. When a replica is back online, one second passes while they sync." }</p>
         </div>
     }
 }

@@ -202,7 +202,5 @@ pub fn unknown_protocol(name: &str) -> String {
     if short.len() < name.len() {
         short.push('…');
     }
-    format!(
-        "“{short}” is not a protocol that this page knows. The list of protocols has those that it knows."
-    )
+    format!("“{short}” is not a protocol that this page knows. Choose one from the list of protocols.")
 }

@@ -109,7 +109,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
     };
     let seed = format!("seed {}", scenario.seed);
     let seed =
-        Button::new(Sign::Dice, "New seed", dice(actions, scenario)).text(seed).hint("another run by chance");
+        Button::new(Sign::Dice, "New seed", dice(actions, scenario)).text(seed).hint("another random run");
     let reset = Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset));
     let examples = protocol(&scenario.protocol).map(|entry| (entry.examples)()).unwrap_or_default();
     html! {
@@ -118,7 +118,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
             if recorded.is_none() {
                 { list_of(actions, examples, origin, lesson) }
                 { seed.class("quiet seed").html() }
-                { reset.hint("as it was when it was opened").class("quiet").html() }
+                { reset.hint("back to the run as you opened it").class("quiet").html() }
             }
         </div>
     }

@@ -77,7 +77,7 @@ pub fn options(shown: &Options) -> Html {
     let (clock, clocks, onclock) = clocks(&actions.look, look.view.stamps);
     let (shade, shades, onshade) = shades(&actions.preferences, shown.shade);
     let turns = vec![
-        ("auto".into(), "as the window is shaped".into()),
+        ("auto".into(), "to suit the window".into()),
         ("across".into(), "left to right".into()),
         ("down".into(), "top to bottom".into()),
     ];
@@ -90,7 +90,7 @@ pub fn options(shown: &Options) -> Html {
                 <label class="tick"><input type="checkbox" checked={look.view.fold_local} onchange={onlocal} /><span>{ "Fold events between two messages into one mark" }</span></label>
             }
             <label class="tick"><input type="checkbox" checked={shown.large} onchange={onlarge} /><span>{ "Large text, for a lecture hall" }</span></label>
-            <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Letters and signs are keys, such as c for a crash" }</span></label>
+            <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Single-key shortcuts, such as c for a crash" }</span></label>
             <PickList label="Colours" choices={shades} value={shade} onpick={onshade} name="shade" />
             <h3>{ "Messages" }</h3>
             <div class="ticks">{ for kinds(&shown.work).iter().map(|kind| kind_tick(&actions.look, look, kind)) }</div>
@@ -127,7 +127,7 @@ fn shades(
     shade: Shade,
 ) -> (&'static str, Choices, Callback<String>) {
     let preferences = preferences.clone();
-    let all = [(Shade::Auto, "as the system has them"), (Shade::Light, "light"), (Shade::Dark, "dark")];
+    let all = [(Shade::Auto, "as in the system"), (Shade::Light, "light"), (Shade::Dark, "dark")];
     let word = |shade: Shade| all.iter().find(|other| other.0 == shade).map_or("", |other| other.1);
     let onpick = Callback::from(move |value: String| {
         if let Some(&(shade, _)) = all.iter().find(|(_, word)| *word == value) {

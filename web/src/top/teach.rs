@@ -83,7 +83,7 @@ pub fn open(actions: &Actions, name: &str) {
 }
 
 const NOT_HERE: &str =
-    "This lesson could not be loaded. Your run is as it was. Choose the lesson again to try once more.";
+    "This lesson could not be loaded. Your run is unchanged. Choose the lesson again to try once more.";
 
 async fn fetched(name: String) -> Result<Option<Result<Document, String>>, NotFetched> {
     let Some(lesson) = LESSONS.fetch().await?(&name) else { return Ok(None) };

@@ -14,7 +14,7 @@ pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
     let words = if is_stopped { "Computed" } else { "Computing" };
     let told = match (computing.is_some(), is_stopped, is_edit) {
         (false, ..) | (_, true, _) => "",
-        (true, false, true) => "The run is being computed anew. Escape takes the edit back.",
+        (true, false, true) => "The run is being recomputed. Escape undoes the edit.",
         (true, false, false) => "The run is being computed. Escape stops that.",
     };
     let way = if is_stopped {

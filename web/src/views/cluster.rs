@@ -112,7 +112,7 @@ pub fn Cluster(props: &ViewProps) -> Html {
 }
 
 /// How one goes through it with keys.
-const HOW: &str = "Arrows go from node to node round the ring, Enter opens what can be done with one.";
+const HOW: &str = "Arrow keys move from node to node around the ring. Enter opens the node's menu.";
 
 /// A node in a sentence: what it is, and how many messages are on their way to it.
 fn description(session: &dyn Session, now: Key, node: NodeId) -> String {

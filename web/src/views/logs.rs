@@ -253,8 +253,8 @@ fn signs(is_shared: bool, longest: u64) -> Html {
     let all: &[(&str, &str)] = if is_shared {
         &[
             ("committed", "known here to be committed"),
-            ("", "not known to be"),
-            ("conflicts", "≠ conflicts with the leader's log, or most servers'"),
+            ("", "not known to be committed"),
+            ("conflicts", "≠ conflicts with the leader's log, or with most servers' logs"),
             ("committed executed", "executed"),
             ("line", "committed up to here"),
         ]

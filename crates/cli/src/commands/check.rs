@@ -21,7 +21,7 @@ use crate::failure::{Code, Failure, count, unless_closed};
 const SHOWN: usize = 10;
 
 /// What nobody did is as every model allows, and says nothing.
-const NOTHING: &str = "there is no operation of a client in it: one begins with an event of the type `invoke`, by a process that is a number";
+const NOTHING: &str = "it has no client operations: an operation begins with an event of the type `invoke` whose process is a number";
 
 #[expect(clippy::disallowed_types, reason = "how long judging takes is no part of a run")]
 pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, Failure> {
@@ -69,7 +69,7 @@ fn unclear(history: &History) -> String {
     let names: Vec<String> = names.into_iter().take(5).map(|name| format!("`{name}`")).collect();
     let known: Vec<&str> = Data::all().map(Data::name).collect();
     format!(
-        "its operations ({}) do not tell what they are about; --data says it: {}",
+        "cannot tell the data type from its operations ({}). Name it with --data: {}",
         names.join(", "),
         known.join(", ")
     )
@@ -86,7 +86,7 @@ fn question(
         question.models = vec![Model::Valid];
         writeln!(
             streams.err,
-            "lightcone: some reads are marked as final: these must see all that was added, and the others need not"
+            "lightcone: some reads are marked as final: only these must see everything that was added"
         )?;
     }
     if let Some(names) = &args.models {
@@ -97,7 +97,7 @@ fn question(
                 let known: Vec<&str> = data.models().iter().map(|model| model.name()).collect();
                 let name: String = name.chars().take(40).collect();
                 Failure::BadInput(format!(
-                    "`{name}` is no model that is defined for {}; there are {}",
+                    "`{name}` is not a model for {}. The models are {}",
                     data,
                     known.join(", ")
                 ))
@@ -108,7 +108,7 @@ fn question(
     if let Some(initial) = &args.initial {
         let value = serde_json::from_str(initial);
         question.initial = Some(value.map_err(|error| {
-            Failure::BadInput(format!("--initial wants JSON, such as 0, null or '\"x\"': {error}"))
+            Failure::BadInput(format!("--initial expects JSON, such as 0, null or '\"x\"': {error}"))
         })?);
     }
     Ok(question)
@@ -146,7 +146,7 @@ fn fitting(history: &History, data: Data) -> String {
     let fits =
         |&other: &Data| other != data && judge(history, &Question { budget, ..Question::all(other) }).is_ok();
     let other = runs::data(history).filter(fits);
-    other.map_or(String::new(), |other| format!("; its operations are those of --data {other}"))
+    other.map_or(String::new(), |other| format!("; its operations fit --data {other}"))
 }
 
 /// An answer, and what it was given for.

@@ -20,20 +20,20 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
         let begin = content.trim_start();
         let text = match () {
             () if clients::is_history(&content) => {
-                "this is a history of clients: `check` judges it, and `run`, `draw` and `export` open it"
+                "this is a client history: `check` checks it, and `run`, `draw` and `export` open it"
                     .to_owned()
             }
             () if begin.is_empty() => "this is empty".to_owned(),
             () if begin.starts_with(['{', '[']) => source::unknown_json(begin)
-                .unwrap_or_else(|| "this is JSON, but no trace of a kind that is read".to_owned()),
+                .unwrap_or_else(|| "this is JSON, but not a supported kind of trace".to_owned()),
             () => {
                 let looks_like_json = |line: &str| line.trim_start().starts_with(['{', '[']);
                 let advice = match begin.lines().any(looks_like_json) {
                     true => "",
-                    false => "; where they look otherwise, --parser says how to find its events",
+                    false => "; if its clocks look different, use --parser to say how to find its events",
                 };
                 format!(
-                    "this is no log that can be read: no line has a vector clock such as {{\"A\": 1, \"B\": 2}}{advice}"
+                    "this is not a readable log: no line has a vector clock such as {{\"A\": 1, \"B\": 2}}{advice}"
                 )
             }
         };

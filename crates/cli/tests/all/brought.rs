@@ -21,7 +21,7 @@ fn check_finds_out_what_a_history_is_about_and_says_so() {
     let said = lightcone_reading(&unclear, &["check", "-"]);
     assert_eq!(said.code, 2);
     assert!(
-        said.err.contains("(`frobnicate`) do not tell what they are about; --data says it: register"),
+        said.err.contains("from its operations (`frobnicate`). Name it with --data: register"),
         "{}",
         said.err
     );
@@ -35,7 +35,11 @@ fn the_rule_of_final_reads_is_named() {
     let said = lightcone_reading(counter, &["check", "-"]);
     assert_eq!(said.code, 0, "{}", said.err);
     assert!(said.out.contains("valid  holds"), "{}", said.out);
-    assert!(said.err.contains("marked as final: these must see all that was added"), "{}", said.err);
+    assert!(
+        said.err.contains("marked as final: only these must see everything that was added"),
+        "{}",
+        said.err
+    );
 }
 
 #[test]
@@ -58,11 +62,11 @@ fn a_partition_is_drawn_beside_the_calls_as_a_bar() {
 #[test]
 fn what_cannot_be_read_is_refused_with_the_likeliest_reason() {
     for (text, why) in [
-        ("INFO a\n{:r #x.Y{:s 1}}\n", "this is a log without vector clocks"),
-        ("# a heading\nand text\n", "this is a log without vector clocks"),
+        ("INFO a\n{:r #x.Y{:s 1}}\n", "this log has no vector clocks"),
+        ("# a heading\nand text\n", "this log has no vector clocks"),
         (
             "{\"rows\": [1, 2], \"total\": 2}",
-            "this is JSON, and neither a scenario nor a trace or history of a kind that is read: it has `rows`, `total`",
+            "this is JSON, but not a scenario or a supported kind of trace or history: it has `rows`, `total`",
         ),
         (
             "[{\"ph\": \"C\", \"name\": \"memory\", \"ts\": 1}]",

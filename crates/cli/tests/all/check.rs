@@ -101,7 +101,7 @@ fn nothing_holds_of_a_file_without_an_operation() {
     for nothing in ["", "\n", "[]", "[\n]\n", nemesis] {
         let said = lightcone_reading(nothing, &["check", "-", "--data", "register"]);
         assert_eq!((said.code, said.out.as_str()), (2, ""), "{nothing:?}");
-        let expected = "lightcone: stdin: there is no operation of a client in it: ";
+        let expected = "lightcone: stdin: it has no client operations: ";
         assert!(said.err.starts_with(expected) && said.err.lines().count() == 1, "{}", said.err);
     }
 }
@@ -123,14 +123,14 @@ fn bad_input_is_told_in_a_sentence() {
         (
             STALE,
             &["--data", "kv", "--models", "lineal"],
-            "`lineal` is no model that is defined for kv; there are linearizable, sequential",
+            "`lineal` is not a model for kv. The models are linearizable, sequential",
         ),
         (
             STALE,
             &["--data", "kv", "--models", "pram"],
-            "`pram` is no model that is defined for kv; there are linearizable, sequential",
+            "`pram` is not a model for kv. The models are linearizable, sequential",
         ),
-        (STALE, &["--data", "kv", "--initial", "x"], "--initial wants JSON"),
+        (STALE, &["--data", "kv", "--initial", "x"], "--initial expects JSON"),
         (STALE, &["--data", "register-map", "--format", "edn"], "stdin: line 1: "),
         (STALE, &["--data", "mutex"], "stdin: line 1: "),
     ] {
@@ -154,7 +154,7 @@ fn the_history_of_a_counter_is_judged_as_one() {
     assert!(told["models"]["valid"].is_boolean(), "{told}");
     let said = lightcone_reading(&history, &["check", "-", "--data", "kv"]);
     assert_eq!(said.code, 2);
-    assert!(said.err.ends_with("; its operations are those of --data counter\n"), "{}", said.err);
+    assert!(said.err.ends_with("; its operations fit --data counter\n"), "{}", said.err);
 }
 
 #[test]

@@ -131,12 +131,12 @@ fn bad_input_is_refused_in_a_sentence() {
     for (words, says) in [
         (&["explore", "rafft"][..], "unknown model `rafft`. The models are raft"),
         (&["explore", "raft", "--set", "nodes"], "--set nodes: expected KEY=N"),
-        (&["explore", "raft", "--set", "nodes=many"], "`nodes` is a number"),
+        (&["explore", "raft", "--set", "nodes=many"], "`nodes` must be a number"),
         (&["explore", "raft", "--set", "rms=3"], "`rms` cannot be set here"),
         (&["explore", "raft", "--network", "postal"], "invalid value 'postal'"),
         (
             &["explore", "raft", "--property", "beauty"],
-            "`beauty` is not watched here: there are election safety",
+            "`beauty` is not checked here. The properties are election safety",
         ),
         (&["explore", "paxos-tla", "--set", "quorum=9"], "a quorum is no more than the acceptors"),
         (&["explore"], "required"),

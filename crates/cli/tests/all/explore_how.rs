@@ -53,9 +53,7 @@ fn what_cannot_be_left_out_is_refused_in_a_sentence() {
     };
     assert!(refused(&["chang-roberts", "--symmetry"]).contains("no symmetry:"));
     assert!(refused(&["raft", "--symmetry", "--set", "narrow=1"]).contains("no symmetry:"));
-    assert!(
-        refused(&["raft", "--symmetry", "--set", "lies=1"]).contains("no symmetry: a number that is lied")
-    );
+    assert!(refused(&["raft", "--symmetry", "--set", "lies=1"]).contains("no symmetry: a lie may change"));
     assert!(refused(&["raft", "--symmetry", "--set", "inside=1"]).contains("no symmetry:"));
     assert!(refused(&["raft", "--search", "sideways"]).contains("invalid value 'sideways'"));
     assert!(refused(&["raft", "--set", "lies=16"]).contains("at most 15 faults of a kind"));

@@ -94,6 +94,6 @@ fn a_history_of_clients_opens_with_calls_and_returns() {
     assert_eq!((said.code, said.err.as_str(), said.out.lines().count()), (0, "", 4), "{}", said.out);
     assert!(said.out.contains("write 1: ok") && said.out.contains("read: 1"), "{}", said.out);
     let said = lightcone_reading(history, &["import", "-"]);
-    let expected = "lightcone: stdin: this is a history of clients: `check` judges it, and `run`, `draw` and `export` open it\n";
+    let expected = "lightcone: stdin: this is a client history: `check` checks it, and `run`, `draw` and `export` open it\n";
     assert_eq!((said.code, said.err.as_str()), (2, expected));
 }

@@ -86,7 +86,7 @@ fn what_cannot_be_added_is_refused_and_changes_nothing() {
         (&["a__b"], "small letters"),
         (&[""], "small letters"),
         (&["../x"], "small letters"),
-        (&["loop"], "`loop` cannot be a protocol's name: it is a word of Rust"),
+        (&["loop"], "`loop` cannot be a protocol's name: it is a Rust keyword"),
         (&["raft"], "there is a protocol `raft` already"),
         (&["tested_here"], "there is a module of that name already"),
         (&["tested_here", "--chapter", "clocks"], "there is a module of that name already"),
@@ -104,6 +104,6 @@ fn what_cannot_be_added_is_refused_and_changes_nothing() {
     assert_eq!(checkout.texts(), before);
     let nowhere = lightcone(&["protocol", "new", "untested_here", "--checkout", env!("CARGO_TARGET_TMPDIR")]);
     assert_eq!(nowhere.code, 2);
-    assert!(nowhere.err.contains("is in no checkout of Lightcone"), "{}", nowhere.err);
+    assert!(nowhere.err.contains("is not in a checkout of Lightcone"), "{}", nowhere.err);
     assert!(printed(&["protocol", "new", "--help"]).contains("--chapter"));
 }

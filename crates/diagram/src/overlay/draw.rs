@@ -107,7 +107,7 @@ impl Overlay {
         );
         let parting = self.common.parting().at.filter(|at| !self.first.view.hide_future || *at <= now);
         match parting {
-            Some(at) => format!("{so_far} They part at {}.", at.at),
+            Some(at) => format!("{so_far} They diverge at {}.", at.at),
             None => so_far,
         }
     }

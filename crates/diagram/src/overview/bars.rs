@@ -276,7 +276,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
         false => Words { content: "events".to_owned(), ..words },
     };
     pen.words("what", "axis-number", &words)
-        .title("Seen from afar: bars count events. Zoom in, or click twice, to see each.");
+        .title("Zoomed out: bars count events. Zoom in or double-click to see each event.");
     let rows = [("count", scale.full[0]), ("count client", scale.full[1])];
     for (row, (class, full)) in rows.into_iter().filter(|(_, full)| *full > 0).enumerate() {
         let (x, y) = (text * 0.9, layout.axis_across() + text * (1.5 + 1.5 * row as f64));

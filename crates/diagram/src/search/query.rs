@@ -114,7 +114,7 @@ impl Query {
         let mut arrow = 0..0;
         let mut at = 0;
         let lacks = |arrow: &Range<usize>| {
-            let text = "an arrow joins two events: say what they are on both sides of it".to_owned();
+            let text = "an arrow joins two events: describe one on each side".to_owned();
             BadQuery { at: arrow.clone(), text }
         };
         while let Some(skipped) = text[at..].find(|c: char| !c.is_whitespace()) {
@@ -161,7 +161,7 @@ fn end_of(text: &str, from: usize) -> Result<usize, BadQuery> {
         }
     }
     match quote {
-        Some(place) => Err(BadQuery { at: place..text.len(), text: "this quote has no end".to_owned() }),
+        Some(place) => Err(BadQuery { at: place..text.len(), text: "this quote is not closed".to_owned() }),
         None => Ok(text.len()),
     }
 }
@@ -224,7 +224,8 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<What, Bad
         }
         _ => {
             let keys = KEYS.map(|(name, _)| [name, ":"].concat()).join(", ");
-            let text = format!("there is no `{key}:`, but {keys}. To find it as text, put it in quotes");
+            let text =
+                format!("there is no `{key}:`. The keys are {keys}. To find it as text, put it in quotes");
             return Err(Bad::Key(text));
         }
     })
@@ -280,7 +281,7 @@ fn time(value: &str, session: &dyn Session) -> Result<Ns, String> {
     if !session.trace().is_timed() {
         let number: Option<u64> = value.parse().ok();
         let at = number.and_then(|number| number.checked_mul(lightcone_sim::recorded::STEP.0));
-        return at.map(Ns).ok_or_else(|| "this log has no times: say the number of an event".to_owned());
+        return at.map(Ns).ok_or_else(|| "this log has no times: give the number of an event".to_owned());
     }
     // A bare number would be nanoseconds, which nobody means.
     let time = value.parse().ok().filter(|_| value.ends_with('s'));

@@ -99,7 +99,7 @@ fn what_both_have_is_drawn_once_and_each_ones_own_in_layers_and_forms_of_its_own
         };
         assert!(title("other-arrows").starts_with("Only in Branch 2: "), "{}", title("other-arrows"));
         assert!(title("own-arrows").starts_with("Only in First: "));
-        assert!(scene.desc.contains("They part at 900 ms"), "{}", scene.desc);
+        assert!(scene.desc.contains("They diverge at 900 ms"), "{}", scene.desc);
         let _ = overlay;
     }
 }
@@ -218,7 +218,7 @@ fn a_hidden_future_hides_where_the_two_will_part() {
     };
     let before = scene_at(890);
     assert_eq!(differs(&before), 0);
-    assert!(!before.desc.contains("part at"), "{}", before.desc);
+    assert!(!before.desc.contains("diverge at"), "{}", before.desc);
     assert!(differs(&scene_at(1_100)) > 0);
 }
 

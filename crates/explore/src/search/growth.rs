@@ -38,12 +38,12 @@ impl fmt::Display for Growing {
         match self {
             Growing::Messages { before, now, most } => write!(
                 f,
-                "messages under way: {before:.1} in a state halfway, {now:.1} now, most often {most}"
+                "messages under way: {before:.1} per state at half the depth, {now:.1} now, most often {most}"
             ),
             Growing::Field { name, nodes, values, late } => {
                 let nodes: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
                 let nodes = nodes.join(", ");
-                write!(f, "`{name}` of {nodes}: {values} values so far, {late} of them only lately")
+                write!(f, "`{name}` of {nodes}: {values} values so far, {late} of them found recently")
             }
         }
     }

@@ -30,10 +30,10 @@ impl AnySpace {
         let rules = &mut self.0.rules;
         let refused = |why: &str| Err(TooBig(format!("no synchronous network: {why}")));
         if rules.ticks.is_some() {
-            return refused("clocks go on by themselves here (`ticks`)");
+            return refused("clocks advance by themselves here (`ticks`)");
         }
         if rules.network == Network::Set {
-            return refused("on the network `set` no message is ever over");
+            return refused("on the network `set`, a message stays under way for ever");
         }
         if rules.idle_waits {
             return refused("messages that change nothing would stay under way (`idle=0`)");

@@ -63,18 +63,18 @@ impl Rules {
     /// Says what is too much, if anything is.
     fn check(&self, nodes: Nodes, calls: &[usize]) -> Result<(), TooBig> {
         if nodes.servers > 16 || nodes.clients > 16 {
-            return Err(TooBig("at most 16 servers and 16 clients can be gone through".to_owned()));
+            return Err(TooBig("the explorer supports at most 16 servers and 16 clients".to_owned()));
         }
         if Kind::ALL.into_iter().any(|kind| self.budgets.most(kind).is_some_and(|most| most >= 1 << BITS)) {
-            return Err(TooBig("at most 15 faults of a kind can be gone through".to_owned()));
+            return Err(TooBig("the explorer supports at most 15 faults of a kind".to_owned()));
         }
         if self.ticks.is_some_and(|ticks| ticks.unit.0 == 0 || ticks.most > MOST_TICKS) {
             return Err(TooBig(format!(
-                "clocks can go on {MOST_TICKS} times at most, and each time by something"
+                "clocks can advance at most {MOST_TICKS} times, each time by more than 0"
             )));
         }
         if calls.len() > usize::from(nodes.clients) {
-            return Err(TooBig("there are operations for more clients than there are".to_owned()));
+            return Err(TooBig("the operations name more clients than the system has".to_owned()));
         }
         if calls.iter().any(|&calls| calls > MOST_OPS) {
             return Err(TooBig(format!("a client can call {MOST_OPS} times at most")));

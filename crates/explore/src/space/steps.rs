@@ -225,7 +225,7 @@ impl StateSpace {
 
     /// Says what is wrong if steps set one another off without end.
     pub fn check_ends(&self) -> Result<(), TooBig> {
-        let text = "messages that are seen at once set one another off without end";
+        let text = "on the network `shared`, these messages trigger one another without end";
         if self.is_endless { Err(TooBig(text.to_owned())) } else { Ok(()) }
     }
 

@@ -74,13 +74,13 @@ impl StateSpace {
         let refused = |why: &str| Err(TooBig(format!("no symmetry: {why}")));
         let nodes = self.tables.nodes;
         if self.rules.is_narrowed || self.start.is_some() {
-            return refused("what is left out, and where it begins, may tell nodes apart");
+            return refused("a narrowed search, or one that starts mid-run, may treat nodes differently");
         }
         if self.rules.budgets.inside > 0 {
-            return refused("a crash inside a step shows in which order a node names the others");
+            return refused("a crash inside a step reveals the order in which a node addresses the others");
         }
         if self.rules.budgets.lies > 0 {
-            return refused("a number that is lied about may be a node's");
+            return refused("a lie may change a number that identifies a node");
         }
         if self.rules.budgets.cuts > 0 && nodes.clients > 0 {
             return refused("clients stay with the last server when the network is cut");

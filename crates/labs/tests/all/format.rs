@@ -296,7 +296,7 @@ fn a_table_that_says_what_is_not_so_is_found_out() {
     assert_eq!(wrong, ["Raft × nothing crashes: none (it is: all)"]);
     let short = TABLE.replacen("[\"all\", \"some\", \"100.0\"]", "[\"all\"]", 1);
     let said = refused(&with("## Silence", &format!("{short}## Silence")));
-    assert!(said.contains("`Raft` says what 1 cells are, and there are 3 columns"), "{said}");
+    assert!(said.contains("`Raft` lists 1 cells, but there are 3 columns"), "{said}");
 }
 
 #[test]

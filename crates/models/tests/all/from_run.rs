@@ -119,7 +119,7 @@ fn a_cut_that_parts_the_servers_in_two_is_there_from_the_beginning() {
     let Some(entry) = scenario.script.last_mut() else { return };
     entry.action = Action::Cut { from: leader, to: NodeId::server((leader.number() + 1) % 3), until: None };
     let refused = ask(&scenario, &whole).map(|_| ()).unwrap_err();
-    assert!(refused.contains("do not part the servers in two"), "{refused}");
+    assert!(refused.contains("do not split the servers in two"), "{refused}");
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn what_knows_no_schedules_is_refused_in_a_sentence() {
     let gossip = (find("gossip").unwrap().scenario)(None);
     assert!(askable("gossip").is_none());
     let refused = ask(&gossip, &asking(None, Watched::All)).map(|_| ()).unwrap_err();
-    assert!(refused.contains("gossip cannot be gone through"), "{refused}");
+    assert!(refused.contains("gossip cannot be explored"), "{refused}");
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn what_clients_are_told_is_judged_from_the_start_and_from_within_a_run_that_is_
     query.search.scenario(&found).unwrap();
     let refused = |question: RunQuestion| ask(&scenario, &question).map(|_| ()).unwrap_err();
     let within = refused(RunQuestion { at: Some(Ns::ms(50)), ..judged.clone() });
-    assert!(within.contains("begin at the start"), "{within}");
+    assert!(within.contains("search from the start"), "{within}");
     let reduced = refused(RunQuestion { strategy: Strategy { por: true, ..Strategy::default() }, ..judged });
     assert!(reduced.starts_with("no partial-order reduction: "), "{reduced}");
 }

@@ -124,6 +124,6 @@ fn what_must_be_so_sometimes_is_or_the_search_says_that_it_never_is() {
 #[test]
 fn what_is_not_promised_cannot_be_watched() {
     let refused = |model, property| ask(model, &[], Some(property), 2).map(|_| ()).unwrap_err();
-    assert!(refused("two-phase", "linearizable").contains("`linearizable` is not watched here"));
+    assert!(refused("two-phase", "linearizable").contains("`linearizable` is not checked here"));
     assert!(refused("raft", "no such thing").contains("linearizable, never stuck"));
 }

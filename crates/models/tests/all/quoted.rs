@@ -35,10 +35,10 @@ fn a_written_question_is_the_one_of_the_command_line() {
     for (words, why) in [
         ("", "there is no model ``"),
         ("ecko", "there is no model `ecko`"),
-        ("echo --set", "`--set` lacks its value"),
+        ("echo --set", "`--set` needs a value"),
         ("echo --set crashes", "expected KEY=N"),
         ("echo --threads 2", "`--threads` is not known here"),
-        ("echo --network pigeons", "`pigeons` is no network"),
+        ("echo --network pigeons", "`pigeons` is not a network"),
     ] {
         let told = ask_written(words, Limits::default()).map(drop).expect_err(words);
         assert!(told.contains(why), "{told}");

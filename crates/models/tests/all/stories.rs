@@ -95,7 +95,7 @@ fn a_setting_that_does_not_exist_is_refused_in_a_sentence() {
     let model = find("two-phase").unwrap();
     for (name, value, says) in [
         ("rm", "3", "`rm` cannot be set here"),
-        ("rms", "three", "`rms` is a number, not `three`"),
+        ("rms", "three", "`rms` must be a number, not `three`"),
         ("rms", "70000", "`rms` cannot be 70000"),
         ("rms", "0", "1 to 31 resource managers"),
         ("drops", "200", "at most 15 faults of a kind"),

@@ -102,7 +102,7 @@ impl Engine {
             for to in nodes.iter().filter(|&to| to != from) {
                 if is_cut(from, to) != (away(from) != away(to)) {
                     return Err(format!(
-                        "the links that are cut at this moment do not part the servers in two: {from} → {to} is {}",
+                        "the links that are cut at this moment do not split the servers in two: {from} → {to} is {}",
                         if is_cut(from, to) { "cut" } else { "whole" }
                     ));
                 }

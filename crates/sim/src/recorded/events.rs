@@ -132,12 +132,12 @@ impl Recording {
             && u32::try_from(bytes.max(more)).is_ok()
             && u32::try_from(logged.len()).is_ok();
         if !fits {
-            return Err(BadScenario("this log is larger than can be held".to_owned()));
+            return Err(BadScenario("this log is too large".to_owned()));
         }
         let known = |&(from, to): &Message| (from.max(to) as usize) < logged.len();
         if logged.iter().any(|event| event.lane as usize >= lanes.len()) || !messages.iter().all(known) {
             return Err(BadScenario(
-                "this log speaks of a host or an event that it does not have".to_owned(),
+                "this log refers to a host or an event that it does not have".to_owned(),
             ));
         }
         let order = Order::of(lanes.len(), logged, messages, pause).await?;
@@ -199,7 +199,7 @@ impl Recording {
         let mut lines: Vec<_> = lines.into_iter().map(Vec::into_iter).collect();
         let places: Vec<u32> = logged.iter().filter_map(|event| lines[event.lane as usize].next()).collect();
         let place = |event: u32| {
-            let unknown = || BadScenario("this log speaks of an event that it does not have".to_owned());
+            let unknown = || BadScenario("this log refers to an event that it does not have".to_owned());
             places.get(event as usize).copied().ok_or_else(unknown)
         };
         for &(from, to) in spans {

@@ -94,7 +94,7 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
         (None, Some(hash)) => kept(hash).ok_or_else(|| {
             let title = text("title").map_or("the log".to_owned(), |title| format!("`{}`", excerpt(title)));
             BadScenario(format!(
-                "this run was recorded, and its log is too long to travel with it: open {title} again"
+                "this run was recorded, and its log is too long to be included: open {title} again"
             ))
         }),
         (None, None) => Err(BadScenario("a recorded run has its events in the parameter `log`".to_owned())),

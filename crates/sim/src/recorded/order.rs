@@ -177,7 +177,7 @@ impl Causes {
             }
         }
         if done < count {
-            return Err(BadScenario("events of this log happened before themselves".to_owned()));
+            return Err(BadScenario("the order of this log's events has a cycle".to_owned()));
         }
         Ok(levels)
     }

@@ -82,16 +82,16 @@ impl Recording {
         let is_timed = match lines.next() {
             Some((_, "time")) => true,
             Some((_, "order")) => false,
-            _ => return Err(bad(1, "it says `time` or `order`")),
+            _ => return Err(bad(1, "expected `time` or `order`")),
         };
         let mut recording = Recording { is_timed, ..Recording::default() };
         for (number, line) in lines {
             match line.strip_prefix('=') {
-                Some(lane) if recording.is_empty() => recording
-                    .read_lane(lane)
-                    .ok_or_else(|| bad(number, "a clock was behind `from+by`, such as `0+5000000`"))?,
+                Some(lane) if recording.is_empty() => recording.read_lane(lane).ok_or_else(|| {
+                    bad(number, "expected a clock offset as `from+by`, such as `0+5000000`")
+                })?,
                 _ => recording.read_event(line).ok_or_else(|| {
-                    let text = format!("`{}` is no event such as `1+2500<1 looks for 90`", excerpt(line));
+                    let text = format!("`{}` is not an event such as `1+2500<1 looks for 90`", excerpt(line));
                     bad(number, &text)
                 })?,
             }
@@ -104,7 +104,7 @@ impl Recording {
         recording.messages.dedup();
         let count = recording.events.len() as u32;
         if recording.details.iter().any(|known| known.parent.is_some_and(|parent| parent >= count)) {
-            return Err(bad(1, "an event is a part of one that is not there"));
+            return Err(bad(1, "an event is part of another event that does not exist"));
         }
         Ok(recording)
     }

@@ -115,7 +115,7 @@ impl<'de> Deserialize<'de> for Entry {
             Some(Value::String(what)) => what,
             _ => {
                 return Err(serde::de::Error::custom(format!(
-                    "an entry has `do`: one of {}",
+                    "an entry needs `do`: one of {}",
                     KINDS.join(", ")
                 )));
             }

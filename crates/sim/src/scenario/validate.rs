@@ -83,7 +83,7 @@ pub fn from_value(mut value: Value) -> Result<Scenario, BadScenario> {
     let script = object.remove("script").unwrap_or(Value::Array(Vec::new()));
     let Value::Array(script) = script else { return bad("`script` must be a list of entries") };
     let mut scenario = Scenario::deserialize(value)
-        .map_err(|error| BadScenario(format!("the scenario does not read: {}", line(&error))))?;
+        .map_err(|error| BadScenario(format!("the scenario is invalid: {}", line(&error))))?;
     if script.len() > MAX_ENTRIES {
         return bad(format!("`script` has {} entries; at most {MAX_ENTRIES} are allowed", script.len()));
     }
@@ -91,7 +91,7 @@ pub fn from_value(mut value: Value) -> Result<Scenario, BadScenario> {
         let id = entry.get("id").and_then(Value::as_u64);
         let name = id.map_or_else(|| format!("at place {}", place + 1), |id| id.to_string());
         let read = Entry::deserialize(entry)
-            .map_err(|error| BadScenario(format!("script entry {name} does not read: {}", line(&error))))?;
+            .map_err(|error| BadScenario(format!("script entry {name} is invalid: {}", line(&error))))?;
         scenario.script.push(read);
     }
     Ok(scenario)
@@ -128,14 +128,18 @@ fn check_ops(scenario: &Scenario, check: fn(&str) -> Result<(), String>) -> Resu
     for entry in &scenario.script {
         if let Action::Op { op, .. } = &entry.action {
             check(op).map_err(|error| {
-                BadScenario(format!("script entry {}: `{}` is no operation: {error}", entry.id, excerpt(op)))
+                BadScenario(format!(
+                    "script entry {}: `{}` is not an operation: {error}",
+                    entry.id,
+                    excerpt(op)
+                ))
             })?;
         }
     }
     for op in &scenario.workload.ops {
         let text = crate::workload::fill(&op.op, crate::ids::NodeId::client(0), 1);
         check(&text).map_err(|error| {
-            BadScenario(format!("workload: `{}` is no operation: {error}", excerpt(&op.op)))
+            BadScenario(format!("workload: `{}` is not an operation: {error}", excerpt(&op.op)))
         })?;
     }
     Ok(())
@@ -162,9 +166,9 @@ fn read_params(
         }
         object.insert(name.clone(), value.clone());
         read(Value::Object(object.clone()))
-            .map_err(|error| BadScenario(format!("parameter `{name}` does not read: {}", line(&error))))?;
+            .map_err(|error| BadScenario(format!("parameter `{name}` is invalid: {}", line(&error))))?;
     }
-    read(all).map_err(|error| BadScenario(format!("the parameters do not read: {}", line(&error))))
+    read(all).map_err(|error| BadScenario(format!("the parameters are invalid: {}", line(&error))))
 }
 
 /// Whether a scenario's numbers make sense, whatever its protocol.
@@ -296,16 +300,18 @@ fn check_faults(scenario: &Scenario) -> Result<(), BadScenario> {
         within(&format!("{name}: max"), max, Ns::ZERO, MAX_UNTIL)?;
         within(&format!("{name}: min"), fault.min, Ns::ZERO, max)?;
         if fault.what == What::Clock && fault.max.is_none() {
-            return bad(format!("{name}: a clock needs `max`, how far it is set"));
+            return bad(format!("{name}: a clock fault needs `max`, the largest jump"));
         }
         within(&format!("{name}: step"), fault.step, Ns::ZERO, MAX_UNTIL)?;
         if (fault.what == What::Slow) != (fault.step > Ns::ZERO) {
-            return bad(format!("{name}: `slow` needs a `step`, how long one takes; nothing else has it"));
+            return bad(format!(
+                "{name}: `slow` needs a `step`, the time that one step takes; other faults must not have it"
+            ));
         }
         draws = draws.saturating_add(fault.draws(scenario.nodes, scenario.until));
     }
     if draws > MAX_DRAWS {
-        return bad("faults: there would be too many; let `every` be longer, or `until` sooner");
+        return bad("faults: there would be too many; increase `every` or reduce `until`");
     }
     Ok(())
 }

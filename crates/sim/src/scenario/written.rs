@@ -52,7 +52,7 @@ fn fill(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<()
 }
 
 fn small(name: &str, number: u64) -> Result<u32, String> {
-    u32::try_from(number).map_err(|_| format!("`{name}` is {number}, which is too much"))
+    u32::try_from(number).map_err(|_| format!("`{name}` is {number}, which is too large"))
 }
 
 pub(crate) fn latency(value: &Value) -> Result<Latency, String> {
@@ -306,7 +306,7 @@ mod tests {
         );
         assert!(error(r#"{"uniform": {"min": 1}}"#).contains("`max` must be a whole number"));
         assert!(error(r#"{"constant": -1}"#).contains("`constant` must be a whole number"));
-        assert!(error(r#"{"pareto": {"min": 1, "shape": 5000000000}}"#).contains("too much"));
+        assert!(error(r#"{"pareto": {"min": 1, "shape": 5000000000}}"#).contains("too large"));
         assert!(error(r#"{"empirical": [1, 2.5]}"#).contains("whole number"));
         assert!(error("5").contains("a latency is one of constant"));
         let error = timing(&serde_json::json!({ "semi-synchronous": { "unit": 1 } })).unwrap_err();

@@ -49,7 +49,7 @@ pub fn Home(props: &Props) -> Html {
         })
     };
     let count = match found.len() {
-        0 => "No lab has these words.".to_owned(),
+        0 => "No lab matches these words.".to_owned(),
         1 => "1 lab".to_owned(),
         count => format!("{count} labs"),
     };
@@ -62,7 +62,7 @@ pub fn Home(props: &Props) -> Html {
             </header>
             <main class="home-main">
                 <div class="strange" role="status">
-                    { props.strange.as_ref().map(|id| html! { <p>{ format!("There is no lab “{}” here. These are the labs that there are.", short(id)) }</p> }) }
+                    { props.strange.as_ref().map(|id| html! { <p>{ format!("There is no lab “{}” here. Choose one from the list.", short(id)) }</p> }) }
                 </div>
                 <h1>{ "Labs" }</h1>
                 <p class="home-lead">{ "Each lab is a story told over a real run. Predict what happens, then reach in and change it: drop the message, crash the leader, cut the network. Everything is simulated here, in your browser." }</p>
@@ -165,8 +165,8 @@ fn more() -> Html {
         <section class="chapter" aria-label="A lab of your own">
             <h2>{ "A lab of your own" }</h2>
             <p class="home-lead">
-                { "A lab is one text file. " }<code>{ "lightcone lab new" }</code>{ " writes a commented one to begin with, " }
-                <code>{ "lightcone lab check FILE" }</code>{ " holds everything that it claims against its runs. Drop the file anywhere on this page to open it." }
+                { "A lab is one text file. " }<code>{ "lightcone lab new" }</code>{ " writes a commented lab to start from, and " }
+                <code>{ "lightcone lab check FILE" }</code>{ " checks its claims against its runs. Drop the file anywhere on this page to open it." }
             </p>
         </section>
     }

@@ -53,7 +53,7 @@ fn again(progress: &Progress) -> Html {
         <section class="way-again" aria-label="Review">
             <p class="way-word">{ "Review" }</p>
             <h2>{ if count == 1 { "One question again".to_owned() } else { format!("{count} questions again") } }</h2>
-            <p>{ "Some days ago your first answer was wrong. What do you say today?" }</p>
+            <p>{ "You got this wrong a few days ago. Try it again." }</p>
             <ul>
                 { for due.into_iter().take(MOST).map(|(lab, step)| html! {
                     <li key={format!("{} {step}", lab.id)}><a href={to(lab, step)}>{ format!("{}: {}", lab.title, lab.steps[step].title) }</a></li>

@@ -64,7 +64,7 @@ pub fn Curve(props: &Props) -> Html {
     let names = props.columns.iter().zip(xs.iter().map(|&at| x(at)));
     html! {
         <div ref={node} class="curve">
-            <svg width={width.to_string()} height={HEIGHT.to_string()} role="img" aria-label={format!("The same as curves: percent over {}", props.unit)}>
+            <svg width={width.to_string()} height={HEIGHT.to_string()} role="img" aria-label={format!("The table as curves: percent by {}", props.unit)}>
                 <g class="curve-axis">
                     { for [0.0, 25.0, 50.0, 75.0, 100.0].map(|share| html! {
                         <g key={share.to_string()}>

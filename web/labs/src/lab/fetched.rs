@@ -50,7 +50,7 @@ fn failed(told: &Summary, why: &Refused, again: &Callback<()>) -> Html {
             <div class="alert" role="alert">
                 <p><strong>{ format!("The lab “{}” could not be loaded", told.title) }</strong></p>
                 <p class="alert-text">{ place }{ " " }{ why }</p>
-                <p class="small">{ "What you have done so far is kept." }</p>
+                <p class="small">{ "Your progress is saved." }</p>
                 <div class="row">
                     <button type="button" class="button strong" onclick={again.reform(|_: MouseEvent| ())}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
                     <a class="button" href="#">{ "All labs" }</a>

@@ -159,7 +159,7 @@ fn asks(
 fn present(lecturing: &Lecturing) -> Html {
     let onclick = lecturing.obey.reform(|_: MouseEvent| Command::Present);
     html! {
-        <button type="button" class="button quiet present" title="Before an audience: the diagram, and this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
+        <button type="button" class="button quiet present" title="Lecture mode: show this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
     }
 }
 
@@ -167,8 +167,8 @@ fn present(lecturing: &Lecturing) -> Html {
 fn keys_line() -> Html {
     html! {
         <p class="small keys-line">
-            <kbd>{ "N" }</kbd>{ " next step, " }<kbd>{ "Shift+N" }</kbd>{ " the one before, " }<kbd>{ "v" }</kbd>{ " before an audience. All other keys are the sandbox's: " }
-            <kbd>{ "→" }</kbd>{ " steps the run, " }<kbd>{ "Space" }</kbd>{ " plays it, " }<kbd>{ "?" }</kbd>{ " shows them all." }
+            <kbd>{ "N" }</kbd>{ " next step, " }<kbd>{ "Shift+N" }</kbd>{ " previous step, " }<kbd>{ "v" }</kbd>{ " lecture mode. Other keys work as in the sandbox: " }
+            <kbd>{ "→" }</kbd>{ " steps the run, " }<kbd>{ "Space" }</kbd>{ " plays it, " }<kbd>{ "?" }</kbd>{ " lists all keys." }
         </p>
     }
 }
@@ -242,10 +242,10 @@ fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callba
         html! {
             <div class="note">
                 <p>{ match stage::cell_of(of, &made.scenario) {
-                    Some((row, column)) => format!("This is the run of a cell: {row}, {column}. Start again leads back to the step's own."),
+                    Some((row, column)) => format!("This run belongs to a table cell: {row}, {column}. “Start again” returns to the step's run."),
                     None if stage::is_what_if(&known.lab, step, &made.scenario) =>
-                        "This is the run that an answer speaks of. The step tells of another one; Start again leads back to it.".to_owned(),
-                    None => "You have changed this run. The text tells of the run as it was.".to_owned(),
+                        "This run belongs to an answer. “Start again” returns to the run that the step describes.".to_owned(),
+                    None => "You have changed this run. The text describes the original run.".to_owned(),
                 } }</p>
                 <button type="button" class="button" onclick={onagain.reform(|_: MouseEvent| ())}>{ icon(Sign::Reset) }<span>{ "Start again" }</span></button>
             </div>

@@ -72,7 +72,7 @@ pub fn Prediction(props: &Props) -> Html {
                 }) }
             </ol>
             <p class="unseen" role="status">{ spoken_answer(question, &chosen, &*right) }</p>
-            <p class="small">{ if props.done.knows(step, today) { "The run goes on: play it, or step through it." } else if is_due { "Some days ago your first answer was wrong. What comes is hidden until you choose, or step on." } else { "What comes is hidden until you choose, or step on." } }</p>
+            <p class="small">{ if props.done.knows(step, today) { "The run goes on: play it, or step through it." } else if is_due { "You got this wrong a few days ago. The rest of the run is hidden until you answer or step forward." } else { "The rest of the run is hidden until you answer or step forward." } }</p>
             { (*reviewed && !is_due).then(|| html! { <a class="button review-on" href="#">{ left(props.left) }</a> }) }
         </section>
     }

@@ -71,7 +71,7 @@ impl<'a> Telling<'a> {
                 Some(question) => {
                     let spot = Spot::Search(question.to_owned());
                     let onclick = self.onspot.reform(move |_: MouseEvent| spot.clone());
-                    html! { <button type="button" class="spot" title="Search here: in the panel Explore" {onclick}><code>{ text }</code></button> }
+                    html! { <button type="button" class="spot" title="Run this search in the Explore panel" {onclick}><code>{ text }</code></button> }
                 }
                 None => html! { <code>{ text }</code> },
             },

@@ -16,7 +16,7 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     let going = |place: Place| Callback::from(move |_: MouseEvent| place.go());
     html! {
         <nav class="steps" aria-label="Steps">
-            <button type="button" class="button" title="The step before (Shift+N)" disabled={step == 0} onclick={going(to(step.saturating_sub(1)))}>{ "Back" }</button>
+            <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0} onclick={going(to(step.saturating_sub(1)))}>{ "Back" }</button>
             <ol class="dots">
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;

@@ -95,7 +95,7 @@ fn cell(
     onrun: &Callback<Scenario>,
 ) -> Html {
     let (text, title) = match answer {
-        None => ("…".to_owned(), "It is being computed".to_owned()),
+        None => ("…".to_owned(), "Computing this run".to_owned()),
         Some(Ok(text)) => (text.clone(), format!("{name}: see the run")),
         Some(Err(why)) => ("?".to_owned(), why.clone()),
     };

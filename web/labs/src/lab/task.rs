@@ -96,13 +96,11 @@ fn sign(verdict: &Verdict) -> Html {
 
 fn words(props: &Props) -> &'static str {
     match (&props.verdict, props.shown) {
-        (Verdict::Waiting, _) => "The sandbox is on its way.",
-        (Verdict::Elsewhere, _) => {
-            "This is another run than the one that is asked about. Start again to come back to it."
-        }
-        (Verdict::TooLong, _) => "This run has become too long to be judged. Start again.",
+        (Verdict::Waiting, _) => "The sandbox is starting.",
+        (Verdict::Elsewhere, _) => "The task is about a different run. Start again to return to it.",
+        (Verdict::TooLong, _) => "This run is too long to check. Start again.",
         (Verdict::NotYet(missing), _) if !missing.is_empty() => "Not yet. Still missing:",
-        (Verdict::NotYet(_), _) if props.solved => "Not in this run. You have done it before.",
+        (Verdict::NotYet(_), _) if props.solved => "Not in this run. You solved it earlier.",
         (Verdict::NotYet(_), _) => "Not yet. Change the run in the diagram.",
         (Verdict::Done, true) => "Done, with the solution shown. Start again to find a way of your own.",
         (Verdict::Done, false) => "Done!",

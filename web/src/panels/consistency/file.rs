@@ -84,7 +84,7 @@ async fn opened(file: &web_sys::File) -> Result<(History, Vec<Fault>), String> {
     let Source { file, faults, .. } = read::open(&bytes, None).map_err(|bad| bad.to_string())?;
     let history = file.history;
     if history.operations.is_empty() {
-        return Err("there is no operation of a client in it".to_owned());
+        return Err("it has no client operations".to_owned());
     }
     Ok((history, faults))
 }

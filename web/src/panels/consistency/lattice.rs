@@ -97,12 +97,12 @@ pub fn Lattice(props: &LatticeProps) -> Html {
         pointed.or(props.picked).and_then(|model| known.iter().find(|known| known.node.model == model));
     let lines = MAP.iter().flat_map(|node| node.implies.iter().map(|&weaker| line(node.model, weaker)));
     html! {
-        <figure class="saw-map" aria-label="Consistency models: each implies those below it that a line leads to">
+        <figure class="saw-map" aria-label="Consistency models: each implies the models linked below it">
             <div class="lattice">
                 <svg viewBox={format!("0 0 8 {ROWS}")} preserveAspectRatio="none" aria-hidden="true">{ for lines }</svg>
                 { for known.iter().map(node) }
             </div>
-            <figcaption class="small">{ about.map_or_else(|| html! { <p>{ "Whatever holds above holds below. Point at a model to read what it forbids." }</p> }, description) }</figcaption>
+            <figcaption class="small">{ about.map_or_else(|| html! { <p>{ "A model implies those linked below it. Point at a model to read what it forbids." }</p> }, description) }</figcaption>
         </figure>
     }
 }
@@ -127,9 +127,9 @@ fn line(from: Model, to: Model) -> Html {
 fn description(known: &Coloured) -> Html {
     let node = known.node;
     let during = match node.availability {
-        Availability::Total => "Can be had during a partition.",
-        Availability::Sticky => "Can be had during a partition by clients that stay with their server.",
-        Availability::Unavailable => "Cannot be had during a partition.",
+        Availability::Total => "Achievable during a partition.",
+        Availability::Sticky => "Achievable during a partition if clients stay with their server.",
+        Availability::Unavailable => "Not achievable during a partition.",
     };
     let by = known.because.filter(|&by| by != node.model);
     let by = by.map(|by| format!(" That follows from {by}.")).unwrap_or_default();

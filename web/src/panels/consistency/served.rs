@@ -64,7 +64,7 @@ pub fn Served(props: &PanelProps) -> Html {
                         </>
                     },
                     Some(_) => html! { <p class="small">{ "In this window no server was asked for anything." }</p> },
-                    None => html! { <p class="small">{ "It is measured when the run stands still." }</p> },
+                    None => html! { <p class="small">{ "Pause the run to measure it." }</p> },
                 } }
             </div>
         </details>
@@ -106,7 +106,7 @@ fn words(level: Level) -> &'static str {
         Level::Majority => {
             "Majority availability: every client that reached more than half of the servers was answered."
         }
-        Level::Unavailable => "Not available: some were not answered, though they reached a majority.",
+        Level::Unavailable => "Not available: some clients got no answer, though they reached a majority.",
     }
 }
 

@@ -61,7 +61,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
     };
     let choices: Vec<(AttrValue, AttrValue)> = data
         .is_none()
-        .then(|| ("".into(), "choose what they are".into()))
+        .then(|| ("".into(), "choose a data type".into()))
         .into_iter()
         .chain(Data::all().map(|data| (data.name().into(), data.name().into())))
         .collect();
@@ -71,7 +71,7 @@ pub fn Judged(props: &JudgedProps) -> Html {
         <>
             <PickList key="data" label="data" {choices} value={data.map_or("", Data::name)} onpick={ondata} name="saw data" />
             <p key="refused" class="wrong small" role="alert" hidden={heard.refused.is_none()}>
-                { heard.refused.as_ref().map(|why| format!("This cannot be judged as {}: {why}.", data.map_or("", Data::name))).unwrap_or_default() }
+                { heard.refused.as_ref().map(|why| format!("This cannot be checked as {}: {why}.", data.map_or("", Data::name))).unwrap_or_default() }
             </p>
             <p key="more" class="small" role="status">{ if heard.is_under_way { "Judging…" } else { "" } }</p>
             <div key="map" hidden={!on_map}><Lattice verdicts={verdicts.clone()} picked={*model} onpick={onpick.clone()} /></div>

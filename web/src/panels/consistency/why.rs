@@ -20,8 +20,8 @@ pub fn why(chosen: &Chosen, onmore: Callback<MouseEvent>) -> Html {
         Verdict::Holds(points) => holds(chosen, points),
         Verdict::Unknown(why) => html! {
             <>
-                <p>{ format!("Nobody knows yet: {why}.") }</p>
-                { Button::new(Sign::Eye, "Search longer", onmore).worded().hint("the page may stand still for some seconds").html() }
+                <p>{ format!("No verdict yet: {why}.") }</p>
+                { Button::new(Sign::Eye, "Search longer", onmore).worded().hint("the page may freeze for a few seconds").html() }
             </>
         },
     };
@@ -56,12 +56,12 @@ fn violated(chosen: &Chosen, evidence: &Evidence) -> Html {
 
 fn holds(chosen: &Chosen, points: &[Point]) -> Html {
     if points.is_empty() {
-        return html! { <p>{ "Nothing that clients were told contradicts it." }</p> };
+        return html! { <p>{ "No answer to a client contradicts it." }</p> };
     }
     let words = if tells_of_time(chosen.model) {
-        "Each operation can have taken effect at its diamond: in that order, everything that clients were told is right."
+        "Each operation could have taken effect at its diamond. In that order, every answer to a client is correct."
     } else {
-        "There is an order that explains everything that clients were told. Its numbers stand at the diamonds; when each took effect it does not say."
+        "There is an order that explains every answer to a client. The numbers at the diamonds show this order, but not when each operation took effect."
     };
     let rest = points.len().saturating_sub(LONG);
     html! {

@@ -28,7 +28,7 @@ pub fn progress(under: &Under) -> Html {
             { fact("states", grouped(report.distinct)) }
             { fact("depth", report.depth.to_string()) }
             { fact("still to explore", grouped(report.frontier)) }
-            { fact("states a second", grouped(speed)) }
+            { fact("states per second", grouped(speed)) }
             { fact("memory", format!("{:.1} MB", report.bytes as f64 / 1e6)) }
         </dl>
     }
@@ -82,7 +82,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
             ("open", "Nothing happens here, so nothing can break.".to_owned())
         }
         (None, Over::Ended) => ("never", "Never.".to_owned()),
-        (None, Over::Full) => ("open", "Not finished: the memory limit is reached.".to_owned()),
+        (None, Over::Full) => ("open", "Not finished: out of memory.".to_owned()),
         (None, Over::Stopped) => ("open", "Not finished: you stopped it.".to_owned()),
     };
     html! {
@@ -163,7 +163,7 @@ fn without(told: &Outcome) -> String {
 fn growth(told: &Outcome) -> Html {
     html! {
         <div class="explore-growing" hidden={told.growing.is_empty()}>
-            <p>{ "The search finds no end, because this keeps growing:" }</p>
+            <p>{ "The search does not end, because this keeps growing:" }</p>
             <ul>{ for told.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
         </div>
     }
@@ -179,7 +179,7 @@ fn sometimes(told: &Outcome) -> Html {
 fn found(story: &Story, told: &Outcome, actions: &Actions) -> Html {
     let at = told.at;
     let steps = match story.steps.len() {
-        0 => "It is so from the beginning.".to_owned(),
+        0 => "This is already true at the start.".to_owned(),
         1 => "One step leads there:".to_owned(),
         count if told.may_be_long => format!("{count} steps lead there, perhaps more than are needed:"),
         count => format!("No fewer than {count} steps lead there:"),
@@ -191,7 +191,7 @@ fn found(story: &Story, told: &Outcome, actions: &Actions) -> Html {
                 actions.apply(scenario.clone());
                 actions.go(Key::end_of(at.unwrap_or(Ns::ZERO)));
             });
-            let hint = "In place of the run on the page; Undo brings that back";
+            let hint = "Replaces the run on the page. Undo brings it back";
             html! { <div class="row">{ Button::new(Sign::Go, "Show this run", show).worded().hint(hint).html() }</div> }
         }
         Err(why) => html! { <p class="small">{ format!("It cannot be shown as a run: {why}.") }</p> },

@@ -57,16 +57,16 @@ const CALLS: usize = 2;
 /// The numbers: name, what it means, the most that it may be.
 const NUMBERS: [(&str, &str, u64); 12] = [
     ("servers that show it", "at once", 16),
-    ("time-outs", "timers that fire, in all; empty: any number", 15),
-    ("calls of each client", "beyond those in the script, from the workload", 60),
+    ("time-outs", "total timers that may fire; empty: no limit", 15),
+    ("calls of each client", "taken from the workload, in addition to the script", 60),
     ("lost messages", "in all", 15),
     ("doubled messages", "in all", 15),
     ("crashes", "the disk stays", 15),
     ("crashes with amnesia", "the disk is lost", 15),
     ("crashes inside a step", "between two of its effects", 15),
-    ("partitions", "of the servers in two", 15),
-    ("lies", "of servers: a number is one more or one less", 15),
-    ("memory, MB", "where the search ends, finished or not", 3_000),
+    ("partitions", "each splits the servers in two", 15),
+    ("lies", "a server sends a number that is off by one", 15),
+    ("memory, MB", "the search stops at this limit", 3_000),
     ("steps at most", "empty: any number", 1_000_000),
 ];
 
@@ -125,7 +125,7 @@ impl Form {
         let watched = match self.what.as_str() {
             ALL => Watched::All,
             SHOWN if self.value.trim().is_empty() => {
-                return Err(format!("what {} shows is still to be written", self.field));
+                return Err(format!("enter a value for {}", self.field));
             }
             SHOWN => Watched::Shown(Shown {
                 field: self.field.clone(),
@@ -264,8 +264,8 @@ pub fn fields(
                 <summary>{ "What may go wrong, and limits" }</summary>
                 { for (2..NUMBERS.len()).map(number) }
                 <PickList label="network" choices={networks} value={form.network.name()} onpick={put(|form, text| form.network = text.parse().unwrap_or_default())} name="explore network" />
-                { tick(form, "take nodes that can change places for one (symmetry)", "symmetry", form.symmetry, |form, is_on| form.symmetry = is_on) }
-                { tick(form, "try what commutes in one order only (partial-order reduction)", "por", form.por, |form, is_on| form.por = is_on) }
+                { tick(form, "merge states that differ only in node names (symmetry)", "symmetry", form.symmetry, |form, is_on| form.symmetry = is_on) }
+                { tick(form, "try independent steps in one order only (partial-order reduction)", "por", form.por, |form, is_on| form.por = is_on) }
             </details>
         </>
     }
@@ -293,7 +293,7 @@ const fn network_words(network: Network) -> &'static str {
         Network::Multiset => "any order, each once",
         Network::Set => "any order, any number of times",
         Network::Fifo => "in order on each link",
-        Network::InboxSet => "any order, like ones as one",
+        Network::InboxSet => "any order, duplicates merged",
         Network::Shared => "seen at once",
     }
 }
@@ -319,7 +319,7 @@ fn shown(
     html! {
         <>
             <PickList label="field" {choices} value={form.field.clone()} onpick={put(|form, text| form.field = text)} name="explore field" />
-            <label class="value-row" title="as it stands in a server's panel">
+            <label class="value-row" title="as shown in a server's panel">
                 <span>{ "shows" }</span>
                 <input type="text" name="explore value" value={form.value.clone()} list="explore-values" oninput={Callback::from(move |event: InputEvent| onvalue.emit(dom::written(&event)))} />
             </label>

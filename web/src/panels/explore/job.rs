@@ -196,7 +196,7 @@ fn growth(part: &Growing) -> String {
     match part {
         Growing::Messages { before, now, most } => {
             format!(
-                "messages under way: {before:.1} in a state halfway, {now:.1} at the end, most often {most}"
+                "messages under way: {before:.1} per state at half the depth, {now:.1} at the end, most often {most}"
             )
         }
         Growing::Field { name, nodes, values, .. } => {

@@ -55,7 +55,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let offer =
         |asked: Form, words: AttrValue| Offer { words, onclick: begin.reform(move |_| asked.clone()) };
     let offers = Offers {
-        smaller: form.smaller().map(|(asked, less)| offer(asked, format!("Ask the same with {less}").into())),
+        smaller: form.smaller().map(|(asked, less)| offer(asked, format!("Search again with {less}").into())),
         busier: offer(form.busier(), "Let each client call once".into()),
     };
     let stop = {
@@ -66,7 +66,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let button = if runs {
         Button::new(Sign::Cross, "Stop", stop).worded()
     } else {
-        Button::new(Sign::Eye, "Go through every schedule", start).worded()
+        Button::new(Sign::Eye, "Search every schedule", start).worded()
     };
     html! {
         <div class="explore">
@@ -75,7 +75,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
             <div class="explore-told" role="status" aria-live="polite">
                 { match &*heard {
                     Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("This cannot be asked: {why}.") }</p> },
+                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("Cannot run this search: {why}.") }</p> },
                     Heard::Under(report) => progress(report),
                     Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} {offers} /> },
                 } }

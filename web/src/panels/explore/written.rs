@@ -86,7 +86,7 @@ pub fn Written(props: &ExploreProps) -> Html {
             <div class="explore-told" role="status" aria-live="polite">
                 { match &*heard {
                     Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("This cannot be asked: {why}.") }</p> },
+                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("Cannot run this search: {why}.") }</p> },
                     Heard::Under(report) => progress(report),
                     Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} /> },
                 } }

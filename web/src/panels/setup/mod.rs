@@ -69,7 +69,7 @@ pub fn Setup(props: &SetupProps) -> Html {
             { network::places(&form) }
             { picture::links(scenario) }
             { network::mishaps(&form) }
-            <h3>{ "Faults by chance" }</h3>
+            <h3>{ "Random faults" }</h3>
             { network::faults(&form) }
         </div>
     }
@@ -104,7 +104,7 @@ fn run(form: &Form<'_>) -> Html {
                 new.workload.clients = small(text)?;
                 Ok(())
             }) }
-            { form.row("seed", "decides every chance", scenario.seed.to_string(), |new, text| {
+            { form.row("seed", "decides every random choice", scenario.seed.to_string(), |new, text| {
                 new.seed = whole(text)?;
                 Ok(())
             }) }

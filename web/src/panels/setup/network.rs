@@ -41,7 +41,7 @@ pub fn timing(form: &Form<'_>) -> Html {
                     new.network.timing = Timing::SemiSynchronous { unit, c, steps };
                     Ok(())
                 }) }
-                { form.row("least of it, %", "none takes less than this share of that", share(c * 1_000), move |new, text| {
+                { form.row("least delay, %", "the shortest delay, as a share of the longest", share(c * 1_000), move |new, text| {
                     new.network.timing = Timing::SemiSynchronous { unit, c: ppm(text)? / 1_000, steps };
                     Ok(())
                 }) }
@@ -122,15 +122,15 @@ fn span(
 
 /// What the distribution is made of. A least above the most moves the most.
 fn bounds(form: &Form<'_>) -> Html {
-    const FROM: (&str, &str) = ("latency from", "a message takes at least so long");
+    const FROM: (&str, &str) = ("latency from", "a message takes at least this long");
     match form.scenario.network.latency.clone() {
         Latency::Constant(present) => {
-            span(form, ("latency of all", "every message takes so long"), present, Latency::Constant)
+            span(form, ("latency of all", "every message takes this long"), present, Latency::Constant)
         }
         Latency::Uniform { min, max } => html! {
             <>
                 { span(form, FROM, min, move |min| Latency::Uniform { min, max: max.max(min) }) }
-                { span(form, ("latency to", "a message takes at most so long"), max, move |max| Latency::Uniform { min: min.min(max), max }) }
+                { span(form, ("latency to", "a message takes at most this long"), max, move |max| Latency::Uniform { min: min.min(max), max }) }
             </>
         },
         Latency::Exponential { min, mean } => html! {
@@ -148,7 +148,7 @@ fn bounds(form: &Form<'_>) -> Html {
         Latency::Pareto { min, shape } => html! {
             <>
                 { span(form, FROM, min, move |min| Latency::Pareto { min, shape }) }
-                { form.row("shape", "one message in 2 to the power of this takes more than twice the least: the smaller, the heavier the tail", (f64::from(shape) / 1e3).to_string(), move |new, text| {
+                { form.row("shape", "the smaller the shape, the heavier the tail: 1 message in 2^shape takes more than twice the minimum", (f64::from(shape) / 1e3).to_string(), move |new, text| {
                     let shape = decimal::read(text).ok_or_else(|| no_number(text, "a number such as 1.5"))?;
                     let shape = (shape * 1e3).round() as u32;
                     new.network.latency = Latency::Pareto { min, shape };
@@ -160,7 +160,7 @@ fn bounds(form: &Form<'_>) -> Html {
             let text: Vec<String> = measured.iter().map(|span| span.to_string().replace(' ', "")).collect();
             form.row(
                 "latencies measured",
-                "each of these is as likely: 10ms, 12ms, 90ms",
+                "all values are equally likely: 10ms, 12ms, 90ms",
                 text.join(", "),
                 |new, text| {
                     let spans =
@@ -188,7 +188,7 @@ pub fn places(form: &Form<'_>) -> Html {
             Ok(new)
         });
         let label = format!("{} to {}", places[before].name, places[place].name);
-        let hint = "one way, beside the usual latency";
+        let hint = "one way, added to the usual latency";
         let row = Row { name: "away", label: label.clone(), hint, text: present.to_string(), put };
         html! { <key={label}>{ row.html(form) }</> }
     };
@@ -223,9 +223,9 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     let any = |number: Option<String>| number.unwrap_or_else(|| "any".to_owned());
     let shares = html! {
         <>
-            { percent(form, ("lost, %", "how many of a hundred messages are lost"), network.loss_ppm, |new, ppm| new.network.loss_ppm = ppm) }
-            { percent(form, ("twice, %", "how many of a hundred messages arrive twice"), network.duplicate_ppm, |new, ppm| new.network.duplicate_ppm = ppm) }
-            { percent(form, ("altered, %", "how many of a hundred messages are altered on their way"), network.corrupt_ppm, |new, ppm| new.network.corrupt_ppm = ppm) }
+            { percent(form, ("lost, %", "the percentage of messages that are lost"), network.loss_ppm, |new, ppm| new.network.loss_ppm = ppm) }
+            { percent(form, ("twice, %", "the percentage of messages that arrive twice"), network.duplicate_ppm, |new, ppm| new.network.duplicate_ppm = ppm) }
+            { percent(form, ("altered, %", "the percentage of messages that are altered on their way"), network.corrupt_ppm, |new, ppm| new.network.corrupt_ppm = ppm) }
         </>
     };
     if network.timing != Timing::Asynchronous {
@@ -234,12 +234,12 @@ pub fn mishaps(form: &Form<'_>) -> Html {
     html! {
         <>
             { shares }
-            { percent(form, ("held back, %", "how many of a hundred messages are held back, so that others overtake them"), reorder.ppm, |new, ppm| {
+            { percent(form, ("held back, %", "the percentage of messages that are held back, so that others overtake them"), reorder.ppm, |new, ppm| {
                 let by = new.network.reorder.map_or(Ns::ms(50), |reorder| reorder.by);
                 new.network.reorder = (ppm > 0).then_some(Reorder { ppm, by });
             }) }
             if reorder.ppm > 0 {
-                { form.row("held back by", "for at most so long", reorder.by.to_string(), |new, text| {
+                { form.row("held back by", "for at most this long", reorder.by.to_string(), |new, text| {
                     let by = words::time(text)?;
                     new.network.reorder = new.network.reorder.map(|reorder| Reorder { by, ..reorder });
                     Ok(())
@@ -250,7 +250,7 @@ pub fn mishaps(form: &Form<'_>) -> Html {
                 Ok(())
             }) }
             if network.bandwidth.is_some() {
-                { form.row("waiting at most", "messages that find no room at the sender's end are lost; “any”: no bound", any(network.queue.map(|most| most.to_string())), |new, text| {
+                { form.row("waiting at most", "when the sender's queue is full, further messages are lost; “any”: no bound", any(network.queue.map(|most| most.to_string())), |new, text| {
                     new.network.queue = bound(text, u32::MAX)?;
                     Ok(())
                 }) }
@@ -269,13 +269,13 @@ pub fn faults(form: &Form<'_>) -> Html {
             What::Suspend,
             "machine suspended every",
             "suspended for up to",
-            "of one server: it stands still, and its clocks with it",
+            "at one server: it freezes, and so do its clocks",
         ),
         (
             What::Slow,
             "slow steps every",
             "steps are slow for up to",
-            "at one server: what comes to it waits meanwhile",
+            "at one server: incoming messages wait meanwhile",
         ),
         (What::Cut, "a cut every", "a cut lasts up to", "on one direction of one link between servers"),
         (What::Clock, "a clock set every", "a clock is set by up to", "at one server, ahead or behind"),
@@ -333,7 +333,7 @@ fn fault(
     let step = present.filter(|_| what == What::Slow).map(|fault| {
         form.row(
             "a slow step takes",
-            "each of its steps takes so long",
+            "each of its steps takes this long",
             fault.step.to_string(),
             move |new, text| {
                 let step = words::time(text)?;

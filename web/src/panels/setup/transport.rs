@@ -21,7 +21,7 @@ pub fn transport(form: &Form<'_>, entry: &ProtocolEntry) -> Vec<Html> {
     let Some(connected) = entry.connected else { return vec![] };
     let is_connected = scenario.params.get(TRANSPORT).is_some_and(|transport| transport == CONNECTIONS);
     let choices = [
-        (DATAGRAMS.into(), "datagrams: each by itself".into()),
+        (DATAGRAMS.into(), "datagrams: unordered".into()),
         (CONNECTIONS.into(), "connections: in order".into()),
     ];
     let (old, actions) = (scenario.clone(), actions.clone());

@@ -83,7 +83,7 @@ impl Work {
         let from = self.branches.current;
         Rc::make_mut(&mut self.branches.list).push(made);
         (self.branches.current, self.branches.beside) = (id, Some(from));
-        self.say(format!("Branch {id} begins here; what was so far is kept, and shown beside it."));
+        self.say(format!("Branch {id} begins here. The run so far is kept and shown beside it."));
     }
 
     /// Another scenario is shown beside this one. `names` are what this one is called, unless it has a name, and the other.
@@ -152,7 +152,7 @@ impl Work {
         let run = if self.now.at > to.scenario.until { run.until(self.now.at) } else { run };
         self.take(to.scenario, run, true);
         self.remember(to.history);
-        self.say(format!("Now at work: {}.", to.name));
+        self.say(format!("Switched to {}.", to.name));
     }
 
     pub(super) fn rename_branch(&mut self, id: u32, name: &str) {
@@ -188,7 +188,7 @@ impl Work {
             .filter(|branch| branch.parent == Some(id))
             .for_each(|branch| branch.parent = gone.parent);
         self.branches.beside = self.branches.beside.filter(|&beside| beside != id);
-        self.say(format!("{} is taken out.", gone.name));
+        self.say(format!("{} was removed.", gone.name));
     }
 
     /// Shows a branch beside the one at work, or no longer.

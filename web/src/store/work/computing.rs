@@ -112,14 +112,14 @@ impl Work {
             return Work { coming: None, playing: false, said, ..self.clone() };
         }
         if let Some(before) = self.before.as_ref().filter(|_| self.run.is_going_on()) {
-            let said = said("Cancelled: the run stands as it was before.");
+            let said = said("Cancelled: the run is back as it was.");
             return Work { playing: false, said, ..(**before).clone() };
         }
         if !self.run.is_going_on() {
             return self.clone();
         }
         let run = self.run.clone().drawn().stopped(true);
-        Work { run, playing: false, said: said("Stopped. What is computed so far stays."), ..self.clone() }
+        Work { run, playing: false, said: said("Stopped. The part computed so far is kept."), ..self.clone() }
     }
 
     /// A run that was stopped is computed further.

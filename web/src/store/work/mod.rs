@@ -395,7 +395,7 @@ impl Reducible for Work {
                     work.edit((*work.origin).clone());
                 }
                 work.restart();
-                work.say("As it was when it was opened.");
+                work.say("The run is back as you opened it.");
             }
             WorkAction::Restart => work.restart(),
             WorkAction::Trace => match work.changed() {
@@ -403,9 +403,9 @@ impl Reducible for Work {
                 Some(traced) => {
                     work.traced = !traced;
                     work.say(if traced {
-                        "The last edit is shown no longer."
+                        "The last edit is no longer highlighted."
                     } else {
-                        "What the last edit can have changed is marked on the lanes."
+                        "The lanes highlight what the last edit may have changed."
                     });
                 }
             },
@@ -420,7 +420,7 @@ impl Reducible for Work {
             WorkAction::Await(title) => work.awaited = Some(title),
             WorkAction::Miss(title, opening) => {
                 work.complain(format!(
-                    "{title} could not be loaded: a part of the page did not come. Nothing else has changed."
+                    "{title} could not be loaded: a download failed. Nothing else has changed."
                 ));
                 work.missed = Some(opening);
             }

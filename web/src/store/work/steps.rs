@@ -201,7 +201,7 @@ impl Work {
         if let Some(end) = self.last_moment().filter(|&end| at >= end) {
             at = end;
             self.playing = false;
-            self.say(self.standstill().unwrap_or("The run ends here. Play goes on."));
+            self.say(self.standstill().unwrap_or("The run ends here. Press Play to extend it."));
         }
         if !self.run.is_done() {
             let drawn_to = self.run.drawn_to();

@@ -92,12 +92,14 @@ impl Host {
         match self {
             Host::Html => "A frame, which needs nothing else.",
             Host::Element => {
-                "It comes when it is scrolled to, and is as high as it wants to be. The script is wanted once a page."
+                "The diagram loads when the reader scrolls to it, and sets its own height. Include the script once per page."
             }
             Host::Reveal => match shown {
-                Shown::Run(_) => "Five presses go five steps on, and back. The script is wanted once a deck.",
+                Shown::Run(_) => {
+                    "The slide shows five steps, one per key press. Include the script once per deck."
+                }
                 Shown::Lab(..) => {
-                    "A press leads to each of the steps that follow, and back. The script is wanted once a deck."
+                    "The slide shows the remaining steps, one per key press. Include the script once per deck."
                 }
             },
         }
@@ -174,7 +176,7 @@ pub fn Embed(props: &ShareProps) -> Html {
     let (page, title) = (dom::page(), title(&document));
     html! {
         if page.starts_with("file:") {
-            <p>{ "This page is a file on your machine, which no other page can show. Open a page of Lightcone on the web for that." }</p>
+            <p>{ "This page is a file on your machine, so other pages cannot embed it. To embed a run, open Lightcone on the web." }</p>
         } else if !link::is_too_long(&fragment) {
             <Code {page} shown={Shown::Run(fragment)} {title} />
         }

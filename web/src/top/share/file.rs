@@ -36,7 +36,7 @@ pub fn File(props: &ShareProps) -> Html {
                 <FileField label="Open file" {onfiles} />
             </div>
             <SavePage ..props.clone() />
-            <p class="small">{ "Files can also be dropped anywhere on the page. Logs and traces of real systems (ShiViz, OpenTelemetry, Perfetto, P, PGo; packed or not) open as runs; what their clients saw (JSON lines, Jepsen’s EDN, an etcd log) is shown and judged." }</p>
+            <p class="small">{ "You can also drop a file anywhere on the page. Logs and traces of real systems (ShiViz, OpenTelemetry, Perfetto, P, PGo; compressed or not) open as runs. Client histories (JSON lines, Jepsen’s EDN, an etcd log) are shown and checked." }</p>
         </>
     }
 }

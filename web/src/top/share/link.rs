@@ -48,10 +48,10 @@ pub fn Link(props: &ShareProps) -> Html {
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
                     <span role="status" class="told">{ *told }</span>
                 </div>
-                <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link leads there. To hand the run on, send that file, or one that you save under File." }</p>
+                <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
             </div>
             <p hidden={!too_long}>
-                { if is_kept { "This log is too long for a link: its file has to travel." } else { "With this many edits a link would be too long to travel safely. A file holds it all." } }
+                { if is_kept { "This log is too long for a link: send its file instead." } else { "This run has too many edits for a link. Send a file instead." } }
             </p>
         </>
     }
@@ -76,6 +76,6 @@ pub fn copy(text: String, field: NodeRef, told: UseStateSetter<&'static str>) {
             let _ = field.focus();
             field.select();
         }
-        told.set("Press Ctrl+C to copy what is marked.");
+        told.set("Press Ctrl+C to copy the selected text.");
     });
 }

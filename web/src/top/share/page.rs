@@ -33,7 +33,7 @@ pub fn SavePage(props: &ShareProps) -> Html {
     };
     html! {
         <>
-            <p>{ "Or take the whole page along: one HTML file that opens this run from a disk, without a network." }</p>
+            <p>{ "Or save the whole page as one HTML file. It opens this run without a network." }</p>
             <div class="row">
                 { Button::new(Sign::Save, "Save as HTML", onclick).worded().html() }
                 <span role="status" class="small">{ (*told).clone() }</span>
@@ -43,7 +43,7 @@ pub fn SavePage(props: &ShareProps) -> Html {
 }
 
 async fn save(name: &str, fragment: &str) -> Result<(), String> {
-    const MISSING: &str = "A part of the page did not come: this needs the network once.";
+    const MISSING: &str = "A download failed. Saving the page needs the network once.";
     let script = match own() {
         Some(script) => script,
         None => fetched().await.ok_or(MISSING)?,

@@ -61,7 +61,7 @@ const SHOWN: [(Shown, &str, &str); 4] = [
     (Shown::Film, "film", "A film of the run (GIF)"),
 ];
 const SIZES: [(Size, &str, &str); 4] = [
-    (Size::Natural, "natural", "As large as it is"),
+    (Size::Natural, "natural", "Natural size"),
     (Size::Slide, "slide", "A slide (16:9)"),
     (Size::Column, "column", "A column of a paper"),
     (Size::Page, "page", "A page"),
@@ -69,7 +69,7 @@ const SIZES: [(Size, &str, &str); 4] = [
 const THEMES: [(Theme, &str, &str); 3] = [
     (Theme::Light, "light", "Light"),
     (Theme::Dark, "dark", "Dark"),
-    (Theme::Auto, "auto", "As its reader has it"),
+    (Theme::Auto, "auto", "Reader's setting"),
 ];
 
 /// What was chosen.
@@ -174,9 +174,9 @@ pub fn Picture(props: &ShareProps) -> Html {
         <>
             { options(&choice, &told) }
             <img class="share-sight" src={sight} alt="The picture" />
-            <p class="small" hidden={!is_strip}>{ "All of the run is a long strip. Write from when to when, or choose what it is for." }</p>
-            <p class="small" hidden={laid.text_px() >= SMALL_PX}>{ "So much of the run fits there only with very small text. Take a shorter part of it." }</p>
-            <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Write from when to when, for {MOST_STEPS} at most.") } else { ".".to_owned() }) }</p>
+            <p class="small" hidden={!is_strip}>{ "The whole run makes a very long picture. Enter a start and an end time, or choose a size." }</p>
+            <p class="small" hidden={laid.text_px() >= SMALL_PX}>{ "At this size the text would be very small. Choose a shorter part of the run." }</p>
+            <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MOST_STEPS}.") } else { ".".to_owned() }) }</p>
             <div class="row" hidden={too_many}>{ buttons(choice.shown, svg, &saving) }</div>
             <p role="status" class="told">{ (*told).clone() }</p>
         </>
@@ -295,7 +295,7 @@ impl Saving {
         spawn_local(async move {
             let told = self.told.clone();
             if work(self).await.is_err() {
-                told.set("Your browser could not draw that: it may be too large. SVG will do.".to_owned());
+                told.set("Your browser could not draw that: it may be too large. Try SVG.".to_owned());
             }
         });
     }

@@ -48,7 +48,7 @@ pub fn Tools(props: &ShareProps) -> Html {
                 told.set(if copied(&text).await {
                     "Copied."
                 } else {
-                    "Your browser does not let a page copy: save it."
+                    "Your browser does not allow copying. Save it as a file instead."
                 });
             });
         })

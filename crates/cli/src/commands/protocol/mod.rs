@@ -61,8 +61,8 @@ pub(super) fn run(
     let Some(root) = root else {
         let place = checkout.as_ref().map_or("This folder".to_owned(), |folder| folder.display().to_string());
         return Failure::bad(format!(
-            "{place} is in no checkout of Lightcone. Clone the repository and run this inside it: a protocol is compiled into \
-             the program"
+            "{place} is not in a checkout of Lightcone. Clone the repository and run this inside it: a \
+             protocol is compiled into the program"
         ));
     };
     let Some(&(folder, number)) = FOLDERS.iter().find(|(folder, _)| folder == chapter) else {
@@ -99,12 +99,10 @@ pub(super) fn run(
     writeln!(
         streams.out,
         "{module} is your protocol: a small one that works, with comments. It is registered in {chapter}, \
-         {protocols} and {systems}.\n\n\
-         cargo run -- run {name}        runs it\n\
-         cargo run -- explore {name}    searches all schedules of a small system\n\
-         cargo xtask serve --draft{}    shows it in the page\n\n\
-         Before you commit it, record its runs, so that later changes of them are noticed:\n\
-         RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism",
+         {protocols} and {systems}.\n\ncargo run -- run {name}        runs it\ncargo run -- explore \
+         {name}    searches all schedules of a small system\ncargo xtask serve --draft{}    shows it in the \
+         page\n\nBefore you commit it, record its runs, so that tests notice if they \
+         change:\nRENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism",
         " ".repeat((name.len() + 3).saturating_sub(7)),
     )?;
     Ok(Code::Fine)
@@ -128,7 +126,7 @@ fn check_name(name: &str) -> Result<(), Failure> {
         ));
     }
     if KEYWORDS.split_whitespace().any(|word| word == name) {
-        return Failure::bad(format!("`{name}` cannot be a protocol's name: it is a word of Rust"));
+        return Failure::bad(format!("`{name}` cannot be a protocol's name: it is a Rust keyword"));
     }
     Ok(())
 }

@@ -17,7 +17,7 @@ impl Kind for Clock<'_> {
 
     fn check(&self, name: &str) -> Result<(), BadScenario> {
         if self.offset.is_none() && self.over.is_some() {
-            return bad(format!("{name}: `over` says how long an `offset` takes, and there is none"));
+            return bad(format!("{name}: `over` needs an `offset`: it says how long the offset takes"));
         }
         Ok(())
     }

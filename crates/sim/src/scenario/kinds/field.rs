@@ -164,7 +164,10 @@ impl Field for NodeId {
 
     fn check(&self, site: Site<'_>, limit: Option<Limit>) -> Result<(), BadScenario> {
         if limit == Some(Limit::Client) && !self.is_client() {
-            return bad(format!("{}: {self} is no client; operations are called by c1, c2, …", site.entry));
+            return bad(format!(
+                "{}: {self} is not a client; operations are called by c1, c2, …",
+                site.entry
+            ));
         }
         Ok(())
     }
@@ -247,7 +250,7 @@ impl Field for Vec<Vec<NodeId>> {
 
     fn check(&self, site: Site<'_>, _: Option<Limit>) -> Result<(), BadScenario> {
         if self.len() < 2 {
-            return bad(format!("{}: a partition has at least two groups", site.entry));
+            return bad(format!("{}: a partition needs at least two groups", site.entry));
         }
         let mut members = Set::new();
         match self.iter().flatten().find(|node| !members.insert(**node)) {

@@ -125,9 +125,9 @@ pub fn Bars(props: &BarsProps) -> Html {
             <div class="file-zoom row" role="group" aria-label="Size of the bars">
                 { zooming(Sign::Minus, "Smaller", (zoom / 1.5).max(whole)) }
                 { zooming(Sign::Plus, "Larger", (zoom * 1.5).min(4.0)) }
-                { zooming(Sign::Fit, "All in sight", whole) }
+                { zooming(Sign::Fit, "Fit all", whole) }
             </div>
-            <div ref={node} class="file-bars" tabindex="0" role="region" aria-label="Operations, a lane a client">
+            <div ref={node} class="file-bars" tabindex="0" role="region" aria-label="Operations, one lane per client">
                 <div class="stage lightcone across">
                     <svg class="heads" width={gutter.to_string()} height={across.to_string()} role="group" aria-label="Clients">
                         { for calls.heads(part.across).map(|(client, name, y)| html! {
