@@ -120,13 +120,12 @@ impl Protocol for Berkeley {
     type Ret = String;
     const NAME: &'static str = "berkeley";
     const TITLE: &'static str = "Berkeley algorithm";
-    const SUMMARY: &'static str =
-        "A master averages all clocks that are near to one another, and corrects each";
+    const SUMMARY: &'static str = "A master averages the clocks that roughly agree, and corrects every clock";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("period", "from one round to the next, in ns of local time"),
         ("wait", "how long the master waits for answers, in ns of local time"),
-        ("gamma", "clocks that are further apart than this do not count together, in ns"),
-        ("rho_ppm", "by how much a clock drifts at most, in parts per million; only the monitor looks at it"),
+        ("gamma", "clocks further apart than this are not averaged together, in ns"),
+        ("rho_ppm", "the largest clock drift, in parts per million; only the monitor looks at it"),
     ];
     const OPS: &'static [&'static str] = &["time"];
 

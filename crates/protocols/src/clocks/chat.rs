@@ -71,8 +71,8 @@ impl Protocol for Chat {
     const TITLE: &'static str = "Chat";
     const SUMMARY: &'static str = "Friends write to all others, and answer what they read";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("think_min", "how long a friend thinks about a question at least, in ns of local time"),
-        ("think_max", "how long at most"),
+        ("think_min", "the shortest time that a friend thinks about a question, in ns of local time"),
+        ("think_max", "the longest such time"),
     ];
     const OPS: &'static [&'static str] = &["lunch?", "it rains"];
 

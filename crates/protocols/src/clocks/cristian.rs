@@ -134,9 +134,9 @@ impl Protocol for Cristian {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("period", "from one synchronisation to the next, in ns of local time"),
         ("accept", "a round trip that takes longer is tried again, in ns; 0: any will do"),
-        ("tries", "how often it is tried again before the shortest must do"),
-        ("min", "the least that a message takes, as far as is known, in ns"),
-        ("rho_ppm", "by how much a clock drifts at most, in parts per million"),
+        ("tries", "how many retries are made before the shortest round trip is used"),
+        ("min", "the shortest known message delay, in ns"),
+        ("rho_ppm", "the largest clock drift, in parts per million"),
     ];
     const OPS: &'static [&'static str] = &["time"];
 

@@ -134,10 +134,10 @@ impl Protocol for LastWriteWins {
     const SUMMARY: &'static str =
         "Replicas keep the write with the latest timestamp, by clocks that disagree";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("gossip", "after how long a replica tells another all that it has, in ns of local time"),
+        ("gossip", "how often a replica sends all its data to another, in ns of local time"),
         (
             "never_before",
-            "whether a write is stamped later than what the replica has, whatever its clock shows",
+            "whether a write is stamped later than the replica's current value, whatever its clock shows",
         ),
     ];
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];

@@ -175,10 +175,10 @@ impl Protocol for Lease {
     const SUMMARY: &'static str = "A lock that ends by itself, and a holder who does not notice";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("lease", "for how long a lease is granted, in ns"),
-        ("clock", "by which clock a holder judges its lease: wall, monotonic"),
+        ("clock", "the clock that a holder uses for its lease: wall, monotonic"),
         ("fencing", "whether the storage refuses a token that is less than one it has seen"),
         ("writes", "how many writes a holder makes"),
-        ("prepare", "how long a write is prepared after the look at the clock, in ns"),
+        ("prepare", "time between checking the clock and writing, in ns"),
     ];
     const OPS: &'static [&'static str] = &["write"];
 

@@ -113,7 +113,7 @@ impl Protocol for Stopwatch {
     const TITLE: &'static str = "Stopwatch";
     const SUMMARY: &'static str = "A node measures how long others take to answer, by one clock or another";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("clock", "by which clock it measures: wall, monotonic")];
+        &[("clock", "the clock that it measures with: wall, monotonic")];
     const OPS: &'static [&'static str] = &["resolve example.org"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Stopwatch, String> {

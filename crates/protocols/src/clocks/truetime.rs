@@ -143,7 +143,7 @@ impl Protocol for TrueTime {
     const NAME: &'static str = "truetime";
     const TITLE: &'static str = "TrueTime";
     const SUMMARY: &'static str =
-        "Servers order transactions by clocks alone, and wait out what these may be wrong by";
+        "Servers order transactions by clocks alone, and wait out the clocks' uncertainty";
     const PARAMS: &'static [(&'static str, &'static str)] =
         &[("commit_wait", "whether servers wait out the uncertainty before they answer")];
     const OPS: &'static [&'static str] = &["commit T1", "commit T2"];

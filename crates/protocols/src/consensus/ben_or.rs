@@ -209,10 +209,13 @@ impl Protocol for BenOr {
     const TITLE: &'static str = "Ben-Or's consensus";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
-        "Rounds of reports and proposals until a value has enough; a coin where there is none";
+        "Processes report and propose in rounds until one value wins. Without a proposal, they flip a coin";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("inputs", "what each process begins with, a digit each: 001"),
-        ("coin", "where nobody proposes: flip, or other (take what the last other one reported)"),
+        ("inputs", "the initial values, one digit per process: 001"),
+        (
+            "coin",
+            "if nobody proposes: flip (a coin), or other (take the value that the last other process reported)",
+        ),
         ("rounds", "after how many rounds a process gives up; 0: never"),
     ];
 

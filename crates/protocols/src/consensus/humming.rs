@@ -194,7 +194,7 @@ impl Protocol for Humming {
     const NAME: &'static str = "humming";
     const TITLE: &'static str = "Humming Consensus";
     const CHAPTER: &'static str = "Consensus";
-    const SUMMARY: &'static str = "Servers agree who belongs to a chain: without a leader and without a vote, they write the same until all have it";
+    const SUMMARY: &'static str = "Servers agree on a chain's members without a leader or a vote. They rewrite the list until all copies match";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         (
             "mode",
@@ -387,7 +387,7 @@ impl Modelled for Humming {
         ("nodes", "servers", 2),
         ("mode", "how many servers a chain must have: 0 one is enough, 1 more than half of all", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 3),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// Each of two servers looks twice before it hears from the other, and makes a chain of its own.

@@ -131,7 +131,7 @@ impl Protocol for Abd {
     const SUMMARY: &'static str =
         "Every read and write asks a majority, twice: linearizable without a leader";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("write_back", "whether a read makes sure that a majority has what it tells")];
+        &[("write_back", "whether a read makes sure that a majority has the value that it returns")];
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {

@@ -194,12 +194,12 @@ impl Protocol for Search {
     const NAME: &'static str = "search";
     const TITLE: &'static str = "Search over shards";
     const CHAPTER: &'static str = "Availability and consistency";
-    const SUMMARY: &'static str = "A search with a deadline: answer with what has come, or not at all";
+    const SUMMARY: &'static str = "A search with a deadline: answer with partial results, or not at all";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("deadline", "how long the shards have to answer, in ns of local time"),
         (
             "harvest",
-            "partial: when a shard is late, the answer is what has come; full: then there is no answer",
+            "partial: when a shard is late, answer with the results so far; full: then there is no answer",
         ),
     ];
     const OPS: &'static [&'static str] = &["search consensus", "search paxos", "search the"];

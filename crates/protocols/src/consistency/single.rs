@@ -83,7 +83,7 @@ impl Protocol for Single {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "One server keeps the registers, and all others have to ask it";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("forward", "whether the other servers pass on what they are asked; else they refuse it")];
+        &[("forward", "whether the other servers forward requests; otherwise they refuse them")];
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Single, String> {

@@ -146,8 +146,10 @@ impl Protocol for Counter {
     const NAME: &'static str = "counter";
     const TITLE: &'static str = "Counter";
     const SUMMARY: &'static str = "A server adds what clients ask it to add, one message at a time";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("remembers", "whether A looks whether it has handled a call, or adds again for a copy")];
+    const PARAMS: &'static [(&'static str, &'static str)] = &[(
+        "remembers",
+        "whether A ignores a call that it has already handled; otherwise a copy is added again",
+    )];
     const OPS: &'static [&'static str] = &["add 3", "get"];
 
     fn new(params: Params, _: Nodes) -> Result<Counter, String> {

@@ -85,7 +85,8 @@ impl Protocol for FloodMin {
     type Ret = &'static str;
     const NAME: &'static str = "floodmin";
     const TITLE: &'static str = "FloodMin";
-    const SUMMARY: &'static str = "Agreement in rounds, with crashes: all tell all the least value they know";
+    const SUMMARY: &'static str =
+        "Agreement in rounds despite crashes: each node sends all others the smallest value it knows";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("rounds", "after how many rounds they decide: f + 1 to withstand f crashes"),
         ("round", "how long a round is, in ns of local time"),

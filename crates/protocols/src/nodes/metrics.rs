@@ -127,8 +127,7 @@ impl Protocol for Counting {
     type Ret = String;
     const NAME: &'static str = "metrics";
     const TITLE: &'static str = "A metric over UDP";
-    const SUMMARY: &'static str =
-        "Increments by way of a switch with a bounded queue: what is counted is not what was";
+    const SUMMARY: &'static str = "Increments pass a switch with a bounded queue, so the count can be wrong";
     const OPS: &'static [&'static str] = &["count 20 in 400ms", "count 20 in 100ms"];
 
     fn new(_: Self::Params, nodes: Nodes) -> Result<Counting, String> {

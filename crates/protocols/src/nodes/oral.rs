@@ -170,9 +170,9 @@ impl Protocol for Oral {
     const SUMMARY: &'static str =
         "Loyal generals agree on an order though some are traitors, if there are enough of them";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("m", "how many traitors it is to bear: 0, 1 or 2"),
+        ("m", "how many traitors to tolerate: 0, 1 or 2"),
         ("order", "what the commander orders: attack or retreat"),
-        ("step", "how long telling and hearing takes at most, in ns of local time"),
+        ("step", "the longest time to send and receive a message, in ns of local time"),
     ];
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {

@@ -171,12 +171,15 @@ impl Protocol for TwoGenerals {
     const NAME: &'static str = "generals";
     const TITLE: &'static str = "Two generals";
     const SUMMARY: &'static str =
-        "Two must act together or not at all, over a link that may lose any message";
+        "Two generals must act together or not at all, over a link that may lose any message";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("messengers", "how many messengers go to and fro in all"),
+        ("messengers", "total number of messengers, in both directions"),
         ("dawn", "when each general decides, in ns of local time"),
         ("plan", "whether A means to attack; if not, it sends nobody"),
-        ("rule_a", "when A attacks: all, if all came; never; or after how many messengers, as 1, 2"),
+        (
+            "rule_a",
+            "when A attacks: all (if every expected messenger arrived), never, or the numbers of messengers after which it attacks, such as 1, 2",
+        ),
         ("rule_b", "when B attacks"),
     ];
 

@@ -87,7 +87,7 @@ impl Protocol for ChangRoberts {
     const TITLE: &'static str = "Election on a ring (Chang and Roberts)";
     const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
-        "Identities go round a ring, the larger ones are stopped, and the least comes home: its node leads";
+        "Ids travel around a ring, and larger ones are dropped. The node whose id returns becomes the leader";
 
     fn new(_: NoParams, nodes: Nodes) -> Result<ChangRoberts, String> {
         if nodes.servers == 0 { Err("there must be a node".to_owned()) } else { Ok(ChangRoberts) }

@@ -147,9 +147,9 @@ impl Protocol for LamportMutex {
     const NAME: &'static str = "lamport_mutex";
     const TITLE: &'static str = "Mutual exclusion (LamportMutex)";
     const CHAPTER: &'static str = super::CHAPTER;
-    const SUMMARY: &'static str = "One at a time is in the critical section, by the order of logical clocks; links must keep the order of messages";
+    const SUMMARY: &'static str = "Processes enter the critical section one at a time, in logical clock order. Links must keep messages in order";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("max_clock", "beyond this no clock goes in an exploration; a run knows no bound")];
+        &[("max_clock", "the largest clock value in a search; a run has no limit")];
 
     fn new(params: Params, nodes: Nodes) -> Result<LamportMutex, String> {
         match nodes.servers {

@@ -298,7 +298,7 @@ impl Protocol for PaxosCommit {
     const NAME: &'static str = "paxos_commit";
     const TITLE: &'static str = "Paxos Commit (PaxosCommit)";
     const CHAPTER: &'static str = super::CHAPTER;
-    const SUMMARY: &'static str = "Acceptors decide of each resource manager whether it is prepared, so that no single machine can block a commit";
+    const SUMMARY: &'static str = "Acceptors agree on whether each resource manager is prepared, so no single machine can block a commit";
     const PARAMS: &'static [(&'static str, &'static str)] =
         &[("rms", "how many resource managers there are"), ("ballots", "how many ballots each instance has")];
 

@@ -107,8 +107,8 @@ impl Protocol for TCommit {
     const NAME: &'static str = "tcommit";
     const TITLE: &'static str = "Transaction commit (TCommit)";
     const CHAPTER: &'static str = super::CHAPTER;
-    const SUMMARY: &'static str = "What any commit must bring about. Its rules look at all states at once; in a run \
-                                   news of them travels, and the rules are too weak";
+    const SUMMARY: &'static str = "The specification of atomic commit. Its rules see all states at once, \
+                                   so they are too weak when messages take time";
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TCommit, String> {
         if nodes.servers == 0 { Err("there must be a resource manager".to_owned()) } else { Ok(TCommit) }

@@ -53,7 +53,7 @@ impl Protocol for Broadcast {
     const TITLE: &'static str = "Broadcast";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
-        "One server tells all others, and a crash in the middle leaves some without the news";
+        "One server sends to all others. If it crashes midway, some never get the message";
     const PARAMS: &'static [(&'static str, &'static str)] =
         &[("relay", "whether each server tells all others what it hears for the first time")];
     const OPS: &'static [&'static str] = &["hello"];

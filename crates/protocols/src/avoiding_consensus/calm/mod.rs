@@ -139,7 +139,7 @@ impl Protocol for Calm {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("program", "reachable, deadlock (both monotone), garbage or balance"),
         ("coordinate", "whether garbage waits for all seals, and one server decides on all withdrawals"),
-        ("resend", "after how long a node repeats what was not answered, in ns of local time"),
+        ("resend", "how long a node waits before it repeats an unanswered message, in ns of local time"),
     ];
     const OPS: &'static [&'static str] = &["link root a", "link a b", "add 100", "take 80", "seal", "read"];
 

@@ -236,7 +236,7 @@ impl Protocol for Crdt {
     const TITLE: &'static str = "Replicated data types (CRDTs)";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
-        "Every replica takes updates at once, and replicas that have heard the same agree";
+        "Every replica accepts updates at once, and replicas that have seen the same updates agree";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         (
             "type",
@@ -245,7 +245,7 @@ impl Protocol for Crdt {
         ("form", "what replicas tell one another: states, deltas or operations"),
         ("compare_every", "how often a replica says what it has seen, in ns"),
         ("variant", "the rule that is left out: correct (none), any-order, count-twice"),
-        ("clock", "which clock says which write is the last one: logical, wall or hybrid"),
+        ("clock", "the clock that decides which write is last: logical, wall or hybrid"),
         ("forget_after", "how long a last-writer-wins-map keeps a tombstone, in ns; 0: for ever"),
     ];
     const OPS: &'static [&'static str] = &["add milk", "remove milk", "read"];

@@ -178,15 +178,14 @@ impl Protocol for Epidemic {
     const NAME: &'static str = "epidemic";
     const TITLE: &'static str = "Epidemic updates";
     const CHAPTER: &'static str = "Avoiding consensus";
-    const SUMMARY: &'static str =
-        "Sites tell random others what is new, and lose interest in what all seem to know";
+    const SUMMARY: &'static str = "Sites pass news to random others, and stop when most seem to know it";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("direction", "push: a site tells its rumours; pull: sites ask for them"),
-        ("feedback", "whether a site loses interest only in what others had heard already"),
+        ("feedback", "whether a site loses interest in a rumour only when its partner already knew it"),
         ("loses_interest", "counter: after k such contacts; coin: with a chance of 1 in k after each"),
         ("k", "see loses_interest"),
         ("cycle", "how often a site talks to another one, in ns"),
-        ("anti_entropy", "in every so many cycles sites compare all they have; 0: never"),
+        ("anti_entropy", "cycles between full comparisons of the sites' data; 0: never"),
         ("variant", "the rule that is left out: correct (none), no-certificates"),
     ];
     const OPS: &'static [&'static str] = &["write x 1", "delete x"];

@@ -247,14 +247,14 @@ impl Protocol for Plumtree {
     const NAME: &'static str = "plumtree";
     const TITLE: &'static str = "Plumtree";
     const CHAPTER: &'static str = "Avoiding consensus";
-    const SUMMARY: &'static str = "Messages follow a tree, and reach everybody once; the other links only announce them, and mend the tree";
+    const SUMMARY: &'static str = "Messages follow a tree and reach each server once. The other links only announce them and repair the tree";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("links", "how many neighbours each server has"),
         ("wait", "how long a server waits for a message that was announced, in ns"),
-        ("wait_again", "after how long without an answer it asks the next one, in ns"),
+        ("wait_again", "how long it waits for an answer before it asks the next neighbour, in ns"),
         (
             "threshold",
-            "by how many links a way must be shorter before a server changes to it; 0: it never does",
+            "how many links shorter a path must be before a server switches to it; 0: it never does",
         ),
         ("variant", "the rule that is left out: correct (none), no-prune, no-announcements, forget"),
     ];

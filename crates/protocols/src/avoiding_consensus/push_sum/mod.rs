@@ -142,13 +142,13 @@ impl Protocol for PushSum {
     const TITLE: &'static str = "Push-Sum";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
-        "Nodes give each other halves of what they have, until all know the average of their values";
+        "Each node keeps sending half of its sum to another, until all know the average";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("wanted", "average, or sum: then only A begins with a weight"),
         ("round", "how long a round takes, in ns"),
         (
             "running_sums",
-            "whether messages say how much was given in all, so that the next one makes up for a lost one",
+            "whether messages carry running totals, so that the next one makes up for a lost one",
         ),
     ];
     const OPS: &'static [&'static str] = &["add 50", "add -50"];

@@ -64,7 +64,7 @@ impl Modelled for Ramp {
         ("algorithm", "0 fast, 1 small", 0),
         ("variant", "the rule that is left out: 0 none, 1 one-round, 2 commit-at-once", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] = &[

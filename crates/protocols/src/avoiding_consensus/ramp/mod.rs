@@ -248,7 +248,7 @@ impl Protocol for Ramp {
             "algorithm",
             "fast (a version names the other items of its transaction) or small (only a time stamp)",
         ),
-        ("resend", "after how long a client asks again, in ns of local time"),
+        ("resend", "how long a client waits before it asks again, in ns of local time"),
         ("variant", "the rule that is left out: correct (none), one-round, commit-at-once"),
     ];
     const OPS: &'static [&'static str] = &["txn w x 1, w y 1", "txn r x, r y", "txn r x, w x 2"];

@@ -49,7 +49,7 @@ impl Modelled for Swim {
         ("variant", "the rule that is left out: 0 none, 1 same-incarnation, 2 same-life", 0),
         ("suspicion", "0: a member that does not answer is dead at once", 1),
         ("synchronous", "0: messages may also arrive too late", 1),
-        ("crashes", "crashes after which the disk is as it was", 1),
+        ("crashes", "crashes that keep the disk", 1),
         ("timeouts", "timers that may fire, in all", 4),
     ];
 

@@ -342,13 +342,13 @@ impl Protocol for Swim {
     const NAME: &'static str = "swim";
     const TITLE: &'static str = "SWIM membership";
     const CHAPTER: &'static str = "Avoiding consensus";
-    const SUMMARY: &'static str = "Members ping one another, and news of who has failed spreads along; the work of each does not grow with their number";
+    const SUMMARY: &'static str = "Members ping one another and pass on news of failures. Each member's load stays the same as the group grows";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("period", "T′: how often a member pings another, in ns"),
-        ("answer_within", "after how long without an answer it asks others to try, in ns"),
+        ("answer_within", "how long it waits for an answer before it asks others to try, in ns"),
         ("helpers", "k: how many others it asks"),
         ("suspicion", "how long a suspect has to refute, in ns; 0: it is dead at once"),
-        ("round_robin", "whether members are pinged in turn, and not drawn anew each time"),
+        ("round_robin", "whether members are pinged in turn, instead of at random"),
         ("variant", "the rule that is left out: correct (none), same-incarnation, same-life"),
     ];
 

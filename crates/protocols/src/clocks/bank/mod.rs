@@ -134,15 +134,15 @@ impl Protocol for Bank {
     const NAME: &'static str = "bank";
     const TITLE: &'static str = "Snapshots of a bank";
     const SUMMARY: &'static str =
-        "Accounts pay one another, and a snapshot counts the money, what is on its way included";
+        "Accounts pay one another, and a snapshot counts the money, including payments in transit";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("snapshot", "chandy-lamport, or naive: each writes down its balance when it is told to"),
         ("initial", "what every account has in the beginning"),
         (
             "pause",
-            "how long an account waits between payments, in ns of local time, to twice this; 0: no payments",
+            "how long an account waits between payments, in ns of local time: between this and twice this; 0: no payments",
         ),
-        ("resend", "after how long unacknowledged messages are repeated, in ns of local time; 0: never"),
+        ("resend", "time until an unacknowledged message is sent again, in ns of local time; 0: never"),
     ];
     const OPS: &'static [&'static str] = &["snapshot"];
 

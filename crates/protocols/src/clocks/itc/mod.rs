@@ -94,9 +94,9 @@ impl Protocol for Itc {
     const NAME: &'static str = "itc";
     const TITLE: &'static str = "Interval tree clocks";
     const SUMMARY: &'static str =
-        "Processes come and go, and their stamps tell who knows what, with no list of names";
+        "Processes come and go. Their stamps track causality without a list of names";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("remember", "whether a gift (of a fork or a retirement) that comes twice is taken once only")];
+        &[("remember", "whether a duplicate gift (from a fork or a retirement) is ignored")];
     const OPS: &'static [&'static str] =
         &["work", "tell", "fork", "retire", "tell A", "fork B", "fork C", "retire A"];
 

@@ -138,7 +138,7 @@ impl Protocol for Mutex {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("variant", "correct, or broken: no-acknowledgement, no-fifo"),
         ("hold", "how long a process stays inside, in ns of local time"),
-        ("resend", "after how long unacknowledged messages are repeated, in ns of local time; 0: never"),
+        ("resend", "time until an unacknowledged message is sent again, in ns of local time; 0: never"),
     ];
     const OPS: &'static [&'static str] = &["enter"];
 

@@ -106,12 +106,12 @@ impl Protocol for Versions {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         (
             "clock",
-            "dvv, client-vv, server-vv (a version vector a value), or vnode-vv (one for all values of a key)",
+            "dvv, client-vv, server-vv (one version vector per value), or vnode-vv (one for all values of a key)",
         ),
         ("prune", "how many entries a version vector keeps, the oldest being dropped; 0: all"),
         (
             "exchange",
-            "how often at least a server tells another one all that it has, in ns of local time; 0: never",
+            "longest time until a server sends all its data to another, in ns of local time; 0: never",
         ),
         ("patience", "how long a client waits for an answer, in ns of local time"),
     ];

@@ -262,7 +262,7 @@ impl Protocol for Bully {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("answer_within", "T: a node that has not answered by then is down, in ns"),
         ("check_every", "how often the coordinator checks the others, in ns"),
-        ("silence", "after how long without a word from the coordinator a node calls it, in ns"),
+        ("silence", "how long a node waits for a silent coordinator before it calls it, in ns"),
         ("variant", "the rule that is left out: correct (none), follow-anybody, no-halt"),
     ];
     const OPS: &'static [&'static str] = &["who"];

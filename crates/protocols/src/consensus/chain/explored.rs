@@ -77,7 +77,7 @@ impl Modelled for Chain {
         ("writes", "writes of the one client", 1),
         ("variant", "the rule that is left out: 0 none, 1 no-resend", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// The master takes the middle server to be down, and the tail lacks what that one had.

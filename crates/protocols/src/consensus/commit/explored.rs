@@ -73,14 +73,14 @@ impl Modelled for Commit {
     const SETTINGS: &'static [Setting] = &[
         ("nodes", "servers", 3),
         ("managers", "resource managers among them", 2),
-        ("faults", "acceptors that may fail: there are twice as many and one", 1),
+        ("faults", "acceptors that may fail: F failures need 2F + 1 acceptors", 1),
         (
             "variant",
             "the rule that is left out: 0 none, 1 ignore-accepted, 2 accept-old-ballot, 3 quorum-too-small",
             0,
         ),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =

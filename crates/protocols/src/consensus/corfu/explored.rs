@@ -44,7 +44,7 @@ impl Modelled for Corfu {
         ("clients", "clients that write once", 2),
         ("variant", "the rule that is left out: 0 none, 1 overwrite", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// A client finds a hole and fills it, and then the entry comes that was meant for it.

@@ -90,7 +90,7 @@ impl Modelled for Fast {
         ("uncoordinated", "1: acceptors recover from collisions by themselves", 0),
         ("variant", "the rule that is left out: 0 none, 1 quorum-too-small, 2 classic-rule, 3 vote-twice", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =

@@ -326,7 +326,7 @@ impl Protocol for Multi {
         ("grid", "servers in each row of a grid: a row makes a leader, a column chooses; 0: no grid"),
         (
             "lease",
-            "how long servers keep to a leader that they have heard, so that it answers reads by itself, in ns of local time; 0: they do not",
+            "how long servers stay loyal after hearing a leader, so that it can answer reads alone, in ns of local time; 0: they do not",
         ),
     ];
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];

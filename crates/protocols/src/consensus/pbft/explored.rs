@@ -38,11 +38,11 @@ impl Explored for Pbft {
 impl Modelled for Pbft {
     const SETTINGS: &'static [Setting] = &[
         ("nodes", "replicas", 2),
-        ("faulty", "how many may lie; 0: as many as can be borne", 0),
+        ("faulty", "how many may lie; 0: as many as the protocol tolerates", 0),
         ("clients", "clients that write once", 1),
         ("variant", "the rule that is left out: 0 none, 1 no-commit, 2 trust-new-primary", 0),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Pbft>, String> {

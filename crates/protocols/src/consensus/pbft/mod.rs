@@ -158,7 +158,7 @@ impl Protocol for Pbft {
         ("variant", "the rule that is left out: correct, no-commit, trust-new-primary or first-reply"),
         (
             "faulty",
-            "how many replicas may lie (f): safe if there are 3f + 1 replicas; 0: as many as can be borne",
+            "how many replicas may lie (f): safe if there are 3f + 1 replicas; 0: as many as the protocol tolerates",
         ),
         (
             "patience",

@@ -134,8 +134,7 @@ impl Protocol for Raft {
     const NAME: &'static str = "raft";
     const TITLE: &'static str = "Raft";
     const CHAPTER: &'static str = "Consensus";
-    const SUMMARY: &'static str =
-        "Servers elect a leader, which has a majority store each command before all execute it in one order.";
+    const SUMMARY: &'static str = "Servers elect a leader. A majority stores each command, then all servers execute the commands in one order.";
     const PARAMS: &'static [(&'static str, &'static str)] = params::DESCRIPTIONS;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
 

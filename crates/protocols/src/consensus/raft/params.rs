@@ -97,7 +97,7 @@ pub(super) const DESCRIPTIONS: &[(&str, &str)] = &[
         "for how long a server leads before it hands over to another one, in ns of local time; 0: as long as it can",
     ),
     ("pre_vote", "whether a server asks who would vote for it before it begins a term (PreVote)"),
-    ("check_quorum", "whether a leader steps down that a majority does not answer (CheckQuorum)"),
+    ("check_quorum", "whether a leader steps down when no majority answers it (CheckQuorum)"),
     (
         "members",
         "how many servers belong to the cluster at the beginning (the first ones); 0: all. `add-server D` adds one, \

@@ -338,15 +338,14 @@ impl Protocol for Vote {
     const NAME: &'static str = "vote";
     const TITLE: &'static str = "One vote";
     const CHAPTER: &'static str = "Consensus";
-    const SUMMARY: &'static str =
-        "Each acceptor votes for the first proposal it hears; enough votes choose a value, or never do";
+    const SUMMARY: &'static str = "Each acceptor votes for the first proposal it hears. A value needs enough votes, and a split vote chooses none";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("variant", "what acceptors vote for: first-heard, or foregone (water, whatever was proposed)"),
         ("quorum", "how many votes choose a value; 0: a majority"),
-        ("liars", "how many acceptors (the last ones) vote for all that is proposed"),
+        ("liars", "how many acceptors (the last ones) vote for every proposal"),
         ("learners", "how many clients (the first ones) hear the votes; 0: all"),
-        ("recovery", "whether a client may be asked to recover what was perhaps chosen"),
-        ("silent", "how many silent acceptors a recovery does without"),
+        ("recovery", "whether a client may be asked to recover a value that may have been chosen"),
+        ("silent", "how many silent acceptors a recovery does not wait for"),
     ];
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee", "propose milk"];
 

@@ -143,8 +143,8 @@ impl Protocol for Backup {
         ("reads", "who answers reads: any (the server asked, from its own copy), primary"),
         (
             "failover",
-            "after how long without a word from the primary the next in line takes over, in ns; 0: when its timer is \
-             fired by hand",
+            "how long the next backup waits for a silent primary before it takes over, in ns; 0: when its \
+             timer is fired by hand",
         ),
     ];
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];

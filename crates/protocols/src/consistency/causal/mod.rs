@@ -205,13 +205,16 @@ impl Protocol for Causal {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "Replicas answer at once, and show nothing before what it depends on";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("dependencies", "whether a replica keeps a write back until it has what that depends on"),
-        ("context", "whether a client that goes to another replica takes along what it depends on"),
+        ("dependencies", "whether a replica holds a write back until its dependencies have arrived"),
+        ("context", "whether a client carries its dependencies along to another replica"),
         (
             "conflict",
             "which of two concurrent writes stays: latest (by Lamport time, everywhere the same) or arrival",
         ),
-        ("resend", "after how long a replica tells again who may not have heard, in ns of local time"),
+        (
+            "resend",
+            "how long a replica waits before it resends to those that may have missed a write, in ns of local time",
+        ),
     ];
     const OPS: &'static [&'static str] =
         &["put question lunch?", "get question", "put reply yes", "get reply"];

@@ -218,15 +218,15 @@ impl Protocol for Dynamo {
     const TITLE: &'static str = "Dynamo: N, R and W";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
-        "Reads and writes wait for R and W of N servers, and others stand in for those who are away";
+        "Reads and writes wait for R and W of N servers, and other servers stand in for unreachable ones";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("n", "how many servers keep a key"),
         ("r", "how many of them must answer a read"),
         ("w", "how many of them must have stored a write"),
-        ("sloppy", "whether others stand in for those who do not answer, and hand over later"),
-        ("read_repair", "whether a coordinator tells those of n who were behind"),
+        ("sloppy", "whether other servers stand in for those that do not answer, and hand over later"),
+        ("read_repair", "whether a coordinator updates the replicas that were behind"),
         ("timeout", "how long a coordinator waits for a server, in ns of local time"),
-        ("retry", "after how long a server that did not answer is tried again, in ns of local time"),
+        ("retry", "time until a server that did not answer is tried again, in ns of local time"),
         (
             "exchange",
             "how often a server tells another one what it has (anti-entropy), in ns of local time; 0: never",

@@ -196,14 +196,17 @@ impl Protocol for Hat {
     const TITLE: &'static str = "Highly available transactions";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
-        "Transactions on any server, answered in every partition: what can be promised all the same";
+        "Any server answers transactions, even in a partition. Which guarantees are still possible?";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         (
             "guarantee",
             "read-uncommitted, read-committed, monotonic-atomic-view, item-cut-isolation, predicate-cut-isolation, \
              writes-follow-reads, monotonic-writes or monotonic-reads",
         ),
-        ("resend", "after how long a server tells those again that have not heard, in ns of local time"),
+        (
+            "resend",
+            "how long a server waits before it resends to those that missed a write, in ns of local time",
+        ),
     ];
     const OPS: &'static [&'static str] = &["txn r x, r y", "txn w x 1, w y 1", "get x", "put x 1"];
 

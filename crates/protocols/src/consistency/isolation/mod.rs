@@ -125,15 +125,15 @@ impl Protocol for TxnStore {
             "level",
             "degree-0, read-uncommitted, read-committed, cursor-stability, repeatable-read, snapshot-isolation, serializable",
         ),
-        ("constraint", "what is to be so of all that is committed, such as `x + y >= 0`; empty: nothing"),
+        ("constraint", "a constraint on the committed data, such as `x + y >= 0`; empty: nothing"),
         (
             "behind",
-            "how many commits a transaction that writes nothing looks back, and locks nothing; 0: it is as any other",
+            "how many commits back a read-only transaction reads, without locks; 0: it runs like any other",
         ),
-        ("patience", "after how long a client asks again, in ns of local time; 0: never"),
+        ("patience", "how long a client waits before it asks again, in ns of local time; 0: never"),
         (
             "idle",
-            "after how long the store gives up a silent client's transaction, in ns of local time; 0: never",
+            "how long the store waits before it aborts a silent client's transaction, in ns of local time; 0: never",
         ),
     ];
     const OPS: &'static [&'static str] =

@@ -128,7 +128,7 @@ impl Protocol for Session {
         ("monotonic_reads", "whether a read sees what its session has read before"),
         ("writes_follow_reads", "whether a write comes after what its session has read"),
         ("monotonic_writes", "whether a write comes after what its session has written before"),
-        ("exchange", "how often a server tells another one all that it has, in ns of local time"),
+        ("exchange", "how often a server sends all its data to another, in ns of local time"),
     ];
     const OPS: &'static [&'static str] = &["put x 1", "put y 1", "get x", "get y"];
 

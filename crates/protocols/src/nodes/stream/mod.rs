@@ -159,9 +159,10 @@ impl Protocol for Deposits {
     type Ret = &'static str;
     const NAME: &'static str = "stream";
     const TITLE: &'static str = "Deposits over a connection";
-    const SUMMARY: &'static str = "In order and once within a connection; the next one may bring it again";
+    const SUMMARY: &'static str =
+        "Within a connection, messages arrive once and in order. After a reconnect, they may arrive again";
     const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("numbers", "whether the server looks at the clients' own numbers of their deposits")];
+        &[("numbers", "whether the server checks the sequence numbers of the clients' deposits")];
     const OPS: &'static [&'static str] = &["deposit 10", "deposit 25"];
 
     fn new(params: Params, _: Nodes) -> Result<Deposits, String> {

@@ -49,7 +49,7 @@ impl Modelled for Calvin {
         ("clients", "clients: each reads two items, and writes one of them", 2),
         ("variant", "the rule that is left out: 0 none, 1 as-they-come", 0),
         ("timeouts", "timers that may fire, in all", 4),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =

@@ -173,15 +173,15 @@ impl Protocol for Calvin {
     const NAME: &'static str = "calvin";
     const TITLE: &'static str = "Calvin";
     const CHAPTER: &'static str = "Transactions";
-    const SUMMARY: &'static str = "First all agree on the order of transactions. Then every server runs them in this order, and nobody has to commit";
+    const SUMMARY: &'static str = "Servers first agree on the order of transactions, then run them in that order. No commit protocol is needed";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "in how many places each item stands"),
+        ("replicas", "how many servers keep each item"),
         (
             "epoch",
             "for how long transactions are collected before they are put in order, in ns of local time",
         ),
-        ("heartbeat", "how often a group's leader shows that it is there, in ns of local time"),
-        ("patience", "after how long somebody who hears nothing asks again, in ns of local time"),
+        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
         ("variant", "the rule that is left out: correct (none), as-they-come"),
     ];
     const OPS: &'static [&'static str] = groups::OPS;

@@ -71,7 +71,7 @@ impl Modelled for Cerberus {
         ),
         ("variant", "the rule that is left out: 0 none, 1 unchecked, 2 forget-readers", 0),
         ("timeouts", "timers that may fire, in all", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =

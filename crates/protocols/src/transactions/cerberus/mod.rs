@@ -129,10 +129,10 @@ impl Protocol for Cerberus {
     const NAME: &'static str = "cerberus";
     const TITLE: &'static str = "Cerberus";
     const CHAPTER: &'static str = "Transactions";
-    const SUMMARY: &'static str = "One thing has parts in several stores. Who sees an effect in one of them sees its cause in the others";
+    const SUMMARY: &'static str = "An entity has parts in several stores. A reader that sees an effect in one store sees its cause in the others";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("patience", "after how long a client that hears nothing asks again, in ns of local time"),
-        ("restarts", "how often a transaction begins again, before it is said to have failed"),
+        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
+        ("restarts", "how many times a transaction restarts before it fails"),
         ("variant", "the rule that is left out: correct (none), unchecked, forget-readers"),
     ];
     const OPS: &'static [&'static str] =

@@ -111,7 +111,7 @@ impl Modelled for Cockroach {
             0,
         ),
         ("timeouts", "timers that may fire, in all", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// Clocks stand still here. What uncertainty is for, only runs can show.

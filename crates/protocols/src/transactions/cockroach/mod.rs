@@ -153,14 +153,14 @@ impl Protocol for Cockroach {
     const NAME: &'static str = "cockroach";
     const TITLE: &'static str = "CockroachDB's transactions";
     const CHAPTER: &'static str = "Transactions";
-    const SUMMARY: &'static str = "Serializable transactions over replicated ranges, with clocks that can differ: who may have missed something begins again";
+    const SUMMARY: &'static str = "Serializable transactions over replicated ranges, with skewed clocks. A transaction restarts if it may have missed a write";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replicas", "how many servers keep each range"),
-        ("max_offset", "by how much two clocks can differ, as is believed, in ns"),
-        ("heartbeat", "how often a range's leader shows that it is there, in ns of local time"),
-        ("patience", "after how long somebody who hears nothing asks again, in ns of local time"),
-        ("idle", "after how long a transaction is given up for which others wait, in ns of local time"),
-        ("restarts", "how often a transaction begins again, before it is said to have failed"),
+        ("max_offset", "the assumed maximum difference between two clocks, in ns"),
+        ("heartbeat", "how often a range's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
+        ("idle", "time until a transaction that blocks others is aborted, in ns of local time"),
+        ("restarts", "how many times a transaction restarts before it fails"),
         (
             "variant",
             "the rule that is left out: correct (none), no-uncertainty, no-timestamp-cache, no-refresh",

@@ -102,7 +102,7 @@ impl Modelled for Percolator {
             0,
         ),
         ("timeouts", "timers that may fire, in all; 0: any number", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// Clocks stand still here, and locks are old at once: who meets one may always take its client for dead.

@@ -180,7 +180,7 @@ impl Protocol for Percolator {
         ("conditional", "whether a server can check and lock an item in one request: true or false"),
         ("lock_ttl", "how old a lock must be before others take its client for dead, in ns of local time"),
         ("backoff", "how long a client waits before it reads a locked item again, in ns of local time"),
-        ("patience", "after how long a client that hears nothing asks again, in ns of local time"),
+        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
     ];
     const OPS: &'static [&'static str] =
         &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];

@@ -230,7 +230,7 @@ impl Protocol for Saga {
         "Each step is committed at once, and undone by another one if a later step fails";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("final_step", "the server whose step cannot be undone, such as D; empty: there is none"),
-        ("patience", "after how long somebody who hears nothing asks again, in ns"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns"),
         ("variant", "the rule that is left out: correct (none), forget-undone"),
     ];
     const OPS: &'static [&'static str] = &["book", "book no=D", "look"];

@@ -47,7 +47,7 @@ impl Modelled for Shards {
         ("clients", "clients that each move money from one shard to the other", 2),
         ("variant", "the rule that is left out: 0 none, 1 run-twice, 2 read-at-once", 0),
         ("timeouts", "timers that may fire, in all", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// A leader that reads by itself breaks nothing unless it is replaced: random runs find that.

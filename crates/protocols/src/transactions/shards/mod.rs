@@ -130,8 +130,8 @@ impl Protocol for Shards {
         "Each shard runs its transactions one after another; nobody coordinates those on several shards";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replicas", "how many servers keep each shard"),
-        ("heartbeat", "how often a shard's leader shows that it is there, in ns of local time"),
-        ("patience", "after how long a client that hears nothing asks again, in ns of local time"),
+        ("heartbeat", "how often a shard's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
         ("variant", "the rule that is left out: correct (none), run-twice, read-at-once"),
     ];
     const OPS: &'static [&'static str] = &[

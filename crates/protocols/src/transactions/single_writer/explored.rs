@@ -87,7 +87,7 @@ impl Modelled for SingleWriter {
             0,
         ),
         ("timeouts", "timers that may fire, in all", 2),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// Random runs find what the other variants break.

@@ -208,11 +208,11 @@ impl Protocol for SingleWriter {
     const SUMMARY: &'static str =
         "One server runs all transactions that write; clients read from a database in their own memory";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("sync", "whether clients ask the storage how far it is, before they read"),
-        ("heartbeat", "how often the writer shows that it is there, in ns"),
+        ("sync", "whether clients ask the storage for its latest version before they read"),
+        ("heartbeat", "how often the writer sends a heartbeat, in ns"),
         ("missed", "how many heartbeats it may miss, before another server takes over"),
         ("work", "how long the writer takes for a transaction, in ns"),
-        ("patience", "after how long somebody who hears nothing asks again, in ns"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns"),
         (
             "variant",
             "the rule that is left out: correct (none), no-compare, answer-early, run-twice, any-snapshot",

@@ -99,7 +99,7 @@ impl Modelled for Spanner {
         ("clients", "clients: the first writes two items; the others write one of them and then read", 2),
         ("variant", "the rule that is left out: 0 none, 1 ignore-prepared, 2 read-past-prepared", 0),
         ("timeouts", "timers that may fire, in all", 1),
-        ("idle", "whether messages arrive that change nothing; 0: they stay under way", 0),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
     ];
 
     /// Clocks stand still here, so nobody can wait for a timestamp to pass. Random runs look at what that is for.

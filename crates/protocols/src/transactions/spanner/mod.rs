@@ -163,14 +163,11 @@ impl Protocol for Spanner {
         "Two-phase commit between replicated groups, with timestamps in the order of real time";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replicas", "how many servers keep each group of items"),
-        (
-            "behind",
-            "how far in the past transactions read that write nothing, in ns; 0: they read what there is",
-        ),
+        ("behind", "how far in the past read-only transactions read, in ns; 0: they read the latest data"),
         ("commit_wait", "whether a commit counts only when its timestamp has passed on all clocks"),
-        ("heartbeat", "how often a group's leader shows that it is there, in ns of local time"),
-        ("patience", "after how long somebody who hears nothing asks again, in ns of local time"),
-        ("idle", "after how long a transaction is given up of which nothing is heard, in ns of local time"),
+        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
+        ("idle", "time until a silent transaction is aborted, in ns of local time"),
         ("variant", "the rule that is left out: correct (none), ignore-prepared, read-past-prepared"),
     ];
     const OPS: &'static [&'static str] = groups::OPS;

@@ -46,7 +46,7 @@ impl Modelled for ThreePhaseCommit {
         ("nodes", "servers", 3),
         ("variant", "the rule that is left out: 0 none, 1 decide-alone, 2 no-pre-commit", 0),
         ("synchronous", "0: messages may also arrive too late, which the protocol does not allow for", 1),
-        ("crashes", "crashes after which the disk is as it was", 1),
+        ("crashes", "crashes that keep the disk", 1),
         ("inside", "crashes between two effects of one step", 1),
         ("timeouts", "timers that may fire, in all", 4),
     ];

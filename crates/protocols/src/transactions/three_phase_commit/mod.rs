@@ -286,9 +286,9 @@ impl Protocol for ThreePhaseCommit {
     const TITLE: &'static str = "Three-phase commit";
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
-        "Nobody waits for a server that is down; but a cut can make some commit what others abort";
+        "Nobody waits for a server that is down, but in a partition some may commit while others abort";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("answer_within", "after how long a server that has not answered is down, in ns"),
+        ("answer_within", "time until a silent server counts as down, in ns"),
         ("variant", "the rule that is left out: correct (none), decide-alone, no-pre-commit"),
     ];
     const OPS: &'static [&'static str] = &["run", "run no=B"];

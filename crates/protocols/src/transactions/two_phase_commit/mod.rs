@@ -176,7 +176,7 @@ impl Protocol for TwoPhaseCommit {
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("variant", "correct, or broken: decide-alone, vote-not-persisted, decision-not-forced"),
         ("cooperative", "whether a blocked participant also asks the other participants"),
-        ("no_vote_ppm", "how many of a million votes are no for no particular reason"),
+        ("no_vote_ppm", "how many votes in a million are a random no"),
         ("vote_timeout", "how long the coordinator waits for work and for votes before it aborts, in ns"),
         ("vote_request_timeout", "how long a participant waits to be asked for its vote, in ns"),
         ("decision_timeout", "how long an uncertain participant waits before it asks, in ns"),
