@@ -82,22 +82,22 @@ impl EventKind {
     pub const fn in_words(self) -> Option<(&'static str, &'static str)> {
         Some(match self {
             EventKind::Boot => (" starts", ""),
-            EventKind::Crash => (" crashes", "What it held in memory is gone; its disk stays."),
+            EventKind::Crash => (" crashes", "Its memory is lost; its disk stays."),
             EventKind::Amnesia => (" crashes and loses its disk", ""),
             EventKind::Recover => (" is started again", ""),
             EventKind::Pause => (" stands still", "Messages and due timers wait."),
             EventKind::Resume => (" goes on", ""),
-            EventKind::Slow => (" becomes slow", "Each step takes time, and what comes meanwhile waits."),
+            EventKind::Slow => (" becomes slow", "Each step takes time. Messages and timers wait meanwhile."),
             EventKind::Quick => (" is quick again", ""),
             EventKind::SlowDisk => (
                 "'s disk becomes slow",
-                "What follows a write in a step waits until it is done, and so does all that comes to the node.",
+                "A step waits for each of its writes. Messages and timers wait meanwhile.",
             ),
             EventKind::QuickDisk => ("'s disk is quick again", ""),
-            EventKind::Written => ("'s disk has written", "The step goes on that waited for it."),
+            EventKind::Written => ("'s disk has written", "The step that waited for this write continues."),
             EventKind::Clock => ("'s clock is set", ""),
             EventKind::Byzantine => {
-                (" turns byzantine", "What leaves it is no longer what it says; it does not know of it.")
+                (" turns byzantine", "Its messages are changed as they leave. The node does not notice.")
             }
             EventKind::Honest => (" is honest again", ""),
             _ => return None,
