@@ -8,7 +8,7 @@
 //!
 //! JSON's objects may stand in one array as well, however that is laid out. Each is read as it is when packed with gzip, and in any
 //! encoding. A process has one open operation at most. One that ends with `info`, or never, is
-//! [`Outcome::Unknown`](crate::Outcome::Unknown): it stays open for ever.
+//! [`Outcome::Unknown`](crate::Outcome::Unknown): it may take effect at any later time. After `info`, its process may go on.
 //!
 //! A name in the place of a process's number is a client too, if that begins something and hears what became of it. A nemesis does
 //! not: what it did to the system is among the [`Source::faults`]. Lines of a log that hold no operation are passed over, and
@@ -19,6 +19,7 @@ mod edn;
 mod etcd;
 mod event;
 mod faults;
+mod finals;
 mod gather;
 mod gzip;
 mod json;
@@ -27,6 +28,7 @@ mod tuples;
 use std::fmt;
 
 use crate::history::History;
+pub(crate) use event::is_transaction;
 pub use faults::Fault;
 use gather::Gather;
 
@@ -137,6 +139,9 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     }
     let (file, faults, more) = gather.finish();
     notes.extend(more);
+    if format == Format::Etcd {
+        notes.extend(finals::missing(&file.history));
+    }
     Ok(Source { file, faults, notes })
 }
 

@@ -184,12 +184,15 @@ fn value_of(text: &str) -> Value {
 /// What a history is about, as far as its operations tell.
 pub fn data(history: &History) -> Option<Data> {
     let has = |f: &str| history.operations.iter().any(|operation| operation.f == f);
-    let appends = || {
-        let steps = history.operations.iter().filter_map(|operation| operation.asked.as_array()).flatten();
-        steps.into_iter().any(|step| step[0] == "append")
+    let has_step = |name: &str| {
+        let mut steps =
+            history.operations.iter().filter_map(|operation| operation.asked.as_array()).flatten();
+        steps.any(|step| step[0] == name)
     };
+    let has_steps = |operation: &Operation| crate::read::is_transaction(&operation.asked);
     Some(match () {
-        () if has("txn") && appends() => Data::ListAppend,
+        () if has("txn") && has_step("append") => Data::ListAppend,
+        () if has("txn") && (has_step("read") || has_step("write")) => Data::MultiRegister,
         () if has("txn") => Data::RwRegister,
         () if has("broadcast") => Data::Set,
         () if has("add") && history.operations.iter().any(|operation| operation.told.is_array()) => Data::Set,
@@ -199,7 +202,9 @@ pub fn data(history: &History) -> Option<Data> {
             Data::CasRegister
         }
         () if has("append") || has("cas") => Data::Kv,
+        () if has("read") && history.operations.iter().all(has_steps) => Data::LongFork,
         () if has("read") || has("write") => Data::RegisterMap,
+        () if has("get") || has("put") => Data::Kv,
         () if has("acquire") || has("release") => Data::Mutex,
         () if has("push") || has("pop") => Data::Stack,
         () if has("enqueue") || has("dequeue") => Data::Queue,

@@ -20,9 +20,9 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
     for &model in &question.models {
         let initial = question.initial.as_ref().filter(|initial| !initial.is_null());
         let verdict = match question.data {
-            Data::Counter => counter(history, initial)?,
-            Data::Bank => bank(history, initial)?,
-            Data::Set => set(history, initial)?,
+            Data::Counter => by_key(history, |part| counter(part, initial))?,
+            Data::Bank => by_key(history, |part| bank(part, initial))?,
+            Data::Set => by_key(history, |part| set(part, initial))?,
             Data::LongFork => long_fork(history)?,
             data => return Err(wrong(None, format!("{data} is no workload with a rule of its own"))),
         };
@@ -32,6 +32,34 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
         report.verdicts.push((model, verdict));
     }
     Ok(report)
+}
+
+/// Applies a rule to the operations of each key alone. Returns the first violation, else the first unknown verdict.
+fn by_key(
+    history: &History,
+    rule: impl Fn(&History) -> Result<Verdict, BadHistory>,
+) -> Result<Verdict, BadHistory> {
+    let mut keys: BTreeMap<Option<&str>, Vec<u32>> = BTreeMap::new();
+    for (operation, place) in history.operations.iter().zip(0..) {
+        keys.entry(operation.key.as_deref()).or_default().push(place);
+    }
+    if keys.len() < 2 || keys.contains_key(&None) {
+        return rule(history);
+    }
+    let mut part = History { processes: history.processes.clone(), ..History::default() };
+    let mut verdict = Verdict::Holds(Vec::new());
+    for places in keys.values() {
+        part.operations = places.iter().map(|&place| history.operations[place as usize].clone()).collect();
+        match rule(&part)? {
+            Verdict::Violated(mut evidence) => {
+                evidence.operations.iter_mut().for_each(|place| *place = places[*place as usize]);
+                return Ok(Verdict::Violated(evidence));
+            }
+            unknown @ Verdict::Unknown(_) if verdict.holds().is_some() => verdict = unknown,
+            _ => {}
+        }
+    }
+    Ok(verdict)
 }
 
 fn wrong(operation: Option<&Operation>, text: String) -> BadHistory {

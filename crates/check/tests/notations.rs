@@ -38,7 +38,8 @@ fn notations(events: &[Value]) -> Vec<String> {
         |line: &dyn Fn(&Value) -> String| events.iter().map(|event| line(event) + "\n").collect::<String>();
     let log = |event: &Value| {
         let fields = ["process", "type", "f", "value"].map(|name| edn(&event[name]));
-        fields.join("\t")
+        let error = event.get("error").map(|error| format!("\t{}", edn(error)));
+        fields.join("\t") + &error.unwrap_or_default()
     };
     vec![
         lines(&|event| event.to_string()),
@@ -195,6 +196,143 @@ fn only_final_reads_must_see_all_where_some_are_marked() {
         assert_eq!(runs::data(&history), Some(Data::Set));
         assert_eq!(holds(&history, Data::Set, Model::Valid), Some(expected), "{last}");
     }
+}
+
+/// An operation that ends with `ok`.
+fn call(process: u32, f: &str, argument: Value, answer: Value) -> [Value; 2] {
+    [event(process, "invoke", f, argument), event(process, "ok", f, answer)]
+}
+
+/// Checks the guessed type of a history and its verdict in every notation.
+fn assert_everywhere(calls: &[[Value; 2]], data: Data, model: Model, expected: bool) {
+    for text in notations(calls.as_flattened()) {
+        let history = open(&text).file.history;
+        assert_eq!(runs::data(&history), Some(data), "{text}");
+        assert_eq!(holds(&history, data, model), Some(expected), "{text}");
+    }
+}
+
+#[test]
+fn a_cas_that_failed_with_an_error_compared_nothing_in_every_notation() {
+    for error in [json!("refused"), json!(["no-leader", 3])] {
+        let mut failed = [event(0, "invoke", "cas", json!([1, 2])), event(0, "fail", "cas", json!([1, 2]))];
+        failed[1]["error"] = error;
+        let calls = [call(0, "write", json!(1), json!(1)), failed];
+        assert_everywhere(&calls, Data::CasRegister, Model::Linearizable, true);
+    }
+    let text =
+        "0\t:invoke\t:cas\t[1 2]\n0\t:fail\t:cas\t[1 2]\tno \"leader (yet\n:nemesis\t:info\t:start\t[cut\n";
+    assert_eq!(open(text).file.history.operations[0].told, "no \"leader (yet");
+}
+
+#[test]
+fn sets_and_counters_with_independent_keys_are_judged_key_by_key() {
+    let add = |key: u32, value: u32| call(0, "add", json!([key, value]), json!([key, value]));
+    let read = |key: u32, value: Value| call(1, "read", json!([key, null]), json!([key, value]));
+    for (data, first, second, expected) in [
+        (Data::Set, json!([1]), json!([2]), true),
+        (Data::Set, json!([]), json!([2]), false),
+        (Data::Counter, json!(1), json!(2), true),
+        (Data::Counter, json!(1), json!(3), false),
+    ] {
+        assert_everywhere(
+            &[add(0, 1), add(1, 2), read(0, first), read(1, second)],
+            data,
+            Model::Valid,
+            expected,
+        );
+    }
+}
+
+#[test]
+fn a_key_may_be_a_list_and_an_answer_may_lack_it() {
+    for [x, y] in [[json!(0), json!(1)], [json!([0, 1]), json!([0, 2])]] {
+        let calls = [
+            call(0, "write", json!([x, 1]), json!([x, 1])),
+            call(0, "read", json!([y, null]), json!(null)),
+            call(0, "write", json!([y, 2]), json!(null)),
+            call(1, "read", json!([x, null]), json!([x, 1])),
+        ];
+        assert_everywhere(&calls, Data::RegisterMap, Model::Linearizable, true);
+    }
+    let unclear =
+        [call(0, "write", json!([0, 1]), json!([0, 1])), call(0, "read", json!(null), json!([0, 1]))];
+    let notes = open(&notations(unclear.as_flattened())[0]).notes;
+    assert!(notes[0].contains("operation 2 begins without a key"), "{notes:?}");
+}
+
+#[test]
+fn the_type_of_data_is_guessed_for_long_forks_several_registers_and_texts() {
+    let write = call(0, "write", json!([["w", 1, 1]]), json!([["w", 1, 1]]));
+    let read = call(1, "read", json!([["r", 1, null], ["r", 2, null]]), json!([["r", 1, 1], ["r", 2, null]]));
+    assert_everywhere(&[write, read], Data::LongFork, Model::Valid, true);
+    let write = call(0, "txn", json!([["write", "x", 1]]), json!([["write", "x", 1]]));
+    assert_everywhere(&[write], Data::MultiRegister, Model::Linearizable, true);
+    let calls = [call(0, "put", json!("a"), json!("a")), call(1, "get", json!(null), json!("a"))];
+    assert_everywhere(&calls, Data::Kv, Model::Linearizable, true);
+}
+
+#[test]
+fn final_reads_are_found_in_notations_that_do_not_mark_them() {
+    for (last, expected) in [(json!([7]), true), (json!([]), false)] {
+        let read = |process, value| call(process, "read", json!(null), value);
+        let calls = [
+            call(0, "broadcast", json!(7), json!(7)),
+            read(1, json!([])),
+            read(1, last),
+            read(2, json!([7])),
+        ];
+        assert_everywhere(&calls, Data::Set, Model::Valid, expected);
+    }
+    let early = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read 0\n";
+    let late = "1 :invoke :read nil\n1 :ok :read 1\n";
+    let log =
+        open(&format!("maelstrom.db: Setting up n1\n{early}interpreter: Waiting for recovery...\n{late}"));
+    assert_eq!(holds(&log.file.history, Data::Counter, Model::Valid), Some(true));
+    assert!(open(&format!("{early}{late}")).notes[0].contains("does not mark final reads"));
+}
+
+#[test]
+fn completions_alone_are_ordered_by_their_earliest_beginning() {
+    let source = open("0 :ok :write 1\n0 :ok :write 2\n:nemesis :info :start nil\n1 :ok :read 1\n");
+    assert_eq!((&source.file.lines[..], source.faults[0].began), (&[1, 4, 2][..], 5));
+    assert_eq!(holds(&source.file.history, Data::Register, Model::Causal), Some(true));
+}
+
+#[test]
+fn a_client_may_keep_its_number_after_an_unknown_outcome() {
+    let lost = [event(0, "invoke", "write", json!(1)), event(0, "info", "write", json!(1))];
+    let read = |value: u32| call(0, "read", json!(null), json!(value));
+    let calls = [lost, call(0, "write", json!(2), json!(2)), read(2), read(1)];
+    for &model in Data::RegisterMap.models() {
+        assert_everywhere(&calls, Data::RegisterMap, model, true);
+    }
+}
+
+#[test]
+fn faults_end_under_the_names_that_nemeses_use() {
+    for (begin, end) in [
+        ("partition", "heal"),
+        ("partition-sync", "heal-sync"),
+        ("partition-start", "partition-stop"),
+        ("start-partition-ring", "stop-partition"),
+        ("kill-master", "start-master"),
+        ("pause-pd", "resume-pd"),
+        ("crash", "restart"),
+    ] {
+        let twice = |f: &str| format!(":nemesis :info :{f} nil\n").repeat(2);
+        let source = open(&format!("{}0 :invoke :read nil\n0 :ok :read nil\n{}", twice(begin), twice(end)));
+        let faults: Vec<_> =
+            source.faults.iter().map(|fault| (&*fault.what, fault.began, fault.ended)).collect();
+        assert_eq!(faults, [(begin, 0, Some(2))]);
+    }
+}
+
+#[test]
+fn a_log_of_two_tests_is_not_taken_for_one_history() {
+    let test = "INFO jepsen.core: Running test:\n0 :invoke :read nil\n0 :ok :read nil\n";
+    let refused = read::history(test.repeat(2).as_bytes(), None).expect_err("two tests").to_string();
+    assert!(refused.starts_with("line 4: a second test begins here"), "{refused}");
 }
 
 /// A file from outside, which lies beside the repository.

@@ -2,13 +2,15 @@
 
 use serde_json::Value;
 
+use super::{Fault, File};
 use crate::history::{History, Operation, Outcome};
 
 /// Gives each operation the earliest beginning that it can have had: when its client's last one had ended.
 ///
 /// So nobody is said to have waited for anybody who did not, and no order is claimed that the file does not show.
 /// [`Operation::began`] and [`Operation::ended`] both hold the place of the one line that there is.
-pub(super) fn begin(history: &mut History) {
+pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
+    let history = &mut file.history;
     let lines = std::mem::take(&mut history.times);
     let mut at_line: Vec<Option<usize>> = vec![None; lines.len()];
     let mut next: Vec<Option<usize>> = vec![None; history.operations.len()];
@@ -26,13 +28,23 @@ pub(super) fn begin(history: &mut History) {
         history.times.push(None);
     };
     first.into_iter().for_each(|place| begins(history, place));
+    // For each line, how many beginnings and ends come before it.
+    let mut before = Vec::new();
     for (time, place) in lines.into_iter().zip(at_line) {
+        before.push(history.times.len() as u32);
         let Some(place) = place else { continue };
         let operation = &mut history.operations[place];
         operation.ended = (operation.outcome != Outcome::Unknown).then_some(history.times.len() as u32);
         history.times.push(time);
         next[place].into_iter().for_each(|next| begins(history, next));
     }
+    let moved = |line: u32| before.get(line as usize).copied().unwrap_or(history.times.len() as u32);
+    for fault in faults {
+        (fault.began, fault.ended) = (moved(fault.began), fault.ended.map(moved));
+    }
+    let mut sorted: Vec<_> = history.operations.drain(..).zip(file.lines.drain(..)).collect();
+    sorted.sort_by_key(|(operation, _)| operation.began);
+    (history.operations, file.lines) = sorted.into_iter().unzip();
 }
 
 /// Clears the arguments of reads. A file that has only completions holds the answers there.

@@ -65,6 +65,11 @@ impl<'a> Reader<'a> {
         Reader { text, at: 0, counted: (0, line), values: 0 }
     }
 
+    /// The text that is not read yet.
+    pub(super) fn rest(&self) -> &'a str {
+        &self.text[self.at..]
+    }
+
     fn line(&mut self) -> u32 {
         let (from, line) = self.counted;
         self.counted = (self.at, line + newlines(&self.text.as_bytes()[from..self.at]));

@@ -2,7 +2,7 @@
 //!
 //! A whole log has other lines too, and an error may go on over several. Those hold no operation, and are counted.
 
-use serde_json::Map;
+use serde_json::{Map, Value};
 
 use super::edn::Reader;
 use super::gather::Gather;
@@ -13,25 +13,32 @@ const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 /// Reads the operations of a log, and says how many lines hold none.
 pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
     let (mut operations, mut others) = (0u32, 0u32);
-    let mut first = None;
+    let (mut first, mut is_maelstrom, mut is_recovering) = (None, false, false);
+    let mut second_test = None;
     for (line, number) in text.lines().zip(1..) {
         if line.trim().is_empty() {
             continue;
         }
         let Some(from) = process(line) else {
+            // Maelstrom logs this line before its final reads.
+            is_maelstrom |= line.contains("maelstrom");
+            is_recovering |= is_maelstrom && line.contains("Waiting for recovery");
+            if operations > 0 && line.contains("jepsen.core") && line.contains("Running test") {
+                second_test.get_or_insert(number);
+            }
             others += 1;
             first.get_or_insert((number, line));
             continue;
         };
-        operations += 1;
-        let mut reader = Reader::new(&line[from..], number);
-        let mut fields = Map::new();
-        for name in ["process", "type", "f", "value"] {
-            if let Some(value) = reader.value(0)? {
-                fields.insert(name.to_owned(), value);
-            }
+        if let Some(number) = second_test {
+            return Err(BadFile::at(number, "a second test begins here; check each test's own `jepsen.log`"));
         }
-        gather.spend(number, reader.values)?;
+        operations += 1;
+        let (mut fields, values) = fields(&line[from..], number)?;
+        if is_recovering && fields.get("f").is_some_and(|f| f == "read") {
+            fields.insert("final?".to_owned(), true.into());
+        }
+        gather.spend(number, values)?;
         gather.event(number, fields)?;
     }
     match first {
@@ -50,6 +57,30 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
         ))),
         None => Ok(None),
     }
+}
+
+/// The fields of an operation, and how many values they hold.
+fn fields(line: &str, number: u32) -> Result<(Map<String, Value>, usize), BadFile> {
+    let (mut reader, mut fields) = (Reader::new(line, number), Map::new());
+    for name in ["process", "type", "f", "value"] {
+        let rest = reader.rest().trim();
+        match reader.value(0) {
+            Ok(value) => fields.extend(value.map(|value| (name.to_owned(), value))),
+            // No verdict depends on these values, which may be any text.
+            Err(_) if fields.get("type").is_some_and(|kind| kind == "info") => {
+                fields.insert(name.to_owned(), rest.into());
+                return Ok((fields, reader.values));
+            }
+            Err(bad) => return Err(bad),
+        }
+    }
+    // The error is EDN or plain text, and may go on in the next line.
+    let rest = reader.rest().trim();
+    if !rest.is_empty() {
+        let error = reader.value(0).ok().flatten().filter(|_| reader.rest().trim().is_empty());
+        fields.insert("error".to_owned(), error.unwrap_or_else(|| rest.into()));
+    }
+    Ok((fields, reader.values))
 }
 
 /// Whether a line of a text holds an operation.

@@ -33,7 +33,8 @@ pub(super) enum Kind {
 impl Event {
     /// Reads the fields of an event by their names.
     pub(super) fn new(fields: Map<String, Value>) -> Result<Event, String> {
-        let mut fields = if fields.contains_key(":process") { plain(fields) } else { fields };
+        let has_colon = fields.get("type").and_then(Value::as_str).is_some_and(|kind| kind.starts_with(':'));
+        let mut fields = if has_colon || fields.contains_key(":process") { plain(fields) } else { fields };
         let process = match fields.get("process") {
             Some(Value::String(name)) if !name.is_empty() => name.trim_start_matches(':').into(),
             Some(value @ Value::Number(_)) => match whole(value) {
@@ -61,7 +62,8 @@ impl Event {
             Some(Value::String(f)) if !f.is_empty() => Some(f.as_str().into()),
             // Elle's histories hold transactions alone, and need not say so.
             None | Some(Value::Null) if is_transaction(&value) => Some("txn".into()),
-            None if kind != Kind::Begins => None,
+            None | Some(Value::Null) if kind != Kind::Begins => None,
+            None | Some(Value::Null) if value.as_array().is_some_and(Vec::is_empty) => Some("txn".into()),
             _ => {
                 return Err(format!(
                     "`f` is {}; it must say what is done, such as read or write",
@@ -93,7 +95,7 @@ impl Event {
 }
 
 /// Steps such as `["r", "x", null]`.
-fn is_transaction(value: &Value) -> bool {
+pub(crate) fn is_transaction(value: &Value) -> bool {
     let is_step = |step: &Value| {
         let step = step.as_array().map(Vec::as_slice).unwrap_or_default();
         step.len() >= 2 && step[0].is_string()

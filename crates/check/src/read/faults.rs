@@ -1,5 +1,7 @@
 //! Faults injected while clients ran: Jepsen's nemesis.
 
+use std::collections::BTreeSet;
+
 use ecow::EcoString;
 use serde_json::Value;
 
@@ -23,6 +25,35 @@ pub struct Fault {
 /// Faults while a file is read.
 #[derive(Default)]
 pub(super) struct Faults {
+    /// Each event, and how many observations came before it.
+    events: Vec<(Event, u32)>,
+}
+
+impl Faults {
+    /// Takes an event that came after `seen` observations.
+    pub fn event(&mut self, event: Event, seen: u32) {
+        self.events.push((event, seen));
+    }
+
+    /// All faults.
+    pub fn finish(self) -> Vec<Fault> {
+        /// A nemesis has few kinds of operation. Comparing more than these would be slow.
+        const KINDS: usize = 200;
+        let names: BTreeSet<&EcoString> =
+            self.events.iter().filter_map(|(event, _)| event.f.as_ref()).collect();
+        let others: Vec<&str> = names.iter().take(KINDS).map(|name| name.as_str()).collect();
+        let lasting = names.iter().filter(|name| lasts(name, &others)).map(|&name| name.clone()).collect();
+        let mut pairing = Pairing { lasting, ..Pairing::default() };
+        self.events.into_iter().for_each(|(event, seen)| pairing.event(event, seen));
+        pairing.finish()
+    }
+}
+
+/// Pairs each fault with the event that ends it.
+#[derive(Default)]
+struct Pairing {
+    /// The names of faults that last until another event ends them.
+    lasting: BTreeSet<EcoString>,
     all: Vec<Fault>,
     /// What each is called.
     names: Vec<EcoString>,
@@ -32,17 +63,18 @@ pub(super) struct Faults {
     last: Option<(usize, EcoString)>,
 }
 
-impl Faults {
+impl Pairing {
     /// Takes what somebody did after so many observations. Jepsen tells of each thing twice: when it is begun and when it is done.
-    pub fn event(&mut self, event: Event, seen: u32) {
+    fn event(&mut self, event: Event, seen: u32) {
         let f = event.f.unwrap_or_default();
         let details = Some(event.value).filter(|value| !value.is_null());
         let ended = |fault: &mut Fault| (fault.ended, fault.times[1]) = (Some(seen), event.time);
-        let is_ended = |&&place: &&usize| ends(&f, &self.names[place]);
-        if let Some(&place) = self.open.iter().rev().find(is_ended) {
-            self.open.retain(|&other| other != place);
-            ended(&mut self.all[place]);
-            self.last = Some((place, f));
+        let (over, open): (Vec<usize>, _) =
+            self.open.iter().partition(|&&place| ends(&f, &self.names[place]));
+        self.open = open;
+        if let Some(&last) = over.last() {
+            over.iter().for_each(|&place| ended(&mut self.all[place]));
+            self.last = Some((last, f));
             return;
         }
         // The second time.
@@ -51,7 +83,7 @@ impl Faults {
         }
         if let Some(&place) = self.open.iter().find(|&&place| self.names[place] == f) {
             describe(&mut self.all[place], &f, details);
-            if !lasts(&f) {
+            if !self.lasting.contains(&f) {
                 self.open.retain(|&other| other != place);
                 ended(&mut self.all[place]);
             }
@@ -71,10 +103,10 @@ impl Faults {
     }
 
     /// All faults. One that has no duration ends when it begins.
-    pub fn finish(mut self) -> Vec<Fault> {
+    fn finish(mut self) -> Vec<Fault> {
         for place in self.open {
             let fault = &mut self.all[place];
-            if !lasts(&self.names[place]) {
+            if !self.lasting.contains(&self.names[place]) {
                 (fault.ended, fault.times[1]) = (Some(fault.began), fault.times[0]);
             }
         }
@@ -91,17 +123,38 @@ fn describe(fault: &mut Fault, f: &str, details: Option<Value>) {
     }
 }
 
-/// Whether a fault lasts until something else ends it. The names are those of `jepsen.nemesis` and `jepsen.nemesis.combined`.
-fn lasts(f: &str) -> bool {
-    matches!(f, "start" | "kill" | "pause") || f.starts_with("start-")
+/// Verbs that end a fault, each with the verbs of the faults that it ends.
+const ENDINGS: [(&str, &[&str]); 7] = [
+    ("stop", &["start"]),
+    ("heal", &["start", "partition", "isolate"]),
+    ("start", &["kill", "crash"]),
+    ("restart", &["kill", "crash", "stop"]),
+    ("resume", &["pause"]),
+    ("connect", &["disconnect"]),
+    ("reconnect", &["disconnect"]),
+];
+
+/// Whether a fault lasts until another event ends it, given the names of all events.
+fn lasts(f: &str, names: &[&str]) -> bool {
+    let is_ended = names.iter().any(|other| ends(other, f));
+    let is_ending = names.iter().any(|other| ends(f, other));
+    is_ended || !is_ending && matches!(words(f).0, "start" | "kill" | "pause")
 }
 
-/// Whether one thing ends another.
+/// Whether an event ends a fault: `stop-partition` ends `start-partition`, `start-partition-ring` and `partition`.
 fn ends(f: &str, fault: &str) -> bool {
-    match f {
-        "stop" | "start" if fault == "kill" => f == "start",
-        "stop" => fault == "start",
-        "resume" => fault == "pause",
-        _ => f.strip_prefix("stop-").is_some_and(|what| fault.strip_prefix("start-") == Some(what)),
+    let ((verb, object), (fault_verb, fault_object)) = (words(f), words(fault));
+    let is_opposite = ENDINGS.iter().any(|(ending, faults)| *ending == verb && faults.contains(&fault_verb));
+    let is_same = object == fault_object
+        || fault_object.strip_prefix(object).is_some_and(|rest| rest.starts_with('-'))
+        || f == "heal";
+    is_opposite && is_same || matches!(verb, "stop" | "heal") && object == fault
+}
+
+/// The verb and the object of `start-partition` or `partition-start`.
+fn words(f: &str) -> (&str, &str) {
+    match f.rsplit_once('-') {
+        Some((object, verb @ ("start" | "stop"))) => (verb, object),
+        _ => f.split_once('-').unwrap_or((f, "")),
     }
 }

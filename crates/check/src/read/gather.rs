@@ -7,8 +7,8 @@ use serde_json::{Map, Value};
 
 use super::event::{Event, Kind};
 use super::faults::Faults;
-use super::{BadFile, Fault, File, MAX_VALUES, completions, shown, tuples};
-use crate::history::{FINAL, History, Operation, Outcome};
+use super::{BadFile, Fault, File, MAX_VALUES, completions, finals, shown, tuples};
+use crate::history::{History, Operation, Outcome};
 
 /// A client so far.
 struct Client {
@@ -27,6 +27,8 @@ pub(super) struct Gather {
     lines: Vec<u32>,
     clients: BTreeMap<EcoString, Client>,
     faults: Faults,
+    /// The operations that are marked as final.
+    finals: Vec<usize>,
     /// Events met, those of no client included.
     events: u64,
     /// Values met, about.
@@ -76,12 +78,13 @@ impl Gather {
 
     fn push(&mut self, event: Event, line: u32, place: u64, process: u32) {
         self.lines.push(line);
+        self.finals.extend(event.is_final.then_some(self.history.operations.len()));
         self.history.operations.push(Operation {
             index: event.index.unwrap_or(place),
             process,
             f: event.f.unwrap_or_default(),
             key: event.key,
-            asked: if event.is_final && event.value.is_null() { FINAL.into() } else { event.value },
+            asked: event.value,
             told: Value::Null,
             outcome: Outcome::Unknown,
             began: self.history.times.len() as u32,
@@ -135,10 +138,11 @@ impl Gather {
         let operation = self.history.operations.len();
         let client = self.client(&event.process);
         let process = client.process;
-        let Some(open) = client.open.replace(operation) else { return Ok(process) };
+        // Jepsen gives a client another number after `info`. Other harnesses keep the number.
+        let is_lost = std::mem::take(&mut client.is_lost);
+        let Some(open) = client.open.replace(operation).filter(|_| !is_lost) else { return Ok(process) };
         Err(format!(
-            "process {} begins {}, and its {} of line {} has not ended; a process has one open operation at most, and one whose \
-             outcome is unknown stays open for ever",
+            "process {} begins {}, and its {} of line {} has not ended; a process has one open operation at most",
             event.process,
             what(event.f.as_deref().unwrap_or_default(), event.key.as_deref()),
             what(&self.history.operations[open].f, self.history.operations[open].key.as_deref()),
@@ -164,6 +168,7 @@ impl Gather {
             let began = what(&operation.f, operation.key.as_deref());
             return Err(format!("{}, and what it began on line {} is {began}", ends(), self.lines[open]));
         }
+        self.finals.extend(event.is_final.then_some(open));
         client.is_lost = outcome == Outcome::Unknown;
         if !client.is_lost {
             client.open = None;
@@ -173,18 +178,20 @@ impl Gather {
 
     /// All that there was.
     pub(super) fn finish(mut self) -> (File, Vec<Fault>, Vec<String>) {
-        let mut notes = Vec::new();
+        let mut notes = Vec::from_iter(tuples::split(&mut self.history));
         if self.alone.is_some() {
-            completions::begin(&mut self.history);
+            completions::forget_answers(&mut self.history.operations);
+        }
+        notes.extend(finals::mark(&mut self.history, &self.finals));
+        let (mut file, mut faults) =
+            (File { history: self.history, lines: self.lines }, self.faults.finish());
+        if self.alone.is_some() {
+            completions::begin(&mut file, &mut faults);
             notes.push(
                 "no operation has a beginning here: each counts as begun when its client's last one had ended".to_owned(),
             );
         }
-        tuples::split(&mut self.history);
-        if self.alone.is_some() {
-            completions::forget_answers(&mut self.history.operations);
-        }
-        (File { history: self.history, lines: self.lines }, self.faults.finish(), notes)
+        (file, faults, notes)
     }
 }
 

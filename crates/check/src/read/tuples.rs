@@ -3,41 +3,70 @@
 use ecow::EcoString;
 use serde_json::Value;
 
+use super::event::is_transaction;
 use crate::history::{History, Operation, Outcome};
 
-/// Takes keys out of values, if every operation has one there.
+/// Takes keys out of values, if every operation has one there. Returns a warning if only some have.
 ///
-/// Nothing in a file says whether `[1 2]` is a key and a value: that is so if all operations have such pairs, reads included, and
-/// what `cas` and `txn` take stands in the second place.
-pub(super) fn split(history: &mut History) {
-    if !history.operations.iter().all(has_key) {
-        return;
-    }
-    for operation in &mut history.operations {
-        operation.key = pair(&operation.asked).map(|(key, _)| key);
-        for value in [&mut operation.asked, &mut operation.told] {
-            if let Value::Array(pair) = value {
-                *value = pair.pop().unwrap_or_default();
-            }
+/// A file does not say whether `[1 2]` is a key and a value. It counts as such if every operation begins with a pair, reads
+/// included, and either the answers repeat the key or a read asks for `[key nil]`.
+pub(super) fn split(history: &mut History) -> Option<String> {
+    let operations = &mut history.operations;
+    let Some(without) = operations.iter().find(|operation| key(operation).is_none()) else {
+        if operations.iter().any(reads_key) || operations.iter().all(repeats_plain_key) {
+            operations.iter_mut().for_each(take_key);
         }
-    }
+        return None;
+    };
+    let writes_pair = |operation: &Operation| operation.f == "write" && key(operation).is_some();
+    let mut writes = operations.iter().filter(|operation| operation.f == "write").peekable();
+    let has_pairs = operations.iter().any(reads_key) || writes.peek().is_some() && writes.all(writes_pair);
+    has_pairs.then(|| {
+        format!(
+            "some values look like pairs of key and value, but operation {} begins without a key: so each pair counts as one value",
+            without.index
+        )
+    })
 }
 
-fn has_key(operation: &Operation) -> bool {
-    let Some((key, value)) = pair(&operation.asked) else { return false };
+/// The key in an operation's argument.
+fn key(operation: &Operation) -> Option<EcoString> {
+    let (key, value) = pair(&operation.asked)?;
     let fits = match operation.f.as_str() {
         "cas" => value.as_array().is_some_and(|pair| pair.len() == 2),
         "txn" => value.is_array(),
         _ => true,
     };
-    let same = || pair(&operation.told).is_some_and(|(other, _)| other == key);
-    operation.key.is_none() && fits && (operation.outcome != Outcome::Ok || same())
+    (fits && operation.key.is_none() && !is_transaction(&operation.asked)).then_some(key)
+}
+
+fn reads_key(operation: &Operation) -> bool {
+    matches!(&*operation.f, "read" | "get") && key(operation).is_some() && operation.asked[1].is_null()
+}
+
+/// Whether the key is a text or a number, and the answer has it too.
+fn repeats_plain_key(operation: &Operation) -> bool {
+    let is_plain = operation.asked[0].is_string() || operation.asked[0].is_number();
+    is_plain && (operation.outcome != Outcome::Ok || answers_with_key(operation))
+}
+
+fn answers_with_key(operation: &Operation) -> bool {
+    pair(&operation.told).is_some_and(|(other, _)| Some(other) == key(operation))
+}
+
+fn take_key(operation: &mut Operation) {
+    if answers_with_key(operation) {
+        operation.told = operation.told[1].take();
+    }
+    operation.key = key(operation);
+    operation.asked = operation.asked[1].take();
 }
 
 fn pair(value: &Value) -> Option<(EcoString, &Value)> {
     match value.as_array()?.as_slice() {
+        [Value::Null, _] => None,
         [Value::String(key), value] => Some((key.as_str().into(), value)),
-        [Value::Number(key), value] => Some((key.to_string().into(), value)),
+        [key, value] => Some((key.to_string().into(), value)),
         _ => None,
     }
 }
