@@ -87,7 +87,7 @@ fn rounded(time: Ns) -> Ns {
         1_000_000.. => 1_000,
         _ => 1,
     };
-    Ns((time.0 + step / 2) / step * step)
+    Ns(time.0.saturating_add(step / 2) / step * step)
 }
 
 async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording, Vec<Ns>), BadScenario> {

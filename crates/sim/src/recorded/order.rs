@@ -78,7 +78,7 @@ fn shifts(lanes: usize, events: &[(u32, Ns)], logged: &[LoggedEvent<'_>], behind
     let news = events.iter().filter_map(|&(event, at)| {
         let (lane, by) = (logged[event as usize].lane, behind[event as usize]);
         let before = &mut known[lane as usize];
-        let is_new = before.map_or(by > 0, |before| by >= before + LEAST_SHIFT);
+        let is_new = before.map_or(by > 0, |before: u64| by >= before.saturating_add(LEAST_SHIFT));
         // A clock that is wrong from its first event on was so before.
         let from = if before.is_none() { Ns::ZERO } else { at };
         *before = Some(if is_new { by } else { before.unwrap_or(0) });
