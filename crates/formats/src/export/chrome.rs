@@ -44,7 +44,8 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     for (id, event) in events(session, until) {
         let Some(at) = start(id) else { continue };
         let next = start(EventId { index: id.index + 1, ..id }).unwrap_or(u64::MAX);
-        let length = (next - at).min(LONGEST);
+        // Perfetto drops a slice that overlaps the one before it, even by a rounding error.
+        let length = (next - at).saturating_sub(APART / 2).min(LONGEST);
         out.push(slice(session, (id, event), thread(id.node), (at, length)));
         for message in trace.heard_at(id) {
             let Some(sent) = trace.sender(message).and_then(start) else { continue };

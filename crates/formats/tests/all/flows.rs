@@ -19,6 +19,12 @@ pub fn flows(text: &str) -> Result<usize, String> {
         let (from, length) = (at(slice, "ts")?, at(slice, "dur")?);
         slices.entry(track(slice)).or_default().push((from, from + length));
     }
+    // Perfetto drops a slice that overlaps another in part, so slices keep a nanosecond of distance for its rounding.
+    if let Some(pair) =
+        slices.values().flat_map(|track| track.windows(2)).find(|pair| pair[1].0 - pair[0].1 < 0.001)
+    {
+        return Err(format!("these slices touch: {pair:?}"));
+    }
     // By what tells flows apart, its points.
     let mut flows: BTreeMap<(String, String, u64), Vec<&Value>> = BTreeMap::new();
     for point in events.iter().filter(|event| ["s", "t", "f"].iter().any(|phase| event["ph"] == *phase)) {
