@@ -1,25 +1,28 @@
 //! Chrome's trace-event JSON: a list of events, or an object with one. Who writes a trace may be stopped, so that a list need
 //! not end.
 //!
-//! A thread is a lane. A slice is an event, at its start; so is an instant, and of what goes on beside the slices (`b`, `n`, `e`)
-//! each point. What begins at one instant on one thread follows in the order of the file. Flows are messages: each ties the slices
-//! in which it begins, goes on and ends, or those that name it (`bind_id`). One that comes into the middle of a slice changes
-//! nothing of its start, so it is left out, as counters and samples are.
+//! A thread is a lane. Slices, instants and asynchronous operations (`b` to `e`) are events, at their start. Of those that begin
+//! together on one thread, the longest comes first. Flows are messages: each ties the slices in which it begins, goes on and ends,
+//! or those that name it (`bind_id`). One that comes into the middle of a slice changes nothing of its start, so it is counted and
+//! left out. Counters and samples are left out too.
 //!
 //! Numbers may be written as text, as viewers take them.
 
+mod ends;
 mod flows;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::Value;
 
-use self::flows::{Point, Tie, messages};
+use self::ends::Bound;
+use self::flows::{Flows, Point, Role, Tie};
 use super::attributes::push_value;
 use super::json::Json;
 use super::lax::{id, text, us_as_ns};
-use super::{BadTrace, Detail, Event, Lanes, Outside};
+use super::{BadTrace, Detail, Event, Lanes, Outside, counted};
 
 #[derive(Deserialize)]
 struct Entry {
@@ -60,8 +63,10 @@ struct Slice {
     to: i64,
     name: String,
     line: u32,
-    /// An instant, or a point of something that goes on beside the slices: flows are tied to it only where there is no slice.
+    /// An instant or an asynchronous operation: flows are tied to it only where there is no slice.
     is_point: bool,
+    /// The category and id of an asynchronous operation. Those that share them nest.
+    operation: Option<String>,
     /// The flow that it names, and whether that comes in and goes out.
     flow: Option<(String, bool, bool)>,
     /// Its arguments, a line of `key=value` each.
@@ -79,8 +84,8 @@ struct Entries {
     thread_names: BTreeMap<String, String>,
     process_names: BTreeMap<String, String>,
     slices: Vec<Slice>,
-    /// Slices of each lane whose end has not come.
-    open: BTreeMap<u32, Vec<usize>>,
+    /// Beginnings and ends that are still to be paired.
+    bounds: Vec<Bound>,
     points: Vec<Point>,
     /// This was exported from here: what is no slice tells of events that have one.
     is_ours: bool,
@@ -104,49 +109,74 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
     if !json.is_over() {
         return Err(json.lacks("nothing more"));
     }
+    entries.slices.extend(ends::pair(std::mem::take(&mut entries.bounds)));
     if entries.is_ours {
         entries.slices.retain(|slice| !slice.is_point);
     }
     if entries.slices.is_empty() {
         return Err(BadTrace::new(None, entries.nothing()));
     }
-    entries.slices.sort_by_key(|slice| (slice.lane, slice.from));
+    let names = entries.drop_empty_lanes();
+    entries.slices.sort_by_key(|slice| (slice.lane, slice.from, Reverse(slice.to), slice.line));
     pause().await;
-    let messages = messages(&entries.slices, &mut entries.points);
+    let flows = flows::connect(&entries.slices, &mut entries.points, &entries.processes);
     pause().await;
     // Most clocks count from 0, or from 1970. Others may have begun in the middle.
     let first = entries.slices.iter().map(|slice| slice.from).min().unwrap_or(0).min(0);
-    let names = entries.names();
-    let parents = parents(&entries.slices, &messages);
-    let detail = |((slice, parent), event): ((&mut Slice, Option<u32>), u32)| {
-        let ns = slice.to.checked_sub(slice.from).filter(|&ns| ns > 0 && slice.to < i64::MAX);
-        let attributes = std::mem::take(&mut slice.attributes);
-        Detail { event, lasted: ns.map(|ns| ns as u64), parent, failed: false, attributes }
-    };
-    let details = entries.slices.iter_mut().zip(parents).zip(0..).map(detail).collect();
-    let event = |slice: Slice| {
+    let event = |slice: &mut Slice| {
         let at = Some(slice.from.abs_diff(first));
-        Event { lane: slice.lane, label: slice.name, at, line: slice.line }
+        Event { lane: slice.lane, label: std::mem::take(&mut slice.name), at, line: slice.line }
     };
-    let events = entries.slices.into_iter().map(event).collect();
-    let lanes = Lanes { names, ..Lanes::default() };
-    let trace = Outside::of_messages(lanes, events, messages, pause).await?;
-    Ok(Outside { details, ..trace })
+    let events = entries.slices.iter_mut().map(event).collect();
+    let mut trace = with_flows(names, events, flows, pause).await?;
+    let parents = parents(&entries.slices, &trace.messages);
+    let detail = |((slice, parent), event): ((Slice, Option<u32>), u32)| {
+        let ns = slice.to.checked_sub(slice.from).filter(|&ns| ns > 0 && slice.to < i64::MAX);
+        Detail { event, lasted: ns.map(|ns| ns as u64), parent, failed: false, attributes: slice.attributes }
+    };
+    trace.details = entries.slices.into_iter().zip(parents).zip(0..).map(detail).collect();
+    Ok(trace)
+}
+
+/// The trace of events and flows. Flows that lead back in time count unless they close a cycle.
+async fn with_flows(
+    names: Vec<String>,
+    events: Vec<Event>,
+    Flows { messages, backward, late }: Flows,
+    pause: &impl AsyncFn(),
+) -> Result<Outside, BadTrace> {
+    let lanes = || Lanes { names: names.clone(), ..Lanes::default() };
+    let mut whole = None;
+    if !backward.is_empty() {
+        let all = [&messages[..], &backward].concat();
+        whole = Outside::of_messages(lanes(), events.clone(), all, pause).await.ok();
+    }
+    let (mut trace, lost) = match whole {
+        Some(trace) => (trace, late),
+        None => (Outside::of_messages(lanes(), events, messages, pause).await?, late + backward.len()),
+    };
+    if lost > 0 {
+        let flows = counted(lost, "flow was", "flows were");
+        trace.note(format!("{flows} left out: the receiving slice had begun before the flow did"));
+    }
+    Ok(trace)
 }
 
 /// The slice that waits for each: the one around it on its thread; else, of those that sent it a flow, one that is still under
 /// way when it ends. Slices stand by thread and by when they begin.
 fn parents(slices: &[Slice], messages: &[(u32, u32)]) -> Vec<Option<u32>> {
     let mut parents = vec![None; slices.len()];
-    let mut open: Vec<u32> = Vec::new();
+    // The open slices of the thread, and those of each operation.
+    let mut stacks: BTreeMap<Option<&str>, Vec<u32>> = BTreeMap::new();
     for (slice, place) in slices.iter().zip(0..) {
+        let open = stacks.entry(slice.operation.as_deref()).or_default();
         let is_around =
             |outer: &Slice| outer.lane == slice.lane && outer.to > slice.from && outer.to >= slice.to;
         while open.last().is_some_and(|&last| !is_around(&slices[last as usize])) {
             open.pop();
         }
         parents[place as usize] = open.last().copied();
-        if !slice.is_point {
+        if slice.to > slice.from {
             open.push(place);
         }
     }
@@ -169,60 +199,48 @@ impl Entries {
         lane
     }
 
-    fn take(&mut self, entry: Entry, line: u32) {
+    /// An entry as a slice without a length.
+    fn slice(&mut self, entry: Entry, line: u32) -> Slice {
         let from = ns(&entry.ts);
+        let is_async = matches!(entry.ph.as_str(), "b" | "n" | "e" | "S" | "T" | "p" | "F");
+        Slice {
+            lane: self.lane(&entry),
+            from,
+            to: from,
+            line,
+            is_point: !matches!(entry.ph.as_str(), "X" | "B" | "E"),
+            operation: is_async.then(|| format!("{} {}", entry.cat, flow_id(&entry).unwrap_or_default())),
+            flow: id(&entry.bind_id).map(|flow| (flow, is_set(&entry.flow_in), is_set(&entry.flow_out))),
+            attributes: arguments(&entry.args),
+            name: entry.name,
+        }
+    }
+
+    fn take(&mut self, entry: Entry, line: u32) {
         match entry.ph.as_str() {
-            "X" | "B" => {
+            "X" => {
                 self.is_ours |= !entry.args["true_ns"].is_null() && !entry.args["lamport"].is_null();
-                let lane = self.lane(&entry);
-                let to = if entry.ph == "X" { from.saturating_add(ns(&entry.dur)) } else { i64::MAX };
-                if entry.ph == "B" {
-                    self.open.entry(lane).or_default().push(self.slices.len());
-                }
-                let flow =
-                    id(&entry.bind_id).map(|flow| (flow, is_set(&entry.flow_in), is_set(&entry.flow_out)));
-                let attributes = arguments(&entry.args);
-                self.slices.push(Slice {
-                    lane,
-                    from,
-                    to,
-                    name: entry.name,
-                    line,
-                    is_point: false,
-                    flow,
-                    attributes,
-                });
+                let to = ns(&entry.ts).saturating_add(ns(&entry.dur));
+                let slice = self.slice(entry, line);
+                self.slices.push(Slice { to, ..slice });
             }
-            "E" => {
-                let lane = self.lane(&entry);
-                if let Some(last) = self.open.get_mut(&lane).and_then(Vec::pop) {
-                    self.slices[last].to = from;
-                }
+            phase @ ("B" | "E" | "b" | "e" | "S" | "F") => {
+                let is_end = matches!(phase, "E" | "e" | "F");
+                let slice = self.slice(entry, line);
+                let track = slice.operation.clone().unwrap_or_else(|| slice.lane.to_string());
+                self.bounds.push(Bound { track, is_end, slice });
             }
-            // Of a step of something that goes on beside the slices, its arguments may say more than its name.
-            phase @ ("i" | "I" | "R" | "b" | "n" | "e" | "S" | "T" | "p" | "F") => {
-                let lane = self.lane(&entry);
-                let name =
-                    if matches!(phase, "e" | "F") { format!("{} ends", entry.name) } else { entry.name };
-                let attributes = arguments(&entry.args);
-                let point =
-                    Slice { lane, from, to: from, name, line, is_point: true, flow: None, attributes };
-                self.slices.push(point);
+            "i" | "I" | "R" | "n" | "T" | "p" => {
+                let slice = self.slice(entry, line);
+                self.slices.push(slice);
             }
             phase @ ("s" | "t" | "f") => {
                 let Some(id) = flow_id(&entry) else { return };
                 let flow = format!("{} {} {id}", entry.cat, entry.name);
                 let (place, lane) = (self.points.len(), self.lane(&entry));
                 let tie = if phase == "f" && entry.bp != "e" { Tie::Next } else { Tie::Around };
-                self.points.push(Point {
-                    flow,
-                    place,
-                    at: from,
-                    lane,
-                    slice: None,
-                    is_first: phase == "s",
-                    tie,
-                });
+                let role = Role::of(phase != "s", phase != "f");
+                self.points.push(Point { flow, place, at: ns(&entry.ts), lane, slice: None, role, tie });
             }
             "M" => {
                 let name = entry.args["name"].as_str().map(str::trim).filter(|name| !name.is_empty());
@@ -255,11 +273,13 @@ impl Entries {
             .map(|(own, process)| Some(format!("{} {}", process.as_ref()?, own.as_ref()?)));
         // Where each node is a process of its own, that says more than `main`.
         let counts = count(&process);
-        let is_a_node = |name: &Option<String>| name.as_ref().is_some_and(|name| counts[name] == 1);
-        let are_nodes = process.len() > 1 && process.iter().all(is_a_node);
-        let first = if are_nodes { process.clone() } else { own.clone() };
-        let choices =
-            [first, own.clone(), process.clone(), both.collect()].map(|names| (count(&names), names));
+        let both: Vec<_> = both.collect();
+        let as_node = |(process, both): (&Option<String>, &Option<String>)| {
+            process.clone().filter(|name| counts[name] == 1).or(both.clone())
+        };
+        let first =
+            if counts.len() > 1 { process.iter().zip(&both).map(as_node).collect() } else { own.clone() };
+        let choices = [first, own.clone(), process.clone(), both].map(|names| (count(&names), names));
         let name = |(lane, id): (usize, &String)| {
             let unique = choices
                 .iter()
@@ -270,6 +290,20 @@ impl Entries {
             })
         };
         self.threads.names.iter().enumerate().map(name).collect()
+    }
+
+    /// Removes the threads without a slice, such as one that only ends operations. Returns the names of the others.
+    fn drop_empty_lanes(&mut self) -> Vec<String> {
+        let mut is_used = vec![false; self.processes.len()];
+        self.slices.iter().for_each(|slice| is_used[slice.lane as usize] = true);
+        let used: Vec<u32> = (0..is_used.len() as u32).filter(|&lane| is_used[lane as usize]).collect();
+        let place = |lane: u32| used.partition_point(|&other| other < lane) as u32;
+        self.points.retain(|point| is_used[point.lane as usize]);
+        self.points.iter_mut().for_each(|point| point.lane = place(point.lane));
+        self.slices.iter_mut().for_each(|slice| slice.lane = place(slice.lane));
+        let keep = |all: &[String]| used.iter().map(|&lane| all[lane as usize].clone()).collect();
+        (self.threads.names, self.processes) = (keep(&self.threads.names), keep(&self.processes));
+        self.names()
     }
 
     /// Why a trace shows nothing.

@@ -1,4 +1,4 @@
-//! Traces of Apalache and Quint in the informal trace format: JSON with a list of states.
+//! Traces of Apalache and Quint in the informal trace format: JSON with a list of states. TLC's JSON is read here too.
 //!
 //! Source: <https://apalache-mc.org/docs/adr/015adr-trace.html>.
 
@@ -41,9 +41,30 @@ pub(super) async fn read(
         Ok(())
     };
     if !json.list_named("states", pause, &mut each).await? {
-        return Err(json.lacks("an object with a list `states`"));
+        states = dumped(text).ok_or_else(|| json.lacks("an object with a list `states`"))?;
     }
     trace(&states, about(text), contradictions, pause).await
+}
+
+/// The states that TLC writes with `-dumpTrace json`. A state is `[number, variables]`, an action `[state, {name}, state]`.
+fn dumped(text: &str) -> Option<Vec<State>> {
+    let whole: Value = serde_json::from_str(text).ok()?;
+    let list = |name: &str| whole.get("counterexample").unwrap_or(&whole)[name].as_array();
+    let actions = list("action").into_iter().flatten();
+    // The action that closes a loop leads to a state that has its own action already.
+    let forward = actions.filter(|action| action[0][0].as_u64() < action[2][0].as_u64());
+    let names: BTreeMap<_, _> =
+        forward.map(|action| (action[2][0].as_u64(), action[1]["name"].as_str())).collect();
+    let mut states: Vec<&Value> = list("state")?.iter().collect();
+    states.sort_by_key(|state| state[0].as_u64());
+    let state = |state: &Value| {
+        let action =
+            names.get(&state[0].as_u64()).copied().flatten().unwrap_or("Initial predicate").to_owned();
+        let variables =
+            state[1].as_object()?.iter().map(|(name, value)| (name.clone(), tla::of_json(value.clone())));
+        Some(State { action, variables: variables.collect(), line: 1 })
+    };
+    states.into_iter().map(state).collect()
 }
 
 /// What the file says of how the check ended.

@@ -1,4 +1,5 @@
 //! Traces as the page of Jaeger saves them: `{"data": [{"spans": […], "processes": {…}}]}`, or one such trace alone.
+//! Several of either may follow each other.
 //!
 //! Times are in µs. A span names its process, and refers to those from which it follows (`CHILD_OF`, `FOLLOWS_FROM`).
 
@@ -44,6 +45,15 @@ struct JaegerSpan {
     process: Option<Process>,
     #[serde(default, deserialize_with = "or_default")]
     tags: Vec<Tag>,
+    #[serde(default, deserialize_with = "or_default")]
+    logs: Vec<Log>,
+}
+
+/// Something that happened during a span.
+#[derive(Deserialize)]
+struct Log {
+    #[serde(default, deserialize_with = "or_default")]
+    fields: Vec<Tag>,
 }
 
 #[derive(Deserialize)]
@@ -83,61 +93,70 @@ impl Process {
     }
 }
 
+impl JaegerSpan {
+    fn tag(&self, key: &str) -> &str {
+        self.tags.iter().find(|tag| tag.key == key).map_or("", |tag| tag.value.as_str())
+    }
+
+    /// Its tags, then the fields of its logs. Stack traces are left out: they are longer than all else.
+    fn attributes(&self) -> String {
+        let mut lines = String::new();
+        let logged = self.logs.iter().flat_map(|log| &log.fields);
+        let logged = logged.filter(|field| !matches!(field.key.as_str(), "stack" | "exception.stacktrace"));
+        self.tags.iter().chain(logged).for_each(|tag| push(&mut lines, &tag.key, &tag.value));
+        lines
+    }
+
+    fn into_span(self, lane: u32, line: u32) -> Span {
+        let id_of = |reference: &Reference| {
+            Id::new(if reference.trace.is_empty() { &self.trace } else { &reference.trace }, &reference.span)
+        };
+        let (followed, parents): (Vec<_>, Vec<_>) =
+            self.references.iter().partition(|reference| reference.kind == "FOLLOWS_FROM");
+        let parents = parents.into_iter().filter_map(id_of);
+        let mut parents = Id::new(&self.trace, &self.parent).into_iter().chain(parents);
+        let ns = |us: &Value| us_as_ns(us).and_then(|ns| u64::try_from(ns).ok());
+        Span {
+            lane,
+            at: ns(&self.start_time),
+            lasted: ns(&self.duration),
+            line,
+            id: Id::new(&self.trace, &self.span).unwrap_or_default(),
+            parent: parents.next(),
+            links: parents.chain(followed.into_iter().filter_map(id_of)).collect(),
+            // Spans that came from Zipkin's clients may share an id.
+            is_shared: self.tag("span.kind") == "server",
+            is_detached: self.tag("span.kind") == "consumer",
+            failed: is_true(self.tag("error")) || self.tag("otel.status_code") == "ERROR",
+            attributes: self.attributes(),
+            name: self.operation_name,
+        }
+    }
+}
+
 /// Reads traces.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
     let (mut json, mut lanes, mut spans) = (Json::new(text), Lanes::default(), Vec::new());
     let mut services = BTreeMap::new();
-    let mut take = |Trace { spans: all, processes }: Trace, line: u32| {
-        for span in all {
-            let unknown = Process { service_name: "unknown".to_owned(), ..Process::default() };
-            let process =
-                span.process.as_ref().or_else(|| processes.get(&span.process_id)).unwrap_or(&unknown);
-            let (name, service) = process.name();
-            let lane = lanes.place(&name);
-            services.entry(name).or_insert_with(|| service.to_owned());
-            let id_of = |reference: &Reference| {
-                let trace = if reference.trace.is_empty() { &span.trace } else { &reference.trace };
-                Id::new(trace, &reference.span)
-            };
-            let (followed, parents): (Vec<_>, Vec<_>) =
-                span.references.iter().partition(|reference| reference.kind == "FOLLOWS_FROM");
-            let parents = parents.into_iter().filter_map(id_of);
-            let mut parents = Id::new(&span.trace, &span.parent).into_iter().chain(parents);
-            let parent = parents.next();
-            let links = parents.chain(followed.into_iter().filter_map(id_of)).collect();
-            let tag =
-                |key: &str| span.tags.iter().find(|tag| tag.key == key).map_or("", |tag| tag.value.as_str());
-            let failed = is_true(tag("error")) || tag("otel.status_code") == "ERROR";
-            let is_detached = tag("span.kind") == "consumer";
-            let mut attributes = String::new();
-            span.tags.iter().for_each(|tag| push(&mut attributes, &tag.key, &tag.value));
-            let ns = |us: &Value| us_as_ns(us).and_then(|ns| u64::try_from(ns).ok());
-            let (at, lasted) = (ns(&span.start_time), ns(&span.duration));
-            let id = Id::new(&span.trace, &span.span).unwrap_or_default();
-            spans.push(Span {
-                lane,
-                at,
-                lasted,
-                line,
-                id,
-                parent,
-                links,
-                is_shared: false,
-                is_detached,
-                failed,
-                attributes,
-                name: span.operation_name,
-            });
-        }
-    };
+    let unknown = Process { service_name: "unknown".to_owned(), ..Process::default() };
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
-        take(json.value()?, line);
+        let Trace { spans: all, processes } = json.value()?;
+        for span in all {
+            let process = span.process.as_ref().or_else(|| processes.get(&span.process_id));
+            let (name, service) = process.unwrap_or(&unknown).name();
+            let lane = lanes.place(&name);
+            services.entry(name).or_insert_with(|| service.to_owned());
+            spans.push(span.into_span(lane, line));
+        }
         Ok(())
     };
-    let mut whole = Json::new(text);
-    if !(json.list(pause, &mut each).await? || json.list_named("data", pause, &mut each).await?) {
-        take(whole.value()?, 1);
+    while !json.is_over() {
+        let start = json.clone();
+        if !(json.list(pause, &mut each).await? || json.list_named("data", pause, &mut each).await?) {
+            json = start;
+            each(&mut json)?;
+        }
     }
     if spans.is_empty() {
         return Err(BadTrace::new(None, "there is no span in it: was the trace found when this was saved?"));

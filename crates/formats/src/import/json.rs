@@ -8,6 +8,7 @@ use super::{BadTrace, not_json};
 const PORTION: usize = 1 << 16;
 
 /// JSON text, read up to a place.
+#[derive(Clone)]
 pub(super) struct Json<'a> {
     text: &'a str,
     at: usize,
@@ -67,6 +68,18 @@ impl<'a> Json<'a> {
         self.counted.1
     }
 
+    /// Passes the rest of the line.
+    pub fn skip_line(&mut self) {
+        self.next();
+        self.at += self.text[self.at..].find('\n').unwrap_or(self.text.len() - self.at);
+    }
+
+    /// The text that is not read yet.
+    pub fn rest(&mut self) -> &'a str {
+        self.next();
+        &self.text[self.at..]
+    }
+
     /// Another thing was expected here.
     pub fn lacks(&mut self, what: &str) -> BadTrace {
         let line = self.line();
@@ -120,14 +133,14 @@ impl<'a> Json<'a> {
         pause: &impl AsyncFn(),
         each: &mut impl FnMut(&mut Json<'a>) -> Result<(), BadTrace>,
     ) -> Result<bool, BadTrace> {
-        self.list_under(&[name], "", pause, each).await
+        self.list_under(&[name], &[], pause, each).await
     }
 
     /// The same for a list that may have several names, or stand in an object within the object.
     pub async fn list_under(
         &mut self,
         names: &[&str],
-        within: &str,
+        within: &[&str],
         pause: &impl AsyncFn(),
         each: &mut impl FnMut(&mut Json<'a>) -> Result<(), BadTrace>,
     ) -> Result<bool, BadTrace> {
@@ -148,7 +161,7 @@ impl<'a> Json<'a> {
             if !self.takes(b':') {
                 return Err(self.lacks("`:`"));
             }
-            if key == within && self.takes(b'{') {
+            if within.contains(&key.as_str()) && self.takes(b'{') {
                 depth += 1;
                 continue;
             }

@@ -41,16 +41,23 @@ impl Kind {
         let is_list = in_list.is_some_and(|list| list.is_empty() || list.starts_with(['{', '[', '"', ']']));
         if head.starts_with('{') || is_list {
             // What comes first may be long: metrics before spans, or what a program tells of itself.
+            if is_history(head) {
+                return None;
+            }
             return json(head).or_else(|| later(&text[head.len()..]));
         }
         let has_parser = head.contains("(?<host>") && head.contains("(?<clock>");
         let has_clock = || head.match_indices('{').any(|(at, _)| is_clock(&head[at + 1..]));
         match () {
             () if has_parser => Some(Kind::ShiViz),
+            // Nodes and errors may put JSON into Jepsen's log.
+            () if head.contains("\t:invoke\t:") || head.contains("jepsen test runner") => None,
             () if tlc::has_state(head) => Some(Kind::Tlc),
+            () if has_spans(head) => Some(Kind::Otlp),
             () if has_clock() => Some(Kind::ShiViz),
             // TLC may tell much of itself before.
-            () => tlc::has_state(text).then_some(Kind::Tlc),
+            () if tlc::has_state(text) => Some(Kind::Tlc),
+            () => has_spans(text).then_some(Kind::Otlp),
         }
     }
 
@@ -80,27 +87,56 @@ fn is_clock(object: &str) -> bool {
 }
 
 /// Whether a key stands in a text, with its colon.
-fn has_key(text: &str, key: &str) -> bool {
-    let mut found = text.match_indices(key).filter(|(at, _)| text[..*at].ends_with('"'));
-    found.any(|(at, _)| {
-        let rest = text[at + key.len()..].strip_prefix('"');
-        rest.is_some_and(|rest| rest.trim_start().starts_with(':'))
+pub(super) fn has_key(text: &str, key: &str) -> bool {
+    values(text, key).next().is_some()
+}
+
+/// The text after each occurrence of a key and its colon.
+fn values<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
+    let found = text.match_indices(key).filter(|(at, _)| text[..*at].ends_with('"'));
+    found.filter_map(|(at, _)| {
+        Some(text[at + key.len()..].strip_prefix('"')?.trim_start().strip_prefix(':')?.trim_start())
     })
+}
+
+/// Whether JSON is a history of clients. Its values and errors may have any keys.
+fn is_history(head: &str) -> bool {
+    has_key(head, "process") && values(head, "type").any(|value| value.starts_with("\"invoke\""))
+}
+
+/// Whether a text has spans of OpenTelemetry. Other programs have `batches` too, but without a `resource`.
+fn has_spans(text: &str) -> bool {
+    let has = |key: &str| has_key(text, key);
+    let has_batches = || has("batches") && (has("resource") || has("spans"));
+    has("resourceSpans") || has("resource_spans") || has_batches() || otlp::console::is_console(has)
 }
 
 fn json(head: &str) -> Option<Kind> {
     let has = |key: &str| has_key(head, key);
+    // Payloads, tags and arguments may have any keys, so the first keys count most.
+    let begins_with = |key: &str| values(head, key).next().is_some_and(|rest| head.len() - rest.len() < 100);
+    let is_list = head.starts_with('[');
+    // TLC's `-dumpTrace json`.
+    let is_dump =
+        begins_with("counterexample") || (begins_with("action") || begins_with("state")) && has("beginLine");
+    let is_zipkin = has("localEndpoint") || has("binaryAnnotations");
     match () {
+        () if is_list && begins_with("type") && begins_with("details") => Some(Kind::P),
+        () if begins_with("traceEvents") || begins_with("ph") => Some(Kind::Chrome),
         () if has("#meta") && has("states") || has("states") && has("vars") => Some(Kind::Itf),
-        () if otlp::LISTS.iter().any(|list| has(list)) => Some(Kind::Otlp),
+        () if is_dump || has("counterexample") && has("vars") => Some(Kind::Itf),
+        () if has_spans(head) || begins_with("batches") => Some(Kind::Otlp),
+        () if has("traceId") && has("id") && is_zipkin => Some(Kind::Zipkin),
         // The collector writes all that it gets into one file, and spans may come late.
         () if has("resourceMetrics") || has("resourceLogs") => Some(Kind::Otlp),
         () if has("traceEvents") || has("ph") => Some(Kind::Chrome),
         () if has("archetypeName") => Some(Kind::Pgo),
         () if has("true_ns") && has("lamport") => Some(Kind::Jsonl),
         () if (has("spanID") || has("spanId")) && has("operationName") => Some(Kind::Jaeger),
-        () if has("traceId") && has("id") && !has("spanId") && (head.starts_with('[')) => Some(Kind::Zipkin),
-        () if head.starts_with('[') && has("details") => Some(Kind::P),
+        () if has("traceId") && has("id") && !has("spanId") && is_list => Some(Kind::Zipkin),
+        () if is_list && has("details") && has("type") => Some(Kind::P),
+        // Jaeger's answer when it found no trace.
+        () if begins_with("data") && has("errors") && has("total") => Some(Kind::Jaeger),
         () => None,
     }
 }
@@ -109,7 +145,7 @@ fn json(head: &str) -> Option<Kind> {
 fn later(text: &str) -> Option<Kind> {
     match () {
         () if text.is_empty() => None,
-        () if otlp::LISTS.iter().any(|list| has_key(text, list)) => Some(Kind::Otlp),
+        () if has_spans(text) => Some(Kind::Otlp),
         () => has_key(text, "traceEvents").then_some(Kind::Chrome),
     }
 }

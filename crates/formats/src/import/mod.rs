@@ -217,6 +217,11 @@ impl Lanes {
     }
 }
 
+/// `a span has`, `2 spans have`.
+fn counted(count: usize, one: &str, many: &str) -> String {
+    if count == 1 { format!("a {one}") } else { format!("{count} {many}") }
+}
+
 /// The lines of a text with their numbers.
 fn numbered(text: &str) -> impl Iterator<Item = (u32, &str)> {
     (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty())

@@ -61,24 +61,28 @@ impl Reading {
             How::Log(log) => return log.finish(contradictions, pause).await,
             How::Whole(kind, text) => (kind, text),
         };
-        let mut trace = match kind {
-            Kind::ShiViz | Kind::P => p::read(&text, contradictions, pause).await?,
-            Kind::Pgo => pgo::read(&text, contradictions, pause).await?,
-            Kind::Otlp => otlp::read(&text, pause).await?,
-            Kind::Chrome => chrome::read(&text, pause).await?,
-            Kind::Jsonl => jsonl::read(&text, pause).await?,
-            Kind::Jaeger => jaeger::read(&text, pause).await?,
-            Kind::Zipkin => zipkin::read(&text, pause).await?,
+        let unnamed = |trace| Recorded { name: None, trace, unread: Vec::new() };
+        let mut executions = match kind {
+            Kind::ShiViz | Kind::P => {
+                p::read(&text, contradictions, pause).await?.into_iter().map(unnamed).collect()
+            }
+            Kind::Pgo => vec![unnamed(pgo::read(&text, contradictions, pause).await?)],
+            Kind::Otlp => vec![unnamed(otlp::read(&text, pause).await?)],
+            Kind::Chrome => vec![unnamed(chrome::read(&text, pause).await?)],
+            Kind::Jsonl => vec![unnamed(jsonl::read(&text, pause).await?)],
+            Kind::Jaeger => vec![unnamed(jaeger::read(&text, pause).await?)],
+            Kind::Zipkin => vec![unnamed(zipkin::read(&text, pause).await?)],
             Kind::Tlc => tlc::read(&text, contradictions, pause).await?,
-            Kind::Itf => itf::read(&text, contradictions, pause).await?,
+            Kind::Itf => vec![unnamed(itf::read(&text, contradictions, pause).await?)],
         };
-        if trace.events().is_empty() {
+        executions.retain(|execution| !execution.trace.events().is_empty());
+        if executions.is_empty() {
             return Err(BadTrace::new(
                 None,
                 format!("this looks like {}, but there is no event in it", kind.name()),
             ));
         }
-        trace.uncolour();
-        Ok(vec![Recorded { name: None, trace, unread: Vec::new() }])
+        executions.iter_mut().for_each(|execution| execution.trace.uncolour());
+        Ok(executions)
     }
 }

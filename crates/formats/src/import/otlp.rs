@@ -3,17 +3,23 @@
 //!
 //! Metrics and logs, which the exporter writes into the same file, are left out. Fields have the names that they have or had in
 //! JSON, or those of the protocol (`span_id`); identifiers are written in base 16 or, as protobuf's own JSON has them, in base 64.
+//!
+//! Jaeger's API v3 has the same in `result`. A program may print spans between its other lines: those are counted and left out.
+
+pub(super) mod console;
 
 use std::collections::BTreeMap;
 
+use lightcone_sim::pauses;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::attributes::{push, push_value};
 use super::json::Json;
+use super::kind::has_key;
 use super::lax::{or_default, text, whole};
 use super::spans::{Id, Span, trace};
-use super::{BadTrace, Lanes, Outside};
+use super::{BadTrace, Lanes, Outside, counted, not_json};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -170,22 +176,31 @@ pub(super) const LISTS: [&str; 3] = ["resourceSpans", "resource_spans", "batches
 /// Reads spans.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
     let (mut json, mut spans) = (Json::new(text), Spans::default());
-    let mut is_list = json.takes(b'[');
+    let is_console =
+        !LISTS[..2].iter().any(|list| has_key(text, list)) && console::is_console(|key| has_key(text, key));
     while !json.is_over() {
-        if is_list && json.takes(b']') {
-            is_list = false;
-            break;
+        if opens(json.rest(), '{', ['"', '}']) {
+            spans.object(&mut json, is_console, pause).await?;
+        } else if opens(json.rest(), '[', ['{', ']']) {
+            json.takes(b'[');
+            while !json.takes(b']') {
+                if !json.begins(b'{') {
+                    return Err(json.lacks("an object with a list `resourceSpans`, or `]`,"));
+                }
+                spans.object(&mut json, is_console, pause).await?;
+                json.takes(b',');
+            }
+        } else {
+            let line = json.line();
+            if LISTS[..2].iter().any(|list| has_key(json.rest().lines().next().unwrap_or_default(), list)) {
+                return Err(BadTrace::new(
+                    line,
+                    "other text stands before the spans on this line: remove it",
+                ));
+            }
+            spans.skipped.push(line);
+            json.skip_line();
         }
-        if !json.begins(b'{') {
-            return Err(json.lacks("an object with a list `resourceSpans`"));
-        }
-        spans.has_list |= json.list_under(&LISTS, "trace", pause, &mut |json| spans.resource(json)).await?;
-        if is_list {
-            json.takes(b',');
-        }
-    }
-    if is_list || !json.is_over() {
-        return Err(json.lacks(if is_list { "`]`" } else { "nothing more" }));
     }
     if !spans.has_list {
         return Err(BadTrace::new(1, "spans stand in an object with a list `resourceSpans`"));
@@ -193,7 +208,17 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
     if spans.spans.is_empty() {
         return Err(BadTrace::new(None, "there is no span in it, only metrics, logs or empty lists"));
     }
-    trace(spans.lanes.named(&spans.services), spans.spans, pause).await
+    let mut trace = trace(spans.lanes.named(&spans.services), spans.spans, pause).await?;
+    if let Some(first) = spans.skipped.first() {
+        let lines = counted(spans.skipped.len(), "line without JSON was", "lines without JSON were");
+        trace.note(format!("{lines} left out, from line {first} on"));
+    }
+    Ok(trace)
+}
+
+/// Whether a text begins with this bracket and then with JSON, unlike `[INFO] …` or Python's `{'a': 1}`.
+fn opens(text: &str, bracket: char, next: [char; 2]) -> bool {
+    text.strip_prefix(bracket).is_some_and(|rest| rest.trim_start().starts_with(next))
 }
 
 #[derive(Default)]
@@ -203,19 +228,46 @@ struct Spans {
     /// Where a service has one instance, its name says enough.
     services: BTreeMap<String, String>,
     has_list: bool,
+    /// The lines that are no JSON.
+    skipped: Vec<u32>,
 }
 
 impl Spans {
-    fn resource(&mut self, json: &mut Json<'_>) -> Result<(), BadTrace> {
+    /// Reads one export, or one span that a console exporter printed.
+    async fn object(
+        &mut self,
+        json: &mut Json<'_>,
+        is_console: bool,
+        pause: &impl AsyncFn(),
+    ) -> Result<(), BadTrace> {
+        if !is_console {
+            let mut each = |json: &mut Json<'_>| {
+                let line = json.line();
+                self.resource(json.value()?, line)
+            };
+            let has_list = json.list_under(&LISTS, &["trace", "result"], pause, &mut each).await?;
+            self.has_list |= has_list;
+            return Ok(());
+        }
         let line = json.line();
-        let ResourceSpans { resource, scope_spans } = json.value()?;
+        let Some(resource) = console::resource_spans(&json.value()?) else { return Ok(()) };
+        self.has_list = true;
+        pauses::after(self.spans.len(), pause).await;
+        self.resource(serde_json::from_value(resource).map_err(|error| not_json(line, &error))?, line)
+    }
+
+    fn resource(
+        &mut self,
+        ResourceSpans { resource, scope_spans }: ResourceSpans,
+        line: u32,
+    ) -> Result<(), BadTrace> {
         let service = resource.text("service.name").unwrap_or("unknown_service");
         let instance = INSTANCE.iter().find_map(|key| resource.text(key)).unwrap_or_default();
         let name = format!("{service} {instance}").trim_end().to_owned();
         for span in scope_spans.into_iter().flat_map(|scope| scope.spans) {
             self.services.entry(name.clone()).or_insert_with(|| service.to_owned());
             let lane = self.lanes.place(&name);
-            let at = Some(time(&span, line)?);
+            let at = time(&span, line)?;
             let lasted = whole(&span.end_time_unix_nano).zip(at).and_then(|(end, at)| end.checked_sub(at));
             let link = |link: &Link| {
                 Id::new(if link.trace_id.is_empty() { &span.trace_id } else { &link.trace_id }, &link.span_id)
@@ -251,8 +303,11 @@ impl Resource {
     }
 }
 
-fn time(span: &OtlpSpan, line: u32) -> Result<u64, BadTrace> {
-    whole(&span.start_time_unix_nano).ok_or_else(|| {
+fn time(span: &OtlpSpan, line: u32) -> Result<Option<u64>, BadTrace> {
+    if span.start_time_unix_nano.is_null() {
+        return Ok(None);
+    }
+    whole(&span.start_time_unix_nano).map(Some).ok_or_else(|| {
         let at = span.start_time_unix_nano.to_string();
         let [at, span] = [at.trim_matches('"'), &span.span_id].map(crate::text::excerpt);
         BadTrace::new(line, format!("`{at}`, the start of span `{span}`, is no number of nanoseconds"))

@@ -27,25 +27,42 @@ struct Details {
     clock: Option<BTreeMap<String, Value>>,
 }
 
-/// Reads a trace. What the checker says of itself, such as its strategy, has no clock and is no event. An assertion that failed is
-/// what the trace is about.
+/// Reads a trace, or the list of traces that `--verbose` writes.
 pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
+) -> Result<Vec<Outside>, BadTrace> {
+    let (mut json, mut traces) = (Json::new(text), Vec::new());
+    let mut inner = json.clone();
+    if inner.takes(b'[') && inner.begins(b'[') {
+        json = inner;
+        while !json.takes(b']') {
+            traces.push(schedule(&mut json, contradictions, pause).await?);
+            json.takes(b',');
+        }
+    } else {
+        traces.push(schedule(&mut json, contradictions, pause).await?);
+    }
+    if json.is_over() { Ok(traces) } else { Err(json.lacks("nothing more")) }
+}
+
+/// Reads one list of steps. What the checker says of itself, such as its strategy, has no clock and is no event. An assertion that
+/// failed is what the trace is about.
+async fn schedule(
+    json: &mut Json<'_>,
+    contradictions: Contradictions,
+    pause: &impl AsyncFn(),
 ) -> Result<Outside, BadTrace> {
-    let (mut json, mut lanes, mut events) = (Json::new(text), Lanes::default(), Vec::new());
-    let mut about = None;
+    let (mut lanes, mut events, mut about) = (Lanes::default(), Vec::new(), None);
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
         let Step { kind, details } = json.value()?;
         let log = details.log.unwrap_or_default();
-        let Some(clock) = details.clock else {
-            if kind == "AssertionFailure" {
-                about = about.take().or(details.error).or(Some(log)).filter(|why| !why.is_empty());
-            }
-            return Ok(());
-        };
+        if kind == "AssertionFailure" && about.is_none() {
+            about = details.error.into_iter().chain([log.clone()]).find(|why| !why.is_empty());
+        }
+        let Some(clock) = details.clock else { return Ok(()) };
         // As the checker finds out whose clock it is: a monitor that handles an event names its sender too.
         let Some(who) = details.id.or(details.monitor).or(details.sender) else {
             let text =
@@ -65,9 +82,6 @@ pub(super) async fn read(
     };
     if !json.list(pause, &mut each).await? {
         return Err(json.lacks("a list of steps"));
-    }
-    if !json.is_over() {
-        return Err(json.lacks("nothing more"));
     }
     let trace = contradictions.trace(lanes, events, pause).await?;
     Ok(Outside { about, ..trace })

@@ -227,7 +227,10 @@ impl Part {
                 return Err(BadTrace::new(*line, text));
             };
             let at = group("timestamp").and_then(|at| at.parse().ok());
-            self.events.push((Event { lane, label: event.to_owned(), at, line: *line }, clock));
+            // TLC prints the initial state too, in which nothing has happened.
+            if !(event.starts_with("Init") && clock.iter().all(|&(_, count)| count == 0)) {
+                self.events.push((Event { lane, label: event.to_owned(), at, line: *line }, clock));
+            }
             *line += breaks(&text[begin..whole.end()]);
             from = whole.end();
         }
@@ -310,6 +313,12 @@ fn head(text: &str) -> Result<(Option<Parser>, &str, u32), BadTrace> {
         return Ok((None, text, 1));
     }
     let (delimiter, log) = rest.split_once('\n').unwrap_or((rest, ""));
+    // The line for the delimiter may be missing.
+    let alone = Parser::new(event.trim(), None).map_err(|error| BadTrace { line: Some(1), ..error })?;
+    let is_event = alone.event.find(rest).is_some_and(|found| found.start() < delimiter.trim_end().len());
+    if is_event && !delimiter.contains("(?<trace>") {
+        return Ok((Some(alone), rest, 2));
+    }
     let delimiter = Some(delimiter.trim()).filter(|delimiter| !delimiter.is_empty());
     let parser = Parser::new(event.trim(), delimiter).map_err(|error| BadTrace { line: Some(1), ..error })?;
     Ok((Some(parser), log, 3))
@@ -330,7 +339,10 @@ fn guess(log: &str) -> Result<Parser, BadTrace> {
         let mut part = Part::default();
         let is_good = part.take(sample, &pattern, (0, end), &mut 1).is_ok() && !part.events.is_empty();
         let groups = pattern.capture_names().flatten().count();
-        let rank = (all.abs_diff(part.events.len()), part.unread.len(), Reverse(groups));
+        // An event's text may hold an object of numbers too. A real clock has a number for its own host.
+        let is_own = |(event, clock): &&(Event, Clock)| clock.iter().any(|&(lane, _)| lane == event.lane);
+        let own = part.events.iter().filter(is_own).count();
+        let rank = (all.abs_diff(own), part.unread.len(), Reverse(groups));
         if is_good && best.as_ref().is_none_or(|(least, ..)| rank < *least) {
             best = Some((rank, text, pattern));
         }

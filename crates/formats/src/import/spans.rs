@@ -1,14 +1,19 @@
 //! Derives happens-before from the spans (calls and their parts) of distributed traces in any format.
 //!
 //! An instance of a service is a lane and a span is an event, at its start, with its length. An instance's spans follow each other by time, and
-//! where that is equal as they stand in the file. A span happens after its parent and after those to which it links.
+//! where that is equal as they stand in the file. A span happens after its parent and after those to which it links;
+//! if the times contradict that, the parents and links count.
+
+mod order;
 
 use std::collections::BTreeMap;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use lightcone_sim::pauses;
 
 use super::attributes::push;
-use super::{BadTrace, Detail, Event, Lanes, Outside};
+use super::{BadTrace, Detail, Event, Lanes, Outside, counted};
 
 /// A span.
 #[derive(Debug, Default)]
@@ -59,15 +64,19 @@ impl Id {
     }
 }
 
-/// Digits of base 16 are the same in any case, and with zeros before them: some write 128 bits where others write 64. All else is
-/// base 64, where case counts.
+/// An id as lowercase hex digits without leading zeros: some tools write 128 bits where others write 64. Tempo writes base64.
 fn plain(id: &str) -> String {
     let id = id.trim();
-    if id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
-        let id = id.trim_start_matches('0');
-        return id.to_ascii_lowercase();
+    let digits = id.strip_prefix("0x").unwrap_or(id);
+    if digits.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        return digits.trim_start_matches('0').to_ascii_lowercase();
     }
-    id.to_owned()
+    let bytes = STANDARD.decode(id).ok().filter(|bytes| matches!(bytes.len(), 8 | 16));
+    match bytes.map(|bytes| bytes.iter().fold(0u128, |number, &byte| number << 8 | u128::from(byte))) {
+        Some(0) => String::new(),
+        Some(number) => format!("{number:x}"),
+        None => id.to_owned(),
+    }
 }
 
 /// Of each number the client's half, and the server's.
@@ -92,6 +101,31 @@ fn parents(spans: &[Span], known: &Known<'_>) -> Vec<Option<u32>> {
     spans.iter().zip(0..).map(parent).collect()
 }
 
+/// Pairs of cause and effect, and the parent of each span.
+async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec<Option<u32>>) {
+    // Of a shared span both halves, the client's first.
+    let mut known: Known<'_> = BTreeMap::new();
+    for (span, place) in spans.iter().zip(0..) {
+        pauses::after(place as usize, pause).await;
+        known.entry(&span.id).or_default()[usize::from(span.is_shared)] = Some(place);
+    }
+    let mut causes = Vec::new();
+    for (span, to) in spans.iter().zip(0..) {
+        pauses::after(to as usize, pause).await;
+        let client = known.get(&span.id).and_then(|[client, _]| *client).filter(|_| span.is_shared);
+        // A parent that is in another file is no fault.
+        let find = |id| half(spans, &known, id, span.lane);
+        let is_remote = |&from: &u32| spans[from as usize].lane != span.lane;
+        // Within an instance the clock gives the order. The parent only breaks ties.
+        let is_tied = |&from: &u32| from != to && spans[from as usize].at == span.at;
+        let parent = client.or_else(|| find(span.parent.as_ref()?));
+        let parent = parent.filter(|from| is_remote(from) || is_tied(from));
+        let links = span.links.iter().filter_map(find).filter(is_remote);
+        causes.extend(parent.into_iter().chain(links).map(|from| (from, to)));
+    }
+    (causes, parents(spans, &known))
+}
+
 /// The trace of spans.
 pub(super) async fn trace(
     lanes: Lanes,
@@ -100,35 +134,28 @@ pub(super) async fn trace(
 ) -> Result<Outside, BadTrace> {
     spans.sort_by_key(|span| (span.lane, span.at));
     pause().await;
-    // Of a shared span both halves, the client's first.
-    let mut known: Known<'_> = BTreeMap::new();
-    for (span, place) in spans.iter().zip(0..) {
-        pauses::after(place as usize, pause).await;
-        known.entry(&span.id).or_default()[usize::from(span.is_shared)] = Some(place);
-    }
-    let mut messages = Vec::new();
-    for (span, to) in spans.iter().zip(0..) {
-        pauses::after(to as usize, pause).await;
-        let client = known.get(&span.id).and_then(|[client, _]| *client).filter(|_| span.is_shared);
-        if let Some(from) = client {
-            messages.extend((spans[from as usize].lane != span.lane).then_some((from, to)));
-            continue;
-        }
-        // A parent that is in another file is no fault, and the order within an instance is that of its clock.
-        let causes =
-            span.parent.iter().chain(&span.links).filter_map(|id| half(&spans, &known, id, span.lane));
-        messages.extend(causes.filter(|&from| spans[from as usize].lane != span.lane).map(|from| (from, to)));
-    }
+    let (causes, parents) = causes(&spans, pause).await;
+    let order::Order { ranks, moved } = order::order(&spans, &causes, pause).await;
+    let lane = |span: u32| spans[span as usize].lane;
+    let is_forward = |from: u32, to: u32| ranks[from as usize] < ranks[to as usize];
+    let mut sorted: Vec<u32> = (0..spans.len() as u32).collect();
+    sorted.sort_by_key(|&span| (lane(span), ranks[span as usize]));
+    let mut places = vec![0; spans.len()];
+    sorted.iter().zip(0..).for_each(|(&span, place)| places[span as usize] = place);
+    let cyclic = causes.iter().filter(|&&(from, to)| !is_forward(from, to)).count();
+    let messages = causes.into_iter().filter(|&(from, to)| lane(from) != lane(to) && is_forward(from, to));
+    let mut messages: Vec<_> =
+        messages.map(|(from, to)| (places[from as usize], places[to as usize])).collect();
     messages.sort_unstable();
     messages.dedup();
-    let untimed = spans.iter().filter(|span| span.at.is_none()).count();
-    let line = spans.iter().find(|span| span.at.is_none()).map_or(0, |span| span.line);
-    let note = (untimed > 0).then(|| {
-        let spans = if untimed == 1 { "a span has".to_owned() } else { format!("{untimed} spans have") };
-        format!("{spans} no time, the first on line {line}: so only the order of events is known")
-    });
-    let parents = parents(&spans, &known);
-    drop(known);
+    let parent = |&span: &u32| {
+        let parent =
+            parents[span as usize].filter(|&parent| lane(parent) == lane(span) || is_forward(parent, span));
+        parent.map(|parent| places[parent as usize])
+    };
+    let parents: Vec<Option<u32>> = sorted.iter().map(parent).collect();
+    let notes = notes(&spans, moved, cyclic);
+    let mut spans: Vec<Span> = sorted.iter().map(|&span| std::mem::take(&mut spans[span as usize])).collect();
     pause().await;
     let detail = |((span, parent), event): ((&mut Span, Option<u32>), u32)| {
         let mut attributes = std::mem::take(&mut span.attributes);
@@ -143,6 +170,26 @@ pub(super) async fn trace(
     let mut trace =
         Outside::of_messages(lanes, spans.into_iter().map(event).collect(), messages, pause).await?;
     trace.details = details;
-    trace.notes.extend(note);
+    trace.notes = notes;
     Ok(trace)
+}
+
+/// Notes on spans without times, spans out of their clock's order, and references that form a cycle.
+fn notes(spans: &[Span], moved: usize, cyclic: usize) -> Vec<String> {
+    let mut notes = Vec::new();
+    if let Some(Span { line, .. }) = spans.iter().find(|span| span.at.is_none()) {
+        let spans = counted(spans.iter().filter(|span| span.at.is_none()).count(), "span has", "spans have");
+        notes
+            .push(format!("{spans} no time, the first on line {line}: so only the order of events is known"));
+    }
+    if moved > 0 {
+        notes.push(format!(
+            "{} ordered by parents and links, against the times: one service may run on hosts whose clocks differ",
+            counted(moved, "span is", "spans are")
+        ));
+    }
+    if cyclic > 0 {
+        notes.push(format!("{} left out to break a cycle", counted(cyclic, "link was", "links were")));
+    }
+    notes
 }

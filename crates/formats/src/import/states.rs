@@ -46,12 +46,15 @@ pub(super) async fn trace(
     }
     // By message: the events at which it was sent, those first that are not received.
     let mut sent: BTreeMap<&Value, Vec<u32>> = BTreeMap::new();
+    let nothing = State { action: String::new(), variables: BTreeMap::new(), line: 0 };
     let steps = states.windows(2).map(|pair| (&pair[0], &pair[1]));
     let only = states.first().filter(|_| states.len() == 1).map(|state| (state, state));
     for (before, state) in steps.chain(only) {
         let places = places(before, state, &nodes);
         let first = events.len() as u32;
         for place in &places {
+            // The only state of a trace shows all its variables.
+            let before = if states.len() == 1 { &nothing } else { before };
             let label = label(before, state, place.as_deref());
             let lane = lanes.place(place.as_deref().unwrap_or("specification"));
             events.push(Event { lane, label, at: None, line: state.line });
@@ -116,6 +119,10 @@ fn nodes(states: &[State]) -> Vec<String> {
     let mut domains: BTreeMap<Vec<String>, (usize, bool)> = BTreeMap::new();
     for (name, value) in &states[0].variables {
         let Some(domain) = value.domain().filter(|domain| !domain.is_empty()) else { continue };
+        // Quint and Apalache write a variant as a record with these fields.
+        if domain == ["tag", "value"] {
+            continue;
+        }
         let same =
             |state: &State| state.variables.get(name).and_then(Value::domain).as_ref() == Some(&domain);
         if states.iter().all(same) {

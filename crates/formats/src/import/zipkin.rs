@@ -1,4 +1,5 @@
-//! Traces as Zipkin's page and its interface give them: a list of spans, or of lists of spans.
+//! Traces as Zipkin's page and its interface give them: a list of spans, or of lists of spans. Several lists, or single
+//! spans, may follow each other.
 //!
 //! Times are in µs. A call is one span of two halves, which share its number: the client's, and the server's, which says so
 //! (`shared`). In the first version of the format both halves are one entry, and annotations say who did what.
@@ -37,6 +38,9 @@ struct ZipkinSpan {
     kind: String,
     #[serde(default, deserialize_with = "or_default")]
     tags: Map<String, Value>,
+    /// The tags of the first version.
+    #[serde(default, deserialize_with = "or_default")]
+    binary_annotations: Vec<Annotation>,
 }
 
 #[derive(Default, Deserialize)]
@@ -54,9 +58,13 @@ impl Endpoint {
     }
 }
 
-/// What the first version has instead of a local endpoint.
+/// Something that happened during a span. In the first version it names the service, and with a key it is a tag.
 #[derive(Deserialize)]
 struct Annotation {
+    #[serde(default, deserialize_with = "text")]
+    key: String,
+    #[serde(default, deserialize_with = "text")]
+    value: String,
     #[serde(default)]
     timestamp: Value,
     #[serde(default, deserialize_with = "or_default")]
@@ -83,8 +91,12 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         all.iter().for_each(|span| take(span, line, &mut lanes, &mut spans));
         Ok(())
     };
-    if !json.list(pause, &mut each).await? {
-        return Err(json.lacks("a list of spans"));
+    while !json.is_over() {
+        if json.begins(b'{') {
+            each(&mut json)?;
+        } else if !json.list(pause, &mut each).await? {
+            return Err(json.lacks("a list of spans"));
+        }
     }
     if spans.is_empty() {
         return Err(BadTrace::new(None, "there is no span in it"));
@@ -92,45 +104,81 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
     trace(lanes, spans, pause).await
 }
 
-fn take(span: &ZipkinSpan, line: u32, lanes: &mut Lanes, spans: &mut Vec<Span>) {
-    let ns = |time: &Value| us_as_ns(time).and_then(|ns| u64::try_from(ns).ok());
-    // By service, when it is mentioned first.
-    let mut halves: Vec<(&str, Option<u64>)> = Vec::new();
-    if let Some(name) = span.local_endpoint.name() {
-        halves.push((name, ns(&span.timestamp)));
-    } else {
-        let mut annotations: Vec<_> = span.annotations.iter().collect();
-        annotations.sort_by_key(|annotation| ns(&annotation.timestamp));
-        for annotation in annotations {
-            let Some(name) = annotation.endpoint.name() else { continue };
-            if !halves.iter().any(|(known, _)| *known == name) {
-                halves.push((name, ns(&annotation.timestamp)));
-            }
+fn ns(us: &Value) -> Option<u64> {
+    us_as_ns(us).and_then(|ns| u64::try_from(ns).ok())
+}
+
+/// The part of a span that one service recorded.
+struct Half<'a> {
+    service: &'a str,
+    at: Option<u64>,
+    lasted: Option<u64>,
+    is_server: bool,
+}
+
+impl ZipkinSpan {
+    /// When an annotation of this value was made.
+    fn time_of(&self, value: &str) -> Option<u64> {
+        ns(&self.annotations.iter().find(|annotation| annotation.value == value)?.timestamp)
+    }
+
+    fn halves(&self) -> Vec<Half<'_>> {
+        // The first version: the client sends and receives, the server receives and sends.
+        let side = |begin: &str, end: &str| {
+            let annotation = self.annotations.iter().find(|annotation| annotation.value == begin)?;
+            let at = ns(&annotation.timestamp);
+            let lasted = self.time_of(end).zip(at).and_then(|(end, at)| end.checked_sub(at));
+            Some(Half { service: annotation.endpoint.name()?, at, lasted, is_server: begin == "sr" })
+        };
+        let mut halves: Vec<Half<'_>> = side("cs", "cr").into_iter().chain(side("sr", "ss")).collect();
+        if halves.is_empty() {
+            // The tags `ca`, `sa` and `ma` name the other side.
+            let tags = self.binary_annotations.iter().filter(|tag| !matches!(&*tag.key, "ca" | "sa" | "ma"));
+            let annotated =
+                || self.annotations.iter().chain(tags).find_map(|annotation| annotation.endpoint.name());
+            let first = || self.annotations.iter().filter_map(|annotation| ns(&annotation.timestamp)).min();
+            halves.push(Half {
+                service: self.local_endpoint.name().or_else(annotated).unwrap_or("unknown"),
+                at: ns(&self.timestamp).or_else(first),
+                lasted: None,
+                // Not every library says `shared`.
+                is_server: self.shared || self.kind.eq_ignore_ascii_case("server"),
+            });
         }
+        halves[0].lasted = ns(&self.duration).or(halves[0].lasted);
+        halves
     }
-    if halves.is_empty() {
-        halves.push(("unknown", ns(&span.timestamp)));
+
+    fn attributes(&self) -> String {
+        let mut lines = String::new();
+        push(&mut lines, "kind", &self.kind.to_ascii_lowercase());
+        self.tags.iter().for_each(|(key, value)| push_value(&mut lines, key, value));
+        self.binary_annotations.iter().for_each(|tag| push(&mut lines, &tag.key, &tag.value));
+        let events =
+            self.annotations.iter().filter(|event| !matches!(&*event.value, "cs" | "cr" | "sr" | "ss"));
+        events.for_each(|event| push(&mut lines, "event", &event.value));
+        lines
     }
-    let mut attributes = String::new();
-    push(&mut attributes, "kind", &span.kind.to_ascii_lowercase());
-    span.tags.iter().for_each(|(key, value)| push_value(&mut attributes, key, value));
+}
+
+fn take(span: &ZipkinSpan, line: u32, lanes: &mut Lanes, spans: &mut Vec<Span>) {
     // The tag `error` is there only where something went wrong, whatever it says.
-    let failed = span.tags.contains_key("error");
-    for (place, (service, at)) in halves.into_iter().enumerate() {
+    let failed =
+        span.tags.contains_key("error") || span.binary_annotations.iter().any(|tag| tag.key == "error");
+    for Half { service, at, lasted, is_server } in span.halves() {
         spans.push(Span {
             lane: lanes.place(service),
             at,
-            // In the first version of the format it is the time of the client, who comes first.
-            lasted: ns(&span.duration).filter(|_| place == 0),
+            lasted,
             line,
             name: span.name.clone(),
             id: Id::new(&span.trace_id, &span.id).unwrap_or_default(),
             parent: Id::new(&span.trace_id, &span.parent_id),
             links: Vec::new(),
-            is_shared: span.shared || place > 0,
+            is_shared: is_server,
             is_detached: span.kind.eq_ignore_ascii_case("consumer"),
             failed,
-            attributes: attributes.clone(),
+            attributes: span.attributes(),
         });
     }
 }

@@ -1,5 +1,9 @@
 //! Files as people bring them, each kind with the result that is right.
 
+mod chrome;
+mod logs;
+mod spans;
+
 use std::path::Path;
 
 use lightcone_formats::export::{Format, export};
@@ -47,6 +51,22 @@ fn lines(trace: &Outside) -> Vec<String> {
     trace.events().iter().map(line).collect()
 }
 
+/// `sender's label > receiver's label`
+fn arrows(trace: &Outside) -> Vec<String> {
+    let label = |event: u32| &trace.events()[event as usize].label;
+    trace.messages().iter().map(|&(from, to)| format!("{} > {}", label(from), label(to))).collect()
+}
+
+/// The length in ns of the span with this label, whether it failed, and its attributes.
+fn details(trace: &Outside, label: &str) -> (Option<u64>, bool, String) {
+    let run = run(trace);
+    let event = run.trace().order().iter().find(|&&event| run.words(event) == Some(label)).expect(label);
+    let span = run.span(*event);
+    span.map_or_else(Default::default, |span| {
+        (span.lasted.map(|ns| ns.0), span.failed, span.attributes.to_owned())
+    })
+}
+
 #[test]
 fn files_like_those_that_were_refused_or_misread_open() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/inputs");
@@ -55,7 +75,7 @@ fn files_like_those_that_were_refused_or_misread_open() {
         ("p-assertion.json", (1, 1, 0)),
         ("tlc-clock-as-text.log", (2, 2, 1)),
         ("chrome-instant.json", (1, 1, 0)),
-        ("chrome-async.json", (2, 1, 0)),
+        ("chrome-async.json", (1, 1, 0)),
         ("chrome-bind-id.json", (2, 2, 1)),
         ("chrome-process-names.json", (2, 2, 0)),
         ("chrome-tid-text-and-number.json", (2, 2, 1)),
@@ -181,10 +201,7 @@ fn chrome_numbers_may_be_text_and_identifiers_of_either_form_are_the_same() {
 {"ph": "C", "name": "memory", "pid": 1, "ts": 4, "args": {"kB": 4}},
 ]}"#,
     );
-    assert_eq!(
-        lines(&trace),
-        ["front: asks", "front: noted", "back: call", "back: answers", "back: call ends"]
-    );
+    assert_eq!(lines(&trace), ["front: asks", "front: noted", "back: call", "back: answers"]);
     assert_eq!(trace.messages(), [(0, 3)], "from slice to slice, not from or to what stands beside them");
     assert_eq!(trace.events()[2].at, Some(8_000));
 }

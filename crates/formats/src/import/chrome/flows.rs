@@ -12,9 +12,36 @@ pub(super) struct Point {
     pub lane: u32,
     /// Its slice, once that is known.
     pub slice: Option<u32>,
-    /// It begins a flow: an identifier may be used again.
-    pub is_first: bool,
+    pub role: Role,
     pub tie: Tie,
+}
+
+/// What a point does in its flow. After an end, a flow may have further ends, or its id may start another flow.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Start,
+    Step,
+    End,
+}
+
+impl Role {
+    pub fn of(comes_in: bool, goes_out: bool) -> Role {
+        match (comes_in, goes_out) {
+            (false, _) => Role::Start,
+            (true, true) => Role::Step,
+            (true, false) => Role::End,
+        }
+    }
+}
+
+/// The flows of a trace, as pairs of slices.
+#[derive(Default)]
+pub(super) struct Flows {
+    pub messages: Vec<(u32, u32)>,
+    /// Those that end before they start, in another process: its clock may be behind.
+    pub backward: Vec<(u32, u32)>,
+    /// How many end in a slice that had begun before them.
+    pub late: usize,
 }
 
 /// To which slice a point is tied.
@@ -28,8 +55,8 @@ pub(super) enum Tie {
     Named,
 }
 
-/// From slice to slice along each flow, in order of time.
-pub(super) fn messages(slices: &[Slice], points: &mut Vec<Point>) -> Vec<(u32, u32)> {
+/// From slice to slice along each flow, in order of time. `processes` has the process of each lane.
+pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[String]) -> Flows {
     tie(slices, points);
     for (slice, place) in slices.iter().zip(0..) {
         let Some((flow, comes_in, goes_out)) = &slice.flow else { continue };
@@ -40,18 +67,37 @@ pub(super) fn messages(slices: &[Slice], points: &mut Vec<Point>) -> Vec<(u32, u
                 at: slice.from,
                 lane: slice.lane,
                 slice: Some(place),
-                is_first: !comes_in,
+                role: Role::of(*comes_in, *goes_out),
                 tie: Tie::Named,
             });
         }
     }
     points.sort_by(|one, other| (&one.flow, one.at, one.place).cmp(&(&other.flow, other.at, other.place)));
-    let steps = points.windows(2).filter(|pair| pair[0].flow == pair[1].flow && !pair[1].is_first);
-    steps
-        .filter_map(|pair| Some((pair[0].slice?, pair[1].slice?, pair[0].at)))
-        .filter(|&(from, to, sent)| from != to && slices[to as usize].from >= sent)
-        .map(|(from, to, _)| (from, to))
-        .collect()
+    let mut flows = Flows::default();
+    for flow in points.chunk_by(|one, other| one.flow == other.flow) {
+        if let [end @ Point { role: Role::End, .. }, start @ Point { role: Role::Start, .. }] = flow {
+            if end.at == start.at || processes[end.lane as usize] != processes[start.lane as usize] {
+                flows.backward.extend(start.slice.zip(end.slice).filter(|(from, to)| from != to));
+            }
+            continue;
+        }
+        let mut source: Option<&Point> = None;
+        for point in flow {
+            if let Some(source) = source.filter(|_| point.role != Role::Start) {
+                match source.slice.zip(point.slice).filter(|(from, to)| from != to) {
+                    Some((from, to)) if slices[to as usize].from >= source.at => {
+                        flows.messages.push((from, to))
+                    }
+                    Some(_) => flows.late += 1,
+                    None => {}
+                }
+            }
+            if point.role != Role::End {
+                source = Some(point);
+            }
+        }
+    }
+    flows
 }
 
 /// Finds the slice of each point: the innermost that is open, which is the last to begin, or the next one.
