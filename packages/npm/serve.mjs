@@ -4,7 +4,7 @@
 import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { extname, join } from "node:path";
+import { extname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
@@ -17,6 +17,8 @@ Opens Lightcone in the browser. It needs no network, and only this machine can r
 
 const USUAL_PORT = 8080;
 const DIST = fileURLToPath(new URL("../../dist", import.meta.url));
+/** The hash of a file's content, as the build writes it into the file's path. Such a file never changes. */
+const HASH = /-[0-9a-f]{16}(?![0-9a-z])/;
 const TYPES = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript; charset=utf-8",
@@ -44,7 +46,8 @@ async function answer({ method, url }, response) {
   const isRead = method === "GET" || method === "HEAD";
   const bytes = isRead && file && (await readFile(file).catch(() => undefined));
   const type = (bytes && TYPES[extname(file)]) || "text/plain; charset=utf-8";
-  response.writeHead(bytes ? 200 : 404, { "Content-Type": type, "Cache-Control": "no-cache" });
+  const caching = bytes && HASH.test(relative(DIST, file)) ? "max-age=31536000, immutable" : "no-cache";
+  response.writeHead(bytes ? 200 : 404, { "Content-Type": type, "Cache-Control": caching });
   response.end(method === "HEAD" ? undefined : bytes || "There is no such file.\n");
 }
 

@@ -97,10 +97,12 @@ fn respond(request: Request, site: &Site) {
             Answer::NotFound => (404, plain, sentence("There is no such file.\n"), None),
         }
     };
+    // A page that was just built again is the page that people want to see. Its parts then have other names.
+    let is_immutable = status == 200 && has_hash(request.url(), site.prefix().as_str());
+    let caching = if is_immutable { "max-age=31536000, immutable" } else { "no-cache" };
     let always = [
         ("Content-Type", media_type),
-        // A page that was just built again is the page that people want to see.
-        ("Cache-Control", "no-cache"),
+        ("Cache-Control", caching),
         ("X-Content-Type-Options", "nosniff"),
         ("Vary", "Accept-Encoding"),
         // tiny_http can leave a connection waiting until another one ends, and browsers keep theirs for minutes.
@@ -121,6 +123,13 @@ fn respond(request: Request, site: &Site) {
     // The client may have disconnected meanwhile.
     let mut writer = request.into_writer();
     let _ = writer.write_all(&answer).and_then(|()| writer.flush());
+}
+
+/// Whether the path below the prefix holds a hash of the file's content, as the build writes it: 16 hexadecimal digits.
+fn has_hash(url: &str, prefix: &str) -> bool {
+    let path = url.split(['?', '#']).next().and_then(|path| path.strip_prefix(prefix)).unwrap_or_default();
+    let mut words = path.split(|c: char| !c.is_ascii_alphanumeric());
+    words.any(|word| word.len() == 16 && word.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
 fn takes_gzip(request: &Request) -> bool {
@@ -188,6 +197,18 @@ mod tests {
             let plain = get(accept);
             assert!(plain.ends_with("\r\n\r\npage") && !plain.contains("Content-Encoding"), "{plain}");
         }
+    }
+
+    #[test]
+    fn only_files_with_a_hash_in_their_path_are_immutable() {
+        let (server, folder) = server("caching");
+        std::fs::write(folder.join("app-0123456789abcdef_bg.wasm"), "wasm").unwrap();
+        let hashed = get(&server, "/app-0123456789abcdef_bg.wasm");
+        assert!(hashed.contains("\r\nCache-Control: max-age=31536000, immutable\r\n"), "{hashed}");
+        for target in ["/", "/app.wasm", "/?build=0123456789abcdef", "/gone-0123456789abcdef.wasm"] {
+            assert!(get(&server, target).contains("\r\nCache-Control: no-cache\r\n"), "{target}");
+        }
+        assert!(!has_hash("/0123456789abcdef/index.html", "/0123456789abcdef/"));
     }
 
     #[test]

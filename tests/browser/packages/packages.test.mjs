@@ -35,6 +35,12 @@ async function use(t, address) {
   await page.getByRole("heading", { level: 1 }).first().waitFor();
   const sandbox = await (await page.waitForSelector("iframe")).contentFrame();
   await ready(sandbox);
+
+  // The lab and its sandbox share the program, so the browser must be allowed to keep it.
+  const files = await sandbox.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  const caching = async (url) => (await fetch(url, { method: "HEAD" })).headers.get("Cache-Control");
+  assert.match(await caching(files.find((url) => url.endsWith("_bg.wasm"))), /immutable/);
+  assert.equal(await caching(address), "no-cache");
 }
 
 const npm = (folder, ...words) =>
