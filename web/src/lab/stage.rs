@@ -73,8 +73,13 @@ fn aim(look: &Look, scenario: &Scenario, window: Option<Window>, view: &mut Map<
 }
 
 /// The document of a step before an audience. The run is the lab's own, whatever has been done to it before: that is what
-/// the words tell of.
+/// the words tell of. The future is always hidden.
 pub fn before_audience(lab: &Lab, step: usize, beat: Beat, window: Option<Window>) -> Document {
+    Document { quiz: true, ..at_beat(lab, step, beat, window) }
+}
+
+/// The lab's own run at one beat of a step. It hides the future only where that would answer a question.
+fn at_beat(lab: &Lab, step: usize, beat: Beat, window: Option<Window>) -> Document {
     let Some(of) = lab.steps.get(step) else { return document(lab, step, None, false, window) };
     let tells = matches!(beat, Beat::Tell | Beat::Ask);
     let hides = tells && (of.prediction.is_some() || is_asked_later(lab, step));
@@ -121,7 +126,7 @@ fn is_asked_later(lab: &Lab, step: usize) -> bool {
 /// The document of a step in a frame on a page of others. Nobody answers there, so what a step asks for and hides has no
 /// room.
 pub fn in_frame(lab: &Lab, step: usize, window: Window) -> Document {
-    let mut document = before_audience(lab, step, Beat::Tell, Some(window));
+    let mut document = at_beat(lab, step, Beat::Tell, Some(window));
     let look = lab.steps.get(step).map(|step| &step.look).filter(|_| document.quiz);
     if let Some(&Look { from: Some(from), at: Some(at), .. }) = look
         && from < at
@@ -277,7 +282,7 @@ mod tests {
         let asked = before_audience(&lab, 0, Beat::Ask, None);
         assert!(asked.quiz);
         let answered = before_audience(&lab, 0, Beat::Answer, None);
-        assert_eq!((answered.quiz, answered.playhead), (false, Some(Key::end_of(Ns::ms(450)))));
+        assert_eq!(answered.playhead, Some(Key::end_of(Ns::ms(450))));
         assert_eq!(answers(&lab, 0), Some(vec![false, true, false]));
         let generals = read("net/two-generals", find("net/two-generals").unwrap(), all()).unwrap();
         let lost = before_audience(&generals, 0, Beat::Answer, None);
@@ -288,9 +293,21 @@ mod tests {
         );
         let right = &generals.steps[0].prediction.as_ref().unwrap().choices[1];
         let alone = what_if(&generals, 0, right, None);
-        assert_eq!(alone, lost, "who works alone sees the same");
+        assert_eq!(alone, revealed(&lost), "who works alone sees the same");
         assert!(is_what_if(&generals, 0, &alone.scenario));
         assert!(!is_what_if(&generals, 0, &generals.scenario));
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn an_audience_never_sees_the_future() {
+        let lab = election();
+        for (place, step) in lab.steps.iter().enumerate() {
+            for beat in step.beats() {
+                assert!(before_audience(&lab, place, beat, None).quiz, "{}: {beat:?}", step.title);
+            }
+        }
+        let window = Window::new((1_000.0, 600.0), true);
+        assert!(!in_frame(&lab, 4, window).quiz, "a figure on another page shows the whole step");
     }
 
     #[wasm_bindgen_test(unsupported = test)]
