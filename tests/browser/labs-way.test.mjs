@@ -11,14 +11,17 @@ const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("ligh
 
 test("the list leads to the first lab, back to where one was, and to what was answered wrongly", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK });
-  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).click();
+  await page.locator(".home-tools").waitFor();
+  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).press("Enter");
   await heading(page, "One thing comes in");
+  await page.locator(".text-scroll h1:focus").waitFor();
   await next(page);
   await page.getByRole("button", { name: "Both are told 5" }).click();
   const because = page.getByText("A has sent the first answer before it looks at the second message.");
   await because.first().waitFor();
   await page.reload();
   await because.first().waitFor();
+  assert.equal(await page.locator(".text-scroll :focus").count(), 0, "loading the page moves no focus");
 
   await page.getByRole("link", { name: "Labs", exact: true }).click();
   await page.getByRole("link", { name: "Continue: A node is a state machine" }).waitFor();
@@ -52,6 +55,7 @@ test("the last step leads to the next lab, by its button and by a key", async (t
   await heading(page, "Standing still");
   await page.getByRole("button", { name: "Next lab" }).click();
   await heading(page, "Crash-stop");
+  await page.locator(".text-scroll h1:focus").waitFor();
   assert.equal(await page.locator(".needs a").innerText(), "A node is a state machine");
   await page.evaluate(() => (location.hash = "#nodes/crash-models/4"));
   await heading(page, "The narrow window");

@@ -19,7 +19,7 @@ use crate::source::{self, Opening, Refused};
 /// The page.
 #[component]
 pub fn App() -> Html {
-    let place = use_place();
+    let (place, has_navigated) = use_place();
     let progress = use_reducer(Progress::recall);
     let opened = use_state(source::recall);
     let refused = use_state_eq(|| None::<Refused>);
@@ -41,9 +41,11 @@ pub fn App() -> Html {
             // Another file is another page, though it has the same place.
             (Some(known), _) => {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
-                html! { <Page {key} step={*step} {known} {progress} {open} /> }
+                html! { <Page {key} step={*step} {known} {progress} {open} {has_navigated} /> }
             }
-            (_, Some(told)) => html! { <Fetching key={id.clone()} {told} step={*step} {progress} {open} /> },
+            (_, Some(told)) => {
+                html! { <Fetching key={id.clone()} {told} step={*step} {progress} {open} {has_navigated} /> }
+            }
             _ => {
                 html! { <Home key="home" {progress} strange={id.clone()} {open} /> }
             }
@@ -78,18 +80,22 @@ fn alert(refused: &Refused, dismiss: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Where the address is.
+/// Where the address is, and whether it has changed since the document was loaded.
 #[hook]
-fn use_place() -> UseStateHandle<Place> {
+fn use_place() -> (UseStateHandle<Place>, bool) {
     let place = use_state_eq(Place::current);
+    let has_navigated = use_state_eq(|| false);
     use_effect_with((), {
-        let place = place.setter();
+        let (place, has_navigated) = (place.setter(), has_navigated.setter());
         move |()| {
-            let listener = EventListener::new(&window(), "hashchange", move |_| place.set(Place::current()));
+            let listener = EventListener::new(&window(), "hashchange", move |_| {
+                has_navigated.set(true);
+                place.set(Place::current());
+            });
             move || drop(listener)
         }
     });
-    place
+    (place, *has_navigated)
 }
 
 /// The way to open a lab from a file; what `?lab=` asks for is opened at once.

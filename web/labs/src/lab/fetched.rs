@@ -21,17 +21,19 @@ pub struct Props {
     pub progress: UseReducerHandle<Progress>,
     /// What to do with a lab from a file.
     pub open: Callback<Opening>,
+    /// Whether the address has changed since the document was loaded.
+    pub has_navigated: bool,
 }
 
 /// A lab of the course once it is here; until then, that it is on its way; and if it did not come, that, with a way to try
 /// again.
 #[component]
 pub fn Fetching(props: &Props) -> Html {
-    let Props { told, step, progress, open } = props;
+    let Props { told, step, progress, open, has_navigated } = props;
     let (fetched, again) = use_lab(&told.id, true);
     match fetched {
         Fetched::Here(known) => html! {
-            <Page {known} step={*step} progress={progress.clone()} open={open.clone()} />
+            <Page {known} step={*step} progress={progress.clone()} open={open.clone()} has_navigated={*has_navigated} />
         },
         Fetched::Coming => html! {
             <main class="waiting"><p role="status">{ format!("Loading “{}”…", told.title) }</p></main>

@@ -40,6 +40,8 @@ pub struct Props {
     pub progress: UseReducerHandle<Progress>,
     /// What to do with a lab from a file.
     pub open: Callback<Opening>,
+    /// Whether the address has changed since the document was loaded.
+    pub has_navigated: bool,
 }
 
 /// A lab beside its sandbox.
@@ -65,7 +67,7 @@ pub fn Page(props: &Props) -> Html {
     use_stage(&frame, known, (step, shown), progress, &helped);
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
-    let heading = use_heading(step);
+    let (title, heading) = use_headings(step, props.has_navigated);
 
     let verdict = use_verdict(known, step, made.as_deref());
     use_solved(known, step, verdict == Verdict::Done && !*helped, progress);
@@ -92,7 +94,7 @@ pub fn Page(props: &Props) -> Html {
                     { choose_parts(&parts) }
                 </header>
                 <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
-                    <h1>{ &lab.title }</h1>
+                    <h1 ref={title} tabindex="-1">{ &lab.title }</h1>
                     <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                     <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
                     <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
@@ -298,22 +300,23 @@ fn use_stage(
     });
 }
 
-/// The heading of a step takes the focus when one comes to it, so that it is read from there; not when the page opens.
+/// The lab's title and the step's heading. One of them takes the focus when the reader arrives, so that reading starts
+/// there: the title where a lab opens at its first step, else the heading. Loading the document moves no focus.
 #[hook]
-fn use_heading(step: usize) -> NodeRef {
-    let heading = use_node_ref();
+fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
+    let (title, heading) = (use_node_ref(), use_node_ref());
     let is_first = use_mut_ref(|| true);
     use_effect_with(step, {
-        let heading = heading.clone();
-        move |_| {
-            if !is_first.replace(false)
-                && let Some(heading) = heading.cast::<HtmlElement>()
-            {
-                let _ = heading.focus();
+        let (title, heading) = (title.clone(), heading.clone());
+        move |&step| {
+            let opens_lab = is_first.replace(false);
+            let target = if opens_lab && step == 0 { title } else { heading };
+            if has_navigated && let Some(target) = target.cast::<HtmlElement>() {
+                let _ = target.focus();
             }
         }
     });
-    heading
+    (title, heading)
 }
 
 /// What there is to say about the run that the reader has made.
