@@ -28,7 +28,8 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   assert.equal(await page.locator(".text").isVisible(), false);
   await shows(page, "Everybody waits", "tell");
   await page.getByText("At the beginning nobody leads.", { exact: true }).waitFor();
-  const size = await page.locator(".caption-told").evaluate((told) => Number.parseFloat(getComputedStyle(told).fontSize));
+  const textSize = () => page.locator(".caption-told").evaluate((told) => Number.parseFloat(getComputedStyle(told).fontSize));
+  const size = await textSize();
   assert.ok(size >= 22, `${size} px`);
   await at(sandbox, 100);
   const events = () => sandbox.locator("svg.body [data-target^='event ']").count();
@@ -66,6 +67,9 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   await shows(page, "A majority answers", "ask");
   await page.keyboard.press("Home");
   await shows(page, "Everybody waits", "tell");
+
+  await page.keyboard.press("t");
+  await until(async () => (await textSize()) >= size * 1.2, "larger text");
 });
 
 test("what a right answer speaks of, and a solution, are shown as runs", async (t) => {

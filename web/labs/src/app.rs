@@ -8,12 +8,12 @@ use lightcone_web::lab::place::{OPENED, Place};
 use web_sys::DragEvent;
 use yew::prelude::*;
 
+use crate::appearance::use_appearance;
 use crate::course::{Known, summary_of};
 use crate::home::Home;
 use crate::lab::fetched::Fetching;
 use crate::lab::page::Page;
 use crate::progress::Progress;
-use crate::shade::use_shade;
 use crate::source::{self, Opening, Refused};
 
 /// The page.
@@ -24,7 +24,7 @@ pub fn App() -> Html {
     let opened = use_state(source::recall);
     let refused = use_state_eq(|| None::<Refused>);
     let open = use_opening(opened.setter(), refused.setter());
-    let shade = use_shade();
+    let appearance = use_appearance();
     let ondrop = {
         let open = open.clone();
         Callback::from(move |event: DragEvent| source::dropped(&event, open.clone()))
@@ -52,7 +52,7 @@ pub fn App() -> Html {
         },
     };
     html! {
-        <div class={classes!("page", "labs", shade)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
+        <div class={classes!("page", "labs", appearance)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>
             { shown }
         </div>

@@ -8,12 +8,12 @@
 #![deny(clippy::unwrap_used)]
 
 pub mod app;
+pub mod appearance;
 pub mod course;
 pub mod home;
 pub mod lab;
 pub mod lecture;
 pub mod progress;
-pub mod shade;
 pub mod source;
 pub mod way;
 
