@@ -128,7 +128,8 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
   await until(async () => (await script()) === 2, "the crash");
   await page.getByRole("button", { name: "Present" }).click();
   await shows(page, "Undo the split", "tell");
-  await page.keyboard.press("PageDown");
+  await page.getByText("This is the lab's own run, without your changes.").waitFor();
+  await page.getByRole("button", { name: "Next part" }).click();
   await page.keyboard.press("PageDown");
   await shows(page, "Undo the split", "solution");
   await at(sandbox, 2500);

@@ -65,6 +65,7 @@ pub fn Page(props: &Props) -> Html {
     // What is shown to an audience is nobody's own.
     let made = made.filter(|_| shown.is_none());
     use_stage(&frame, known, (step, shown), progress, &helped);
+    let is_edited = use_edited(known, step, shown.is_some());
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
     let (title, heading) = use_headings(step, props.has_navigated);
@@ -117,7 +118,7 @@ pub fn Page(props: &Props) -> Html {
             </section>
             <div class="caption-place">
                 if let Some(beat) = shown {
-                    <Caption known={known.clone()} {step} {beat} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
+                    <Caption known={known.clone()} {step} {beat} {is_edited} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
                 }
             </div>
         </main>
@@ -234,13 +235,17 @@ fn source(source: &str) -> Html {
     html! { <>{ "After " }{ telling.inlines(&linked(source)) }{ "." }</> }
 }
 
+/// Whether a run differs from the step's own.
+fn differs(known: &Known, step: usize, made: &Document) -> bool {
+    let given = known.lab.scenario_of(step);
+    made.scenario.script != given.script || !made.scenario.is_same_world(given)
+}
+
 /// A word where the text tells of another run than the one in the sandbox.
 fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
-    let given = known.lab.scenario_of(step);
-    let is_same = made.scenario.script == given.script && made.scenario.is_same_world(given);
-    (of.task.is_none() && !is_same).then(|| {
+    (of.task.is_none() && differs(known, step, made)).then(|| {
         html! {
             <div class="note">
                 <p>{ match stage::cell_of(of, &made.scenario) {
@@ -298,6 +303,18 @@ fn use_stage(
         document.quiz = hides;
         frame.open(&document);
     });
+}
+
+/// Whether the lecture has set aside a run that the reader edited in this step. Call it after [`use_stage`], which keeps
+/// that run.
+#[hook]
+fn use_edited(known: &Known, step: usize, is_presented: bool) -> bool {
+    let is_edited = use_state_eq(|| false);
+    let set = is_edited.setter();
+    use_effect_with((known.clone(), step, is_presented), move |(known, step, is_presented)| {
+        set.set(*is_presented && recall(known, *step).is_some_and(|mine| differs(known, *step, &mine.made)));
+    });
+    *is_edited
 }
 
 /// The lab's title and the step's heading. One of them takes the focus when the reader arrives, so that reading starts

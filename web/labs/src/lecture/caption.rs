@@ -24,6 +24,8 @@ pub struct Props {
     pub step: usize,
     /// What is shown of it.
     pub beat: Beat,
+    /// Whether the reader has edited this step's run, which the lecture does not show.
+    pub is_edited: bool,
     /// The lecture.
     pub lecturing: Lecturing,
     /// Shows a run of a table.
@@ -33,7 +35,7 @@ pub struct Props {
 /// What the audience reads below the diagram, and what lies over all.
 #[component]
 pub fn Caption(props: &Props) -> Html {
-    let Props { known, step, beat, lecturing, onrun } = props;
+    let Props { known, step, beat, is_edited, lecturing, onrun } = props;
     let lab = &known.lab;
     // The runs that answer are computed once.
     let right = use_memo((known.clone(), *step), |(known, step)| {
@@ -41,10 +43,11 @@ pub fn Caption(props: &Props) -> Html {
     });
     let deeds = use_memo((known.clone(), *step), |(known, step)| deeds(known, *step));
     let Some(of) = lab.steps.get(*step) else { return html! { <section /> } };
+    let notice = if *is_edited { " · This is the lab's own run, without your changes." } else { "" };
     html! {
         <section class="caption-lab" aria-label="Lecture" data-beat={name(*beat)} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
             <div class="caption-told" aria-live="polite">
-                <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }</p>
+                <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
                 <h1>{ &of.title }</h1>
                 if *beat == Beat::Table {
                     <div class="tables">{ tables(known, *step, onrun) }</div>
@@ -152,8 +155,8 @@ fn keys(lecturing: &Lecturing) -> Html {
         <div class="caption-buttons">
             <p class="small" role="status">{ lecturing.blocked.then_some(NOT_OPENED) }</p>
             <div class="row" role="group" aria-label="Lecture">
-                <button type="button" class="button quiet" aria-label="Back" title="Back (←, Page Up)" onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
-                <button type="button" class="button quiet" aria-label="On" title="On (→, Space, Page Down)" onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
+                <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
+                <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
                 <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Command::Notes)}>{ icon(Sign::Screen) }</button>
                 <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Command::Present)}>{ icon(Sign::Cross) }</button>
             </div>
