@@ -338,6 +338,12 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       const share = (frame.width * frame.height) / (viewport.width * viewport.height);
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
       if (place === "phone") {
+        // This step selects an event.
+        await page.evaluate(() => (location.hash = "#nodes/state-machine"));
+        await heading(page, "One thing comes in");
+        const sandbox = await sandboxOf(page);
+        await at(sandbox, 120);
+        assert.equal(await sandbox.getByRole("tab", { name: "Event" }).getAttribute("aria-selected"), "false");
         for (const part of ["Text", "Run"]) {
           await page.getByRole("button", { name: part, exact: true }).click();
           await look(`only-${part}`);

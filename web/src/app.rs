@@ -250,7 +250,7 @@ fn Page(props: &PageProps) -> Html {
                     { sight }
                     { beside }
                     { progress(&actions, computing) }
-                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
+                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} lab_pick={look.opens.pick.filter(|_| dom::is_framed())} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
                 </main>
                 { stage }
                 { transport(&actions, &keys) }

@@ -39,6 +39,8 @@ pub struct SideProps {
     pub preferences: Rc<Preferences>,
     /// What is picked.
     pub pick: Option<Pick>,
+    /// What the lab around this page has selected.
+    pub lab_pick: Option<Pick>,
     /// What is looked into in another branch.
     pub elsewhere: Option<Elsewhere>,
     /// Lanes in order.
@@ -73,11 +75,13 @@ const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
 pub fn Side(props: &SideProps) -> Html {
     let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
-    // On a phone, what is picked comes to the front.
+    // On a phone, what the reader picks comes to the front. What a lab picks does not: its text is about the diagram.
+    let last_lab_pick = use_mut_ref(|| None::<Pick>);
     use_effect_with((props.pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
-        let tab = tab.setter();
+        let (tab, lab_pick) = (tab.setter(), props.lab_pick);
         move |(pick, elsewhere)| {
-            if pick.is_some() || elsewhere.is_some() {
+            let is_from_lab = last_lab_pick.replace(lab_pick) != lab_pick && *pick == lab_pick;
+            if (pick.is_some() && !is_from_lab) || elsewhere.is_some() {
                 tab.set("look");
             }
         }
