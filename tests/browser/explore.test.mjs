@@ -149,6 +149,17 @@ test("what cannot be asked is said in its place", async (t) => {
   await page.getByText(/enter a value for role/).waitFor();
 });
 
+test("a system that is too large starts small, and its refusal offers the small one", async (t) => {
+  const { page } = await asking(t, "#epidemic?t=0s", { viewport: { width: 1280, height: 720 } });
+  assert.equal(await field(page, "from").inputValue(), "few");
+  await field(page, "from").selectOption("here");
+  await go(page);
+  assert.match(await answer(page, "refused"), /at most 16 servers/);
+  await page.getByRole("button", { name: "Search a smaller system" }).click();
+  await page.locator('[data-answer="refused"]').waitFor({ state: "detached" });
+  assert.equal(await field(page, "from").inputValue(), "few");
+});
+
 test("a protocol that cannot be gone through says so", async (t) => {
   const { page } = await asking(t, "#gossip");
   await page.getByText(/This protocol has no model to search/).waitFor();

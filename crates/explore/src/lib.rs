@@ -38,5 +38,5 @@ pub use self::assumptions::{
 };
 pub use self::choice::{Choice, Intervention, Intervention as Deed};
 pub use self::search::{AnySearch, Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
-pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig};
+pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig, supports};
 pub use self::start::Start;

@@ -59,11 +59,21 @@ pub(crate) struct Rules {
     pub traits: Traits,
 }
 
+/// The most servers that a search supports, and the most clients.
+const MOST_NODES: u16 = 16;
+
+/// Whether a search supports so many nodes.
+pub fn supports(nodes: Nodes) -> bool {
+    nodes.servers <= MOST_NODES && nodes.clients <= MOST_NODES
+}
+
 impl Rules {
     /// Says what is too much, if anything is.
     fn check(&self, nodes: Nodes, calls: &[usize]) -> Result<(), TooBig> {
-        if nodes.servers > 16 || nodes.clients > 16 {
-            return Err(TooBig("the explorer supports at most 16 servers and 16 clients".to_owned()));
+        if !supports(nodes) {
+            return Err(TooBig(format!(
+                "the explorer supports at most {MOST_NODES} servers and {MOST_NODES} clients"
+            )));
         }
         if Kind::ALL.into_iter().any(|kind| self.budgets.most(kind).is_some_and(|most| most >= 1 << BITS)) {
             return Err(TooBig("the explorer supports at most 15 faults of a kind".to_owned()));

@@ -106,6 +106,32 @@ pub fn Answer(props: &AnswerProps) -> Html {
     }
 }
 
+/// Properties of [`Refusal`].
+#[derive(Properties, PartialEq)]
+pub struct RefusalProps {
+    /// Why the search cannot run.
+    pub why: String,
+    /// A search that can.
+    #[prop_or_default]
+    pub offer: Option<Offer>,
+}
+
+/// Why a search cannot run.
+#[component]
+pub fn Refusal(props: &RefusalProps) -> Html {
+    let whole = use_node_ref();
+    use_effect_with(props.why.clone(), {
+        let whole = whole.clone();
+        move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
+    });
+    html! {
+        <div ref={whole} class="explore-answer" data-answer="refused">
+            <p class="explore-head wrong">{ format!("Cannot run this search: {}.", props.why) }</p>
+            { offer_row(props.offer.as_ref()) }
+        </div>
+    }
+}
+
 /// An answer that comes below the edge is brought into sight, unless the reader has gone elsewhere meanwhile.
 fn bring_into_sight(answer: &Element) {
     let height = window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
@@ -129,6 +155,11 @@ fn offered(told: &Outcome, offers: &Offers) -> Html {
         Over::Ended => Some(&offers.busier).filter(|_| is_idle(told)),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
+    offer_row(offer)
+}
+
+/// The button of an offer, if there is one.
+fn offer_row(offer: Option<&Offer>) -> Html {
     let button =
         |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();
     html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }

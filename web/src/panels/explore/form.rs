@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched};
+use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched, supports};
 use lightcone_models::{Askable, RunQuestion, few};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::order::Key;
@@ -77,8 +77,8 @@ const SHOWN: &str = "shown";
 
 impl Form {
     /// A form as it is at first: a question that comes to an answer.
-    pub fn new(askable: Option<Askable>) -> Form {
-        let is_much = askable.is_some_and(|askable| askable.grows);
+    pub fn new(askable: Option<Askable>, scenario: &Scenario) -> Form {
+        let is_much = askable.is_some_and(|askable| askable.grows) || !supports(scenario.node_set());
         let timers = askable.and_then(|askable| askable.timers).map(|most| most.to_string());
         let calls = askable.map_or(0, |askable| askable.calls).to_string();
         let of = |place: usize| match place {
@@ -183,6 +183,12 @@ impl Form {
             (Some(1), _) => Some((with(TIMERS, "0"), "no time-outs")),
             _ => None,
         }
+    }
+
+    /// The same about a few servers, if the scenario has more nodes than a search supports.
+    pub fn within_limits(&self, scenario: &Scenario) -> Option<Form> {
+        let is_too_large = self.from != From::Few && !supports(scenario.node_set());
+        is_too_large.then(|| Form { from: From::Few, ..self.clone() })
     }
 
     /// The same with something to do: clients call, and a timer may fire.

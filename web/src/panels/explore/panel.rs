@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
-use crate::panels::explore::answer::{Answer, Offer, Offers, progress};
+use crate::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
 use crate::panels::explore::form::{self, Form, situation};
 use crate::panels::explore::job::{Heard, Job};
 use crate::parts::button::Button;
@@ -22,7 +22,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     style::adopt(CSS);
     let actions = use_actions();
     let askable = askable(&props.scenario.protocol);
-    let form = use_state_eq(|| Form::new(askable));
+    let form = use_state_eq(|| Form::new(askable, &props.scenario));
     let heard = use_state_eq(|| Heard::Nothing);
     let job = use_mut_ref(Job::default);
     // Closing the panel stops its exploration.
@@ -58,6 +58,8 @@ pub fn Explore(props: &ExploreProps) -> Html {
         smaller: form.smaller().map(|(asked, less)| offer(asked, format!("Search again with {less}").into())),
         busier: offer(form.busier(), "Let each client call once".into()),
     };
+    let fewer =
+        form.within_limits(&props.scenario).map(|asked| offer(asked, "Search a smaller system".into()));
     let stop = {
         let job = job.clone();
         Callback::from(move |_: MouseEvent| job.borrow_mut().cancel())
@@ -75,7 +77,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
             <div class="explore-told" role="status" aria-live="polite">
                 { match &*heard {
                     Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("Cannot run this search: {why}.") }</p> },
+                    Heard::Refused(why) => html! { <Refusal why={why.clone()} offer={fewer} /> },
                     Heard::Under(report) => progress(report),
                     Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} {offers} /> },
                 } }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
-use crate::panels::explore::answer::{Answer, progress};
+use crate::panels::explore::answer::{Answer, Refusal, progress};
 use crate::panels::explore::job::{Heard, Job};
 use crate::panels::explore::panel::{CSS, Explore};
 use crate::parts::button::Button;
@@ -86,7 +86,7 @@ pub fn Written(props: &ExploreProps) -> Html {
             <div class="explore-told" role="status" aria-live="polite">
                 { match &*heard {
                     Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <p class="wrong small">{ format!("Cannot run this search: {why}.") }</p> },
+                    Heard::Refused(why) => html! { <Refusal why={why.clone()} /> },
                     Heard::Under(report) => progress(report),
                     Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} /> },
                 } }
