@@ -81,6 +81,9 @@ pub fn Answer(props: &AnswerProps) -> Html {
         (None, Over::Ended) if is_idle(told) => {
             ("open", "Nothing happens here, so nothing can break.".to_owned())
         }
+        (None, Over::Ended) if told.under.report.never().next().is_some() => {
+            ("open", "Not found, but this search may be too small.".to_owned())
+        }
         (None, Over::Ended) => ("never", "Never.".to_owned()),
         (None, Over::Full) => ("open", "Not finished: out of memory.".to_owned()),
         (None, Over::Stopped) => ("open", "Not finished: you stopped it.".to_owned()),
@@ -94,7 +97,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
             } }
             { growth(told) }
             { for props.offers.iter().map(|offers| offered(told, offers)) }
-            { for told.under.report.never().map(|name| html! { <p class="explore-head">{ format!("In no schedule {name}.") }</p> }) }
+            { unreached(told) }
             { progress(&told.under) }
             { sometimes(told) }
             <details class="small">
@@ -196,6 +199,17 @@ fn growth(told: &Outcome) -> Html {
         <div class="explore-growing" hidden={told.growing.is_empty()}>
             <p>{ "The search does not end, because this keeps growing:" }</p>
             <ul>{ for told.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
+        </div>
+    }
+}
+
+/// What should happen sometimes, and never did.
+fn unreached(told: &Outcome) -> Html {
+    let names: Vec<&str> = told.under.report.never().collect();
+    html! {
+        <div hidden={names.is_empty()}>
+            <p>{ "This should happen sometimes, but no schedule gets there:" }</p>
+            <ul>{ for names.iter().map(|&name| html! { <li key={name}>{ name }</li> }) }</ul>
         </div>
     }
 }
