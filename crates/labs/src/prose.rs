@@ -223,17 +223,14 @@ pub fn linked(text: &str) -> Vec<Inline> {
 const GLANCE: usize = 150;
 
 /// Prose in short: its first sentence, and those after it in its paragraph as long as all can be read at a glance. If the paragraph
-/// speaks of a moment of the run only after that, the sentence that does so comes last: it tells what is seen.
+/// speaks of a moment of the run only after that, the text goes on to the end of that sentence: it tells what is seen, and the
+/// sentences before it set the scene.
 pub fn summed_up(prose: &[Block]) -> String {
     let first = paragraphs(prose).into_iter().next().unwrap_or_default();
-    let (begin, rest) = first.split_at(at_a_glance(&first));
-    let moment = moment(prose).and_then(|words| Some((rest.find(&words)?, words.len())));
-    let Some((at, length)) = moment.filter(|_| !speaks_of_a_moment(prose, begin)) else {
-        return begin.to_owned();
-    };
-    let from = ends(&rest[..at]).last().copied().unwrap_or(0);
-    let to = ends(rest).into_iter().find(|&end| end >= at + length).unwrap_or(rest.len());
-    format!("{begin} {}", rest[from..to].trim())
+    let moment_end = moment(prose).and_then(|words| Some(first.find(&words)? + words.len()));
+    let sentence_end = |at: usize| ends(&first).into_iter().find(|&end| end >= at).unwrap_or(first.len());
+    let end = at_a_glance(&first).max(moment_end.map_or(0, sentence_end));
+    first[..end].to_owned()
 }
 
 /// What stands for the first moment of the run that the first paragraph leads to.
@@ -243,11 +240,6 @@ fn moment(prose: &[Block]) -> Option<String> {
         Inline::Link { to: Target::Moment(_) | Target::Event(_), content } => Some(plain(content)),
         _ => None,
     })
-}
-
-/// Whether the words that lead to a moment stand in a text.
-fn speaks_of_a_moment(prose: &[Block], text: &str) -> bool {
-    moment(prose).is_none_or(|words| text.contains(&words))
 }
 
 /// Where sentences end.

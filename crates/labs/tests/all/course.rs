@@ -1,6 +1,8 @@
 //! The labs of the course tell the truth, start to finish.
 
-use lightcone_labs::{CHAPTERS, Judge, TaskKind, catalog, check, course, end, find, read};
+use lightcone_labs::{
+    CHAPTERS, Judge, TaskKind, catalog, check, course, end, find, paragraphs, read, summed_up,
+};
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::scenario::Action;
@@ -187,4 +189,17 @@ fn what_a_lab_needs_comes_before_it() {
         }
         assert!(!lab.needs.is_empty() || place(&id) == Some(0), "{id} says what one should know before");
     }
+}
+
+#[test]
+fn a_step_in_short_skips_no_sentence() {
+    for (id, text) in catalog() {
+        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+        for step in &lab.steps {
+            let first = paragraphs(&step.prose).into_iter().next().unwrap_or_default();
+            assert!(first.starts_with(&summed_up(&step.prose)), "{id}: {}", step.title);
+        }
+    }
+    let lab = read("raft/election", find("raft/election").expect("it is there"), all()).expect("it reads");
+    assert!(summed_up(&lab.steps[7].prose).ends_with("and B's. Then A crashes and loses its disk."));
 }
