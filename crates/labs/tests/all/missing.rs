@@ -2,8 +2,10 @@
 
 use lightcone_labs::{Judge, catalog, end, find, read};
 use lightcone_protocols::all;
-use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::time::Ns;
 
 fn run(scenario: &Scenario, more: &[Entry]) -> Box<dyn Session> {
     let mut scenario = scenario.clone();
@@ -44,4 +46,17 @@ fn what_is_reached_is_no_longer_missing_and_what_is_not_is_told_with_what_is_so_
     let session = run(lab.scenario_of(place), &[]);
     let missing = Judge::new(&*session, &lab.scenario_of(place).script).missing(&task.when, end(&*session));
     assert_eq!(missing, ["C shows “parent: B” (in this run: A)", "D shows “parent: C” (in this run: A)"]);
+}
+
+#[test]
+fn a_missing_change_is_named_without_a_time() {
+    let id = "nodes/crash-models";
+    let lab = read(id, find(id).expect("it is there"), all()).expect("it reads");
+    let task = lab.steps[3].task.as_ref().expect("it is a challenge");
+    let given = lab.scenario_of(3);
+    let mut crashed = given.clone();
+    crashed.push(Ns::ms(515), Action::Crash { node: NodeId::server(0) });
+    let session = run(&crashed, &[]);
+    let missing = Judge::new(&*session, &given.script).missing(&task.when, end(&*session));
+    assert_eq!(missing, ["one of your changes is “crash inside an event”"]);
 }
