@@ -152,6 +152,7 @@ impl<'a> Judge<'a> {
                 && sent.from.is_none_or(|from| from == id.node)
                 && sent.to.is_none_or(|to| to == message.to)
                 && sent.fate.is_none_or(|fate| message.fate_at(instant) == kind(fate))
+                && sent.slower_than.is_none_or(|time| message.fate.at.0.since(message.sent.0) > time)
         });
         let says = |id| {
             if sent.kind.is_none() && sent.label.is_none() {

@@ -43,6 +43,8 @@ impl Judge<'_> {
                 self.lacks(&moment.that, Key::end_of(moment.time), wanted, missing);
                 missing[from..]
                     .iter_mut()
+                    // The reader's changes belong to the whole run.
+                    .filter(|(is_deed, _)| !is_deed)
                     .for_each(|(_, clause)| *clause = format!("at {}, {clause}", moment.time));
             }
             _ => {
@@ -223,6 +225,7 @@ fn sent(sent: &Sent, holds: bool) -> String {
     let mut more: String = quoted.collect();
     more.extend(sent.from.map(|node| format!(" from {node}")));
     more.extend(sent.to.map(|node| format!(" to {node}")));
+    more.extend(sent.slower_than.map(|time| format!(" slower than {time}")));
     let state = match sent.fate {
         None => "sent",
         Some(FateWord::InFlight) => "on the way",
@@ -303,9 +306,13 @@ fn done(done: &Done, holds: bool) -> String {
     let at = done.node.map(|node| format!(" at {node}")).unwrap_or_default();
     let what = format!("“{}”{at}", noun(&done.what));
     match (bound == Bound::default(), holds) {
-        (true, true) => format!("your changes include {what}"),
-        (true, false) => format!("your changes do not include {what}"),
-        _ => format!("your changes include {} times {what}", count(bound, holds).0),
+        (true, true) => format!("one of your changes is {what}"),
+        (true, false) => format!("none of your changes is {what}"),
+        _ => {
+            let (count, is_one) = count(bound, holds);
+            let count = if count == "no" { "none" } else { &count };
+            format!("{count} of your changes {} {what}", if is_one { "is" } else { "are" })
+        }
     }
 }
 

@@ -187,6 +187,9 @@ pub struct Sent {
     pub to: Option<NodeId>,
     /// What became of it by then.
     pub fate: Option<FateWord>,
+    /// Its way takes longer than this.
+    #[serde(default, deserialize_with = "maybe_written", serialize_with = "maybe_write")]
+    pub slower_than: Option<Ns>,
     /// At least so many.
     pub at_least: Option<u32>,
     /// At most so many.
