@@ -343,7 +343,10 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
         await heading(page, "One thing comes in");
         const sandbox = await sandboxOf(page);
         await at(sandbox, 120);
-        assert.equal(await sandbox.getByRole("tab", { name: "Event" }).getAttribute("aria-selected"), "false");
+        assert.equal(await sandbox.locator(".side").isVisible(), false, "no panel covers the diagram");
+        const dot = await sandbox.locator("svg.body [data-target='event A:2']").first().boundingBox();
+        await page.touchscreen.tap(dot.x + dot.width / 2, dot.y + dot.height / 2);
+        await sandbox.locator(".side").waitFor();
         for (const part of ["Text", "Run"]) {
           await page.getByRole("button", { name: part, exact: true }).click();
           await look(`only-${part}`);

@@ -183,7 +183,9 @@ fn Page(props: &PageProps) -> Html {
     let is_over = preferences.over && !is_recorded(&work.scenario);
     let (compared, over) = if is_over { (None, compared) } else { (compared, None) };
     class.push(compared.as_ref().map(|_| "comparing"));
-    class.push(picked.map(|_| "looking"));
+    // A lab's text is about the diagram, so on a phone its selection opens no panel.
+    let is_lab_pick = dom::is_framed() && picked == look.opens.pick;
+    class.push(picked.filter(|_| !is_lab_pick).map(|_| "looking"));
     class.push(taught.as_ref().map(|_| "teaching"));
     let sight = match (sight, over) {
         (ViewKind::SpaceTime, Some(branch)) => {
@@ -250,7 +252,7 @@ fn Page(props: &PageProps) -> Html {
                     { sight }
                     { beside }
                     { progress(&actions, computing) }
-                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} lab_pick={look.opens.pick.filter(|_| dom::is_framed())} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
+                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} {is_lab_pick} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
                 </main>
                 { stage }
                 { transport(&actions, &keys) }

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop};
 use crate::diagram::grasp::snapped;
 use crate::diagram::target;
+use crate::store::look::LookAction;
 use crate::store::pick::Pick;
 
 /// How near to a mark a click must be, in px: a finger is no needle.
@@ -41,7 +42,10 @@ pub enum Click {
 /// Does what a click means.
 pub fn clicked(actions: &Actions, click: Click, event: &MouseEvent) {
     match click {
-        Click::Pick(pick) => actions.pick.set(pick),
+        Click::Pick(pick) => {
+            actions.pick.set(pick);
+            actions.look.dispatch(LookAction::Picked);
+        }
         Click::Menu(node, when) => {
             actions.pop.set(Some(Pop::Lane(
                 node,

@@ -39,8 +39,8 @@ pub struct SideProps {
     pub preferences: Rc<Preferences>,
     /// What is picked.
     pub pick: Option<Pick>,
-    /// What the lab around this page has selected.
-    pub lab_pick: Option<Pick>,
+    /// Whether a lab picked it, not the reader.
+    pub is_lab_pick: bool,
     /// What is looked into in another branch.
     pub elsewhere: Option<Elsewhere>,
     /// Lanes in order.
@@ -75,13 +75,12 @@ const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
 pub fn Side(props: &SideProps) -> Html {
     let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
-    // On a phone, what the reader picks comes to the front. What a lab picks does not: its text is about the diagram.
-    let last_lab_pick = use_mut_ref(|| None::<Pick>);
-    use_effect_with((props.pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
-        let (tab, lab_pick) = (tab.setter(), props.lab_pick);
+    // On a phone, what the reader picks comes to the front.
+    let pick = props.pick.filter(|_| !props.is_lab_pick);
+    use_effect_with((pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
+        let tab = tab.setter();
         move |(pick, elsewhere)| {
-            let is_from_lab = last_lab_pick.replace(lab_pick) != lab_pick && *pick == lab_pick;
-            if (pick.is_some() && !is_from_lab) || elsewhere.is_some() {
+            if pick.is_some() || elsewhere.is_some() {
                 tab.set("look");
             }
         }

@@ -161,6 +161,8 @@ pub enum LookAction {
     Shown(f64),
     /// Its lesson is over.
     EndLesson,
+    /// The reader has picked something, so the pick of the link no longer counts.
+    Picked,
     /// The zoom at which all so far is in sight, as the window was measured, and whether it is in sight indeed.
     Fitted(f64, bool),
 }
@@ -308,7 +310,8 @@ impl Reducible for Look {
             },
             LookAction::Search(action) => look.search = look.search.after(action),
             LookAction::Show(from, to) => {
-                look.opens = Opens { from: Some(from), to: Some(to), ..Opens::default() };
+                look.opens =
+                    Opens { from: Some(from), to: Some(to), pick: look.opens.pick, ..Opens::default() };
                 look.replaced += 1;
             }
             LookAction::Shown(zoom) => {
@@ -316,12 +319,13 @@ impl Reducible for Look {
                 look.fitted = None;
                 look.opens.to = None;
             }
+            LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
             LookAction::EndLesson => look.lesson = None,
             LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
                 look.zoom = zoom;
                 look.cramped = !fits;
             }
-            LookAction::Fitted(..) => return self,
+            LookAction::Picked | LookAction::Fitted(..) => return self,
         }
         Rc::new(look)
     }
