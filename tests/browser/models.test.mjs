@@ -46,9 +46,12 @@ test("a node's menu sets clocks in every way, slows steps, and makes it lie; eac
     await until(async () => (await script(page)).length === before, "undone");
   }
   await menu();
+  await page.getByRole("combobox", { name: "lies to" }).selectOption("B");
   const field = page.getByLabel("says term is");
   await field.fill("9");
-  assert.match(await added(page, () => field.press("Tab")), /term/);
+  const lie = await added(page, () => field.press("Tab"));
+  assert.match(lie, /term/);
+  assert.match(lie, /\bB\b/);
 });
 
 test("a message's numbers can be altered on its way: another form of it goes on, and says so", async (t) => {

@@ -12,6 +12,7 @@ use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::dom;
+use crate::parts::pick_list::PickList;
 use crate::store::run::Run;
 use crate::store::work::Intervention;
 
@@ -86,7 +87,7 @@ pub fn models(actions: &Actions, node: NodeId, (run, now): (&Run, Key), when: Op
                 { row(actions, when, "believes ±", bounds) }
                 { for offers(node).into_iter().map(|offer| row(actions, when, offer.name, offer.choices)) }
             </div>
-            { for numbers(&*session, node).into_iter().map(|(field, value)| lie(actions, node, when, field, value)) }
+            <Lies actions={actions.clone()} {node} {when} numbers={numbers(&*session, node)} recipients={recipients(&*session, node)} />
         </details>
     }
 }
@@ -115,16 +116,48 @@ fn number(label: String, value: i64, onwritten: impl Fn(i64) + 'static) -> Html 
     }
 }
 
-/// A node says another number from here on, whatever is true.
-fn lie(actions: &Actions, node: NodeId, when: Option<Ns>, field: &'static str, value: i64) -> Html {
-    let actions = actions.clone();
-    let label = format!("says {field} is");
-    number(label, value, move |value| {
-        let field = Some(field.to_owned());
-        let action =
-            Action::Byzantine { node, how: How::Lie, to: None, field, value: Some(value), until: None };
-        actions.act(Intervention::at(when, action));
-    })
+/// The other nodes, each with the name that people see.
+fn recipients(session: &dyn Session, node: NodeId) -> Vec<(AttrValue, AttrValue)> {
+    let named =
+        |other: NodeId| (other.to_string().into(), session.scenario().named_of_all(other.to_string()).into());
+    session.trace().nodes().iter().filter(|&other| other != node).map(named).collect()
+}
+
+/// Properties of [`Lies`].
+#[derive(Properties, PartialEq)]
+struct LiesProps {
+    actions: Actions,
+    node: NodeId,
+    when: Option<Ns>,
+    numbers: Vec<(&'static str, i64)>,
+    recipients: Vec<(AttrValue, AttrValue)>,
+}
+
+/// The recipient that stands for all nodes.
+const EVERYBODY: &str = "everybody";
+
+/// A node says another number from here on, whatever is true: to everybody, or to one node.
+#[component]
+fn Lies(props: &LiesProps) -> Html {
+    let recipient = use_state_eq(|| EVERYBODY.to_owned());
+    let (node, when, to) = (props.node, props.when, recipient.parse::<NodeId>().ok());
+    let lie = |&(field, value): &(&'static str, i64)| {
+        let actions = props.actions.clone();
+        number(format!("says {field} is"), value, move |value| {
+            let (field, value) = (Some(field.to_owned()), Some(value));
+            let action = Action::Byzantine { node, how: How::Lie, to, field, value, until: None };
+            actions.act(Intervention::at(when, action));
+        })
+    };
+    let mut choices = vec![(AttrValue::from(EVERYBODY), AttrValue::from(EVERYBODY))];
+    choices.extend(props.recipients.iter().cloned());
+    let set = recipient.setter();
+    html! {
+        <div hidden={props.numbers.is_empty()}>
+            <PickList label="lies to" {choices} value={(*recipient).clone()} onpick={Callback::from(move |name| set.set(name))} />
+            <div>{ for props.numbers.iter().map(lie) }</div>
+        </div>
+    }
 }
 
 /// The numbers in a message, each of which can be altered on its way.
