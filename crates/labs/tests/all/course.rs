@@ -203,3 +203,17 @@ fn a_step_in_short_skips_no_sentence() {
     let lab = read("raft/election", find("raft/election").expect("it is there"), all()).expect("it reads");
     assert!(summed_up(&lab.steps[7].prose).ends_with("and B's. Then A crashes and loses its disk."));
 }
+
+/// Choices are numbered, so a number at the start of one needs its unit.
+#[test]
+fn no_choice_begins_with_a_bare_number() {
+    for (id, text) in catalog() {
+        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+        let questions = lab.steps.iter().filter_map(|step| step.prediction.as_ref());
+        for choice in questions.flat_map(|question| &question.choices) {
+            let rest = choice.text.trim_start_matches(|c: char| c.is_ascii_digit());
+            let has_unit = rest.starts_with(" ms") || rest.starts_with(" %");
+            assert!(rest == choice.text || has_unit, "{id}: {}", choice.text);
+        }
+    }
+}
