@@ -217,3 +217,11 @@ fn no_choice_begins_with_a_bare_number() {
         }
     }
 }
+
+#[test]
+fn no_two_labs_of_a_chapter_have_the_same_place() {
+    for pair in course().windows(2) {
+        let is_same = pair[0].chapter == pair[1].chapter && pair[0].place == pair[1].place;
+        assert!(!is_same, "{} and {}", pair[0].id, pair[1].id);
+    }
+}
