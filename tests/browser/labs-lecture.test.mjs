@@ -44,7 +44,7 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
 
   await page.keyboard.press("Space");
   await shows(page, "Everybody waits", "answer");
-  assert.match(await page.locator(".caption-choices .right").innerText(), /C: its timer is the first to fire/);
+  assert.match(await page.locator(".caption-choices .right").innerText(), /Server C/);
   await page.locator(".caption-because").getByText("Its timer fires at 165 ms.").waitFor();
   await at(sandbox, 450);
   await until(async () => (await events()) > before, "the run");
@@ -139,7 +139,7 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
   assert.equal(await page.locator(".dot.solved").count(), 0);
 
   await page.evaluate(() => (location.hash = "#raft/election"));
-  await page.getByRole("button", { name: "A: it comes first" }).click();
+  await page.getByRole("button", { name: "Server A" }).click();
   await page.locator(".because p").waitFor();
   await page.keyboard.press("v");
   await shows(page, "Everybody waits", "tell");
@@ -154,7 +154,7 @@ test("the second window has all that a step says, what is right, what comes next
   const next = notes.getByRole("region", { name: "Next" });
   await now.getByText("Everybody waits", { exact: true }).waitFor();
   await now.getByText("drawn at random, counted by its own clock").waitFor();
-  await now.getByText("✓ C: its timer is the first to fire.").waitFor();
+  await now.getByText("✓ Server C.").waitFor();
   await next.getByText("Question: Which server will ask for votes first?").waitFor();
   await screenshot(notes, "lab-lecture-notes");
   await notes.getByRole("button", { name: "Step", exact: true }).click();

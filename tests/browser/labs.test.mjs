@@ -66,9 +66,9 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await at(sandbox, 100);
   const future = sandbox.getByText("The rest of this run is hidden.");
   assert.ok(await future.isVisible(), "what comes is hidden");
-  assert.match(await predict(page, "A: it comes first"), /^Not so\. Names and places/);
+  assert.match(await predict(page, "Server A"), /^Not so\. Names and places/);
   await future.waitFor({ state: "hidden" });
-  assert.match(await predict(page, "C: its timer"), /^Right\. Its timer fires/);
+  assert.match(await predict(page, "Server C"), /^Right\. Its timer fires/);
   await shot("lab-predicted");
 
   await next(page);
@@ -89,7 +89,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await heading(page, "A majority answers");
   await page.keyboard.press("n");
   assert.match(await predict(page, "One"), /^Not so/);
-  assert.match(await predict(page, "Two: the first one is split"), /^Right/);
+  assert.match(await predict(page, "Two"), /^Right/);
   await next(page);
   await heading(page, "A split vote");
   await next(page);

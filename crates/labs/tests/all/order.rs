@@ -73,7 +73,7 @@ fn no_single_move_fools_the_markers_and_many_fool_the_naive_way() {
     assert!(naive["too much"] > 10 && naive["too little"] > 100);
     let (mut right, mut unfinished) = (0, 0);
     for (message, session) in
-        every_single_move(&step("clocks/snapshot", "It cannot be fooled"), Ns::ms(700), Ns::ms(7))
+        every_single_move(&step("clocks/snapshot", "Try to fool it"), Ns::ms(700), Ns::ms(7))
     {
         assert!(session.trace().violations().is_empty(), "{message}: {:?}", session.trace().violations());
         match total(&*session) {
