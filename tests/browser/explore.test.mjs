@@ -156,7 +156,8 @@ test("a system that is too large starts small, and its refusal offers the small 
   await go(page);
   assert.match(await answer(page, "refused"), /at most 16 servers/);
   await page.getByRole("button", { name: "Search a smaller system" }).click();
-  await page.locator('[data-answer="refused"]').waitFor({ state: "detached" });
+  // Nobody deletes anything here, so the search proves little.
+  assert.match(await answer(page, "open"), /may be too small[^]*a site hears of a deletion/);
   assert.equal(await field(page, "from").inputValue(), "few");
 });
 
