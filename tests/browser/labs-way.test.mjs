@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
-import { DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
+import { at, DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
 
 const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("lightcone.labs")));
 
@@ -73,6 +73,23 @@ test("a challenge says what is missing once the run was changed, and a solved on
   await verdict(page, "done");
   const before = await now();
   await until(async () => (await now()) > before, "a run that plays");
+});
+
+test("on a laptop, the sentence below the diagram and the name of a violation are whole", async (t) => {
+  const { page } = await lab(t, "paxos/single/3", { viewport: { width: 1280, height: 720 } });
+  let sandbox = await sandboxOf(page);
+  const isWhole = (selector) =>
+    sandbox.locator(selector).evaluate((text) => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight + 2);
+  const height = async () => (await sandbox.locator(".transport").boundingBox()).height;
+  assert.ok(await isWhole(".last-event"));
+  const before = await height();
+  await page.evaluate(() => (location.hash = "#raft/election/8"));
+  await heading(page, "Forget the vote");
+  sandbox = await sandboxOf(page);
+  await at(sandbox, 130);
+  await page.keyboard.press("End");
+  assert.ok(await isWhole(".health.violated span"));
+  assert.equal(await height(), before, "the diagram keeps its height");
 });
 
 test("a search that a lab quotes is made in the panel", async (t) => {

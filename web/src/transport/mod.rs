@@ -59,7 +59,7 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
         <section class="transport" aria-label="Transport">
             <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
             { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
-            <div class="transport-row">
+            <div class={classes!("transport-row", shown.health.first.is_some().then_some("has-violation"))}>
                 <div class="transport-keys" role="group" aria-label="Playhead">
                     { Button::new(Sign::ToStart, "To start", actions.working(WorkAction::ToStart)).hint("Home").html() }
                     { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
