@@ -8,7 +8,7 @@ use lightcone_web::lab::place::{OPENED, Place};
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::appearance::use_appearance;
+use crate::appearance::{use_large_text, use_shade};
 use crate::course::{Known, summary_of};
 use crate::home::Home;
 use crate::lab::fetched::Fetching;
@@ -24,7 +24,8 @@ pub fn App() -> Html {
     let opened = use_state(source::recall);
     let refused = use_state_eq(|| None::<Refused>);
     let open = use_opening(opened.setter(), refused.setter());
-    let appearance = use_appearance();
+    let shade = use_shade();
+    let size = use_large_text().then_some("large-text");
     let ondrop = {
         let open = open.clone();
         Callback::from(move |event: DragEvent| source::dropped(&event, open.clone()))
@@ -52,7 +53,7 @@ pub fn App() -> Html {
         },
     };
     html! {
-        <div class={classes!("page", "labs", appearance)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
+        <div class={classes!("page", "labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>
             { shown }
         </div>

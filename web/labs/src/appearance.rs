@@ -6,30 +6,37 @@ use lightcone_web::hooks::media::{DARK, use_media};
 use lightcone_web::store::look::{Preferences, Shade};
 use yew::prelude::*;
 
-/// The classes of the page's colours and size of text. The sandbox in the frame is another document of the same browser:
-/// what is chosen there is told here as a change of what the browser keeps.
+/// The class of the page's colours.
 #[hook]
-pub fn use_appearance() -> Classes {
-    let chosen = use_state_eq(recall);
+pub fn use_shade() -> &'static str {
+    let shade = use_preference(|preferences| preferences.shade);
     let dark_system = use_media(DARK);
-    use_effect_with((), {
-        let chosen = chosen.setter();
-        move |()| {
-            let listener = EventListener::new(&window(), "storage", move |_| chosen.set(recall()));
-            move || drop(listener)
-        }
-    });
-    let (shade, is_large) = *chosen;
-    let colours = match shade {
+    match shade {
         Shade::Dark => "dark",
         Shade::Auto if dark_system => "dark",
         _ => "light",
-    };
-    classes!(colours, is_large.then_some("large-text"))
+    }
 }
 
-/// The chosen colours, and whether text is large.
-fn recall() -> (Shade, bool) {
-    let preferences = Preferences::recall();
-    (preferences.shade, preferences.large)
+/// Whether text is large.
+#[hook]
+pub fn use_large_text() -> bool {
+    use_preference(|preferences| preferences.large)
+}
+
+/// One of the reader's preferences. The sandbox in the frame is another document of the same browser: what is chosen there
+/// is told here as a change of what the browser keeps.
+#[hook]
+fn use_preference<T>(read: fn(Preferences) -> T) -> T
+where
+    T: Copy + PartialEq + 'static,
+{
+    let value = use_state_eq(move || read(Preferences::recall()));
+    let set = value.setter();
+    use_effect_with((), move |()| {
+        let listener =
+            EventListener::new(&window(), "storage", move |_| set.set(read(Preferences::recall())));
+        move || drop(listener)
+    });
+    *value
 }

@@ -13,9 +13,9 @@ use lightcone_web::lab::fit::Room;
 use lightcone_web::store::run::Run;
 use yew::prelude::*;
 
+use crate::appearance::use_shade;
 use crate::course::{Fetched, Known, use_lab};
 use crate::home::viewport::use_in_sight;
-use crate::shade::use_shade;
 
 /// The least room of a picture, in px; what is shown of it is smaller.
 const ROOM: Room = Room { along: 520.0, across: 290.0 };
