@@ -28,7 +28,8 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   assert.equal(await page.locator(".text").isVisible(), false);
   await shows(page, "Everybody waits", "tell");
   await page.getByText("At the beginning nobody leads.", { exact: true }).waitFor();
-  const size = await page.locator(".caption-told").evaluate((told) => Number.parseFloat(getComputedStyle(told).fontSize));
+  const textSize = () => page.locator(".caption-told").evaluate((told) => Number.parseFloat(getComputedStyle(told).fontSize));
+  const size = await textSize();
   assert.ok(size >= 22, `${size} px`);
   await at(sandbox, 100);
   const events = () => sandbox.locator("svg.body [data-target^='event ']").count();
@@ -43,7 +44,7 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
 
   await page.keyboard.press("Space");
   await shows(page, "Everybody waits", "answer");
-  assert.match(await page.locator(".caption-choices .right").innerText(), /C: its timer is the first to fire/);
+  assert.match(await page.locator(".caption-choices .right").innerText(), /Server C/);
   await page.locator(".caption-because").getByText("Its timer fires at 165 ms.").waitFor();
   await at(sandbox, 450);
   await until(async () => (await events()) > before, "the run");
@@ -66,6 +67,9 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   await shows(page, "A majority answers", "ask");
   await page.keyboard.press("Home");
   await shows(page, "Everybody waits", "tell");
+
+  await page.keyboard.press("t");
+  await until(async () => (await textSize()) >= size * 1.2, "larger text");
 });
 
 test("what a right answer speaks of, and a solution, are shown as runs", async (t) => {
@@ -124,7 +128,8 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
   await until(async () => (await script()) === 2, "the crash");
   await page.getByRole("button", { name: "Present" }).click();
   await shows(page, "Undo the split", "tell");
-  await page.keyboard.press("PageDown");
+  await page.getByText("This is the lab's own run, without your changes.").waitFor();
+  await page.getByRole("button", { name: "Next part" }).click();
   await page.keyboard.press("PageDown");
   await shows(page, "Undo the split", "solution");
   await at(sandbox, 2500);
@@ -134,7 +139,7 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
   assert.equal(await page.locator(".dot.solved").count(), 0);
 
   await page.evaluate(() => (location.hash = "#raft/election"));
-  await page.getByRole("button", { name: "A: it comes first" }).click();
+  await page.getByRole("button", { name: "Server A" }).click();
   await page.locator(".because p").waitFor();
   await page.keyboard.press("v");
   await shows(page, "Everybody waits", "tell");
@@ -149,7 +154,7 @@ test("the second window has all that a step says, what is right, what comes next
   const next = notes.getByRole("region", { name: "Next" });
   await now.getByText("Everybody waits", { exact: true }).waitFor();
   await now.getByText("drawn at random, counted by its own clock").waitFor();
-  await now.getByText("✓ C: its timer is the first to fire.").waitFor();
+  await now.getByText("✓ Server C.").waitFor();
   await next.getByText("Question: Which server will ask for votes first?").waitFor();
   await screenshot(notes, "lab-lecture-notes");
   await notes.getByRole("button", { name: "Step", exact: true }).click();

@@ -5,20 +5,23 @@ import test from "node:test";
 
 import { toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
-import { DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
+import { at, DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
 
 const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("lightcone.labs")));
 
 test("the list leads to the first lab, back to where one was, and to what was answered wrongly", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK });
-  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).click();
+  await page.locator(".home-tools").waitFor();
+  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).press("Enter");
   await heading(page, "One thing comes in");
+  await page.locator(".text-scroll h1:focus").waitFor();
   await next(page);
   await page.getByRole("button", { name: "Both are told 5" }).click();
   const because = page.getByText("A has sent the first answer before it looks at the second message.");
   await because.first().waitFor();
   await page.reload();
   await because.first().waitFor();
+  assert.equal(await page.locator(".text-scroll :focus").count(), 0, "loading the page moves no focus");
 
   await page.getByRole("link", { name: "Labs", exact: true }).click();
   await page.getByRole("link", { name: "Continue: A node is a state machine" }).waitFor();
@@ -52,6 +55,7 @@ test("the last step leads to the next lab, by its button and by a key", async (t
   await heading(page, "Standing still");
   await page.getByRole("button", { name: "Next lab" }).click();
   await heading(page, "Crash-stop");
+  await page.locator(".text-scroll h1:focus").waitFor();
   assert.equal(await page.locator(".needs a").innerText(), "A node is a state machine");
   await page.evaluate(() => (location.hash = "#nodes/crash-models/4"));
   await heading(page, "The narrow window");
@@ -69,6 +73,23 @@ test("a challenge says what is missing once the run was changed, and a solved on
   await verdict(page, "done");
   const before = await now();
   await until(async () => (await now()) > before, "a run that plays");
+});
+
+test("on a laptop, the sentence below the diagram and the name of a violation are whole", async (t) => {
+  const { page } = await lab(t, "paxos/single/3", { viewport: { width: 1280, height: 720 } });
+  let sandbox = await sandboxOf(page);
+  const isWhole = (selector) =>
+    sandbox.locator(selector).evaluate((text) => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight + 2);
+  const height = async () => (await sandbox.locator(".transport").boundingBox()).height;
+  assert.ok(await isWhole(".last-event"));
+  const before = await height();
+  await page.evaluate(() => (location.hash = "#raft/election/8"));
+  await heading(page, "Forget the vote");
+  sandbox = await sandboxOf(page);
+  await at(sandbox, 130);
+  await page.keyboard.press("End");
+  assert.ok(await isWhole(".health.violated span"));
+  assert.equal(await height(), before, "the diagram keeps its height");
 });
 
 test("a search that a lab quotes is made in the panel", async (t) => {

@@ -66,9 +66,9 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await at(sandbox, 100);
   const future = sandbox.getByText("The rest of this run is hidden.");
   assert.ok(await future.isVisible(), "what comes is hidden");
-  assert.match(await predict(page, "A: it comes first"), /^Not so\. Names and places/);
+  assert.match(await predict(page, "Server A"), /^Not so\. Names and places/);
   await future.waitFor({ state: "hidden" });
-  assert.match(await predict(page, "C: its timer"), /^Right\. Its timer fires/);
+  assert.match(await predict(page, "Server C"), /^Right\. Its timer fires/);
   await shot("lab-predicted");
 
   await next(page);
@@ -89,7 +89,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await heading(page, "A majority answers");
   await page.keyboard.press("n");
   assert.match(await predict(page, "One"), /^Not so/);
-  assert.match(await predict(page, "Two: the first one is split"), /^Right/);
+  assert.match(await predict(page, "Two"), /^Right/);
   await next(page);
   await heading(page, "A split vote");
   await next(page);
@@ -338,6 +338,15 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       const share = (frame.width * frame.height) / (viewport.width * viewport.height);
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
       if (place === "phone") {
+        // This step selects an event.
+        await page.evaluate(() => (location.hash = "#nodes/state-machine"));
+        await heading(page, "One thing comes in");
+        const sandbox = await sandboxOf(page);
+        await at(sandbox, 120);
+        assert.equal(await sandbox.locator(".side").isVisible(), false, "no panel covers the diagram");
+        const dot = await sandbox.locator("svg.body [data-target='event A:2']").first().boundingBox();
+        await page.touchscreen.tap(dot.x + dot.width / 2, dot.y + dot.height / 2);
+        await sandbox.locator(".side").waitFor();
         for (const part of ["Text", "Run"]) {
           await page.getByRole("button", { name: part, exact: true }).click();
           await look(`only-${part}`);

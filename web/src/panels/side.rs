@@ -39,6 +39,8 @@ pub struct SideProps {
     pub preferences: Rc<Preferences>,
     /// What is picked.
     pub pick: Option<Pick>,
+    /// Whether a lab picked it, not the reader.
+    pub is_lab_pick: bool,
     /// What is looked into in another branch.
     pub elsewhere: Option<Elsewhere>,
     /// Lanes in order.
@@ -73,8 +75,9 @@ const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
 pub fn Side(props: &SideProps) -> Html {
     let actions = use_actions();
     let tab = use_state_eq(|| "nodes");
-    // On a phone, what is picked comes to the front.
-    use_effect_with((props.pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
+    // On a phone, what the reader picks comes to the front.
+    let pick = props.pick.filter(|_| !props.is_lab_pick);
+    use_effect_with((pick, props.elsewhere.as_ref().map(|elsewhere| elsewhere.pick)), {
         let tab = tab.setter();
         move |(pick, elsewhere)| {
             if pick.is_some() || elsewhere.is_some() {

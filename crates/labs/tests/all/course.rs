@@ -1,6 +1,8 @@
 //! The labs of the course tell the truth, start to finish.
 
-use lightcone_labs::{CHAPTERS, Judge, TaskKind, catalog, check, course, end, find, read};
+use lightcone_labs::{
+    CHAPTERS, Judge, TaskKind, catalog, check, course, end, find, paragraphs, read, summed_up,
+};
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::scenario::Action;
@@ -186,5 +188,40 @@ fn what_a_lab_needs_comes_before_it() {
             assert!(place(need) < place(&id), "{id} needs {need}, which comes later");
         }
         assert!(!lab.needs.is_empty() || place(&id) == Some(0), "{id} says what one should know before");
+    }
+}
+
+#[test]
+fn a_step_in_short_skips_no_sentence() {
+    for (id, text) in catalog() {
+        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+        for step in &lab.steps {
+            let first = paragraphs(&step.prose).into_iter().next().unwrap_or_default();
+            assert!(first.starts_with(&summed_up(&step.prose)), "{id}: {}", step.title);
+        }
+    }
+    let lab = read("raft/election", find("raft/election").expect("it is there"), all()).expect("it reads");
+    assert!(summed_up(&lab.steps[7].prose).ends_with("and B's. Then A crashes and loses its disk."));
+}
+
+/// Choices are numbered, so a number at the start of one needs its unit.
+#[test]
+fn no_choice_begins_with_a_bare_number() {
+    for (id, text) in catalog() {
+        let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
+        let questions = lab.steps.iter().filter_map(|step| step.prediction.as_ref());
+        for choice in questions.flat_map(|question| &question.choices) {
+            let rest = choice.text.trim_start_matches(|c: char| c.is_ascii_digit());
+            let has_unit = rest.starts_with(" ms") || rest.starts_with(" %");
+            assert!(rest == choice.text || has_unit, "{id}: {}", choice.text);
+        }
+    }
+}
+
+#[test]
+fn no_two_labs_of_a_chapter_have_the_same_place() {
+    for pair in course().windows(2) {
+        let is_same = pair[0].chapter == pair[1].chapter && pair[0].place == pair[1].place;
+        assert!(!is_same, "{} and {}", pair[0].id, pair[1].id);
     }
 }

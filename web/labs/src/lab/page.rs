@@ -40,6 +40,8 @@ pub struct Props {
     pub progress: UseReducerHandle<Progress>,
     /// What to do with a lab from a file.
     pub open: Callback<Opening>,
+    /// Whether the address has changed since the document was loaded.
+    pub has_navigated: bool,
 }
 
 /// A lab beside its sandbox.
@@ -63,9 +65,10 @@ pub fn Page(props: &Props) -> Html {
     // What is shown to an audience is nobody's own.
     let made = made.filter(|_| shown.is_none());
     use_stage(&frame, known, (step, shown), progress, &helped);
+    let is_edited = use_edited(known, step, shown.is_some());
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
-    let heading = use_heading(step);
+    let (title, heading) = use_headings(step, props.has_navigated);
 
     let verdict = use_verdict(known, step, made.as_deref());
     use_solved(known, step, verdict == Verdict::Done && !*helped, progress);
@@ -92,7 +95,7 @@ pub fn Page(props: &Props) -> Html {
                     { choose_parts(&parts) }
                 </header>
                 <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
-                    <h1>{ &lab.title }</h1>
+                    <h1 ref={title} tabindex="-1">{ &lab.title }</h1>
                     <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                     <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
                     <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
@@ -115,7 +118,7 @@ pub fn Page(props: &Props) -> Html {
             </section>
             <div class="caption-place">
                 if let Some(beat) = shown {
-                    <Caption known={known.clone()} {step} {beat} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
+                    <Caption known={known.clone()} {step} {beat} {is_edited} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
                 }
             </div>
         </main>
@@ -232,13 +235,17 @@ fn source(source: &str) -> Html {
     html! { <>{ "After " }{ telling.inlines(&linked(source)) }{ "." }</> }
 }
 
+/// Whether a run differs from the step's own.
+fn differs(known: &Known, step: usize, made: &Document) -> bool {
+    let given = known.lab.scenario_of(step);
+    made.scenario.script != given.script || !made.scenario.is_same_world(given)
+}
+
 /// A word where the text tells of another run than the one in the sandbox.
 fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
     let made = made?;
-    let given = known.lab.scenario_of(step);
-    let is_same = made.scenario.script == given.script && made.scenario.is_same_world(given);
-    (of.task.is_none() && !is_same).then(|| {
+    (of.task.is_none() && differs(known, step, made)).then(|| {
         html! {
             <div class="note">
                 <p>{ match stage::cell_of(of, &made.scenario) {
@@ -298,22 +305,35 @@ fn use_stage(
     });
 }
 
-/// The heading of a step takes the focus when one comes to it, so that it is read from there; not when the page opens.
+/// Whether the lecture has set aside a run that the reader edited in this step. Call it after [`use_stage`], which keeps
+/// that run.
 #[hook]
-fn use_heading(step: usize) -> NodeRef {
-    let heading = use_node_ref();
+fn use_edited(known: &Known, step: usize, is_presented: bool) -> bool {
+    let is_edited = use_state_eq(|| false);
+    let set = is_edited.setter();
+    use_effect_with((known.clone(), step, is_presented), move |(known, step, is_presented)| {
+        set.set(*is_presented && recall(known, *step).is_some_and(|mine| differs(known, *step, &mine.made)));
+    });
+    *is_edited
+}
+
+/// The lab's title and the step's heading. One of them takes the focus when the reader arrives, so that reading starts
+/// there: the title where a lab opens at its first step, else the heading. Loading the document moves no focus.
+#[hook]
+fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
+    let (title, heading) = (use_node_ref(), use_node_ref());
     let is_first = use_mut_ref(|| true);
     use_effect_with(step, {
-        let heading = heading.clone();
-        move |_| {
-            if !is_first.replace(false)
-                && let Some(heading) = heading.cast::<HtmlElement>()
-            {
-                let _ = heading.focus();
+        let (title, heading) = (title.clone(), heading.clone());
+        move |&step| {
+            let opens_lab = is_first.replace(false);
+            let target = if opens_lab && step == 0 { title } else { heading };
+            if has_navigated && let Some(target) = target.cast::<HtmlElement>() {
+                let _ = target.focus();
             }
         }
     });
-    heading
+    (title, heading)
 }
 
 /// What there is to say about the run that the reader has made.

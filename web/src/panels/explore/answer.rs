@@ -81,6 +81,9 @@ pub fn Answer(props: &AnswerProps) -> Html {
         (None, Over::Ended) if is_idle(told) => {
             ("open", "Nothing happens here, so nothing can break.".to_owned())
         }
+        (None, Over::Ended) if told.under.report.never().next().is_some() => {
+            ("open", "Not found, but this search may be too small.".to_owned())
+        }
         (None, Over::Ended) => ("never", "Never.".to_owned()),
         (None, Over::Full) => ("open", "Not finished: out of memory.".to_owned()),
         (None, Over::Stopped) => ("open", "Not finished: you stopped it.".to_owned()),
@@ -94,7 +97,7 @@ pub fn Answer(props: &AnswerProps) -> Html {
             } }
             { growth(told) }
             { for props.offers.iter().map(|offers| offered(told, offers)) }
-            { for told.under.report.never().map(|name| html! { <p class="explore-head">{ format!("In no schedule {name}.") }</p> }) }
+            { unreached(told) }
             { progress(&told.under) }
             { sometimes(told) }
             <details class="small">
@@ -102,6 +105,32 @@ pub fn Answer(props: &AnswerProps) -> Html {
                 <ul>{ for told.assumed.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
                 <p>{ format!("Watched: {}.", told.watched.join(", ")) }</p>
             </details>
+        </div>
+    }
+}
+
+/// Properties of [`Refusal`].
+#[derive(Properties, PartialEq)]
+pub struct RefusalProps {
+    /// Why the search cannot run.
+    pub why: String,
+    /// A search that can.
+    #[prop_or_default]
+    pub offer: Option<Offer>,
+}
+
+/// Why a search cannot run.
+#[component]
+pub fn Refusal(props: &RefusalProps) -> Html {
+    let whole = use_node_ref();
+    use_effect_with(props.why.clone(), {
+        let whole = whole.clone();
+        move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
+    });
+    html! {
+        <div ref={whole} class="explore-answer" data-answer="refused">
+            <p class="explore-head wrong">{ format!("Cannot run this search: {}.", props.why) }</p>
+            { offer_row(props.offer.as_ref()) }
         </div>
     }
 }
@@ -129,6 +158,11 @@ fn offered(told: &Outcome, offers: &Offers) -> Html {
         Over::Ended => Some(&offers.busier).filter(|_| is_idle(told)),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
+    offer_row(offer)
+}
+
+/// The button of an offer, if there is one.
+fn offer_row(offer: Option<&Offer>) -> Html {
     let button =
         |offer: &Offer| Button::new(Sign::Eye, offer.words.clone(), offer.onclick.clone()).worded().html();
     html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }
@@ -165,6 +199,17 @@ fn growth(told: &Outcome) -> Html {
         <div class="explore-growing" hidden={told.growing.is_empty()}>
             <p>{ "The search does not end, because this keeps growing:" }</p>
             <ul>{ for told.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
+        </div>
+    }
+}
+
+/// What should happen sometimes, and never did.
+fn unreached(told: &Outcome) -> Html {
+    let names: Vec<&str> = told.under.report.never().collect();
+    html! {
+        <div hidden={names.is_empty()}>
+            <p>{ "This should happen sometimes, but no schedule gets there:" }</p>
+            <ul>{ for names.iter().map(|&name| html! { <li key={name}>{ name }</li> }) }</ul>
         </div>
     }
 }
