@@ -99,12 +99,15 @@ impl Packages {
             file.extension().is_some_and(|ending| ["js", "mjs", "cjs"].iter().any(|script| ending == *script))
         };
         let scripts = files.iter().filter(is_script).cloned().collect();
-        let modules = packages.iter().map(|name| {
+        let changed = packages.iter().map(|name| {
             let inside = files.iter().filter(|file| self.owner(file).as_ref() == Some(name));
             let paths = inside.filter_map(|file| file.strip_prefix(&self.0.get(name)?.folder).ok());
-            (name.clone(), paths.map(module).collect::<Option<_>>().unwrap_or_default())
+            (
+                name.clone(),
+                paths.map(modules).collect::<Option<Vec<_>>>().into_iter().flatten().flatten().collect(),
+            )
         });
-        Changes { modules: modules.collect(), packages, dependents, page, scripts }
+        Changes { modules: changed.collect(), packages, dependents, page, scripts }
     }
 
     /// The package of a file: the innermost folder around it.
@@ -115,16 +118,18 @@ impl Packages {
     }
 }
 
-/// The module of a file in its package: `raft` for `src/raft/log.rs` and `tests/all/raft.rs`, and none for `src/lib.rs`.
-fn module(file: &Path) -> Option<String> {
+/// The modules of a file that tests are named after: `consensus` and `raft` for `src/consensus/raft/log.rs`, and `raft` for
+/// `tests/all/raft.rs`. `None`: the file concerns the whole package, as `src/lib.rs` does.
+fn modules(file: &Path) -> Option<Vec<String>> {
     let mut parts = file.iter().map(|part| part.to_string_lossy());
-    let part = match parts.next()?.as_ref() {
-        "src" => parts.next()?,
-        "tests" => parts.nth(1)?,
+    let (skipped, taken) = match parts.next()?.as_ref() {
+        "src" => (0, 2),
+        "tests" => (1, 1),
         _ => return None,
     };
-    let module = part.trim_end_matches(".rs");
-    (!["lib", "main"].contains(&module)).then(|| module.to_owned())
+    let names = parts.skip(skipped).take(taken).map(|part| part.trim_end_matches(".rs").to_owned());
+    let names: Vec<String> = names.filter(|name| !["lib", "main", "mod"].contains(&name.as_str())).collect();
+    (!names.is_empty()).then_some(names)
 }
 
 /// The page is compiled for WebAssembly alone.
@@ -158,11 +163,15 @@ mod tests {
             package("bench", "tests/bench", &["sim"]),
         ] });
         let packages = Packages::of(Path::new("/here"), &metadata);
-        let files =
-            ["crates/protocols/src/raft/mod.rs", "tests/bench/run.cjs", "web/src/app.rs", "README.md"];
+        let files = [
+            "crates/protocols/src/consensus/raft/log.rs",
+            "tests/bench/run.cjs",
+            "web/src/app.rs",
+            "README.md",
+        ];
         let changes = packages.changes(&files.map(PathBuf::from));
         assert_eq!(Vec::from_iter(&changes.packages), ["bench", "protocols"]);
-        assert_eq!(changes.modules["protocols"], BTreeSet::from(["raft".to_owned()]));
+        assert_eq!(changes.modules["protocols"], BTreeSet::from(["consensus", "raft"].map(str::to_owned)));
         assert!(changes.modules["bench"].is_empty());
         assert_eq!(Vec::from_iter(&changes.dependents), ["cli", "labs"]);
         assert_eq!(Vec::from_iter(&changes.page), ["lightcone-web"]);
