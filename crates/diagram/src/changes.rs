@@ -162,5 +162,5 @@ pub(crate) fn abbreviation(word: &str) -> String {
         return word.to_owned();
     }
     let few: String = word.chars().take(4).collect();
-    [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), "."].concat()
+    [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), crate::text::mark_of_cut(word)].concat()
 }

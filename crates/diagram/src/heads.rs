@@ -68,7 +68,10 @@ pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
 const EXACT: usize = 10;
 
 fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
-    let (offset, drift_ppm) = (corrected.unwrap_or_else(|| segment.offset_at(now)), segment.drift_ppm);
+    // How far it had drifted when it was last set counts, too: a clock that is set to true time is not ahead.
+    let drifted = (segment.monotonic as i64).saturating_sub(segment.from.0 as i64);
+    let offset = corrected.unwrap_or_else(|| segment.offset_at(now).saturating_add(drifted));
+    let drift_ppm = segment.drift_ppm;
     let mut parts = Vec::new();
     match segment.rate_ppm {
         _ if segment.stands => parts.push("stopped".to_owned()),
@@ -237,9 +240,9 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     } else {
         put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
         let after = bold_width(&name, size) + text * 0.6;
-        // The lane is thick, so that it leads can be left out where there is no room for it.
-        let epoch = said.role.rsplit_once(' ').map_or("", |(_, epoch)| epoch);
-        let stale = [format!("{}, stale", said.role), format!("stale {epoch}")]
+        // That it still leads matters more than in which epoch.
+        let role = said.role.rsplit_once(' ').map_or(said.role.as_str(), |(role, _)| role);
+        let stale = [format!("{}, stale", said.role), format!("stale {role}"), format!("old {role}")]
             .into_iter()
             .find(|words| width(words, text) <= room - after)
             .unwrap_or_else(|| "stale".to_owned());
@@ -264,7 +267,7 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, no
     let stale = format!("{epoch} {}", said.condition);
     let last = match said.condition {
         "" => epoch,
-        "stale" => stale.as_str(),
+        "stale" if width(&stale, text) <= room => stale.as_str(),
         condition => condition,
     };
     let short_clock = said.clock.trim_start_matches("clock ");

@@ -58,11 +58,17 @@ pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
 /// letters of it do.
 pub(crate) fn abbreviate(word: &str, size: f64, room: f64) -> Option<String> {
     let count = word.chars().count();
-    let cut = |letters: usize| word.chars().take(letters).chain(['.']).collect::<String>();
+    let cut =
+        |letters: usize| word.chars().take(letters).chain(mark_of_cut(word).chars()).collect::<String>();
     if width(word, size) <= room {
         return None;
     }
     (3..count).rev().map(cut).find(|short| width(short, size) <= room)
+}
+
+/// What follows the first letters of a word that is cut off. Without its ending, `committable` would read as `committed`.
+pub(crate) fn mark_of_cut(word: &str) -> &'static str {
+    if word.ends_with("able") { "’ble" } else { "." }
 }
 
 /// Breaks a sentence into lines of at most so many px, between words.

@@ -4,7 +4,7 @@ use crate::common::{SPACE, is, layer, run};
 use lightcone_diagram::{Frame, Geometry, Layout, Selected, View, clock_words};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::{Action, ClockSpec, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -41,6 +41,19 @@ fn a_clock_that_was_corrected_is_told_as_it_is_then() {
             .any(|shape| matches!(&shape.geometry, Geometry::Text { content, .. } if content.contains(part)))
     };
     assert!(words(", set") && !words("+150 ms"));
+}
+
+#[test]
+fn a_drifting_clock_that_is_set_to_true_time_is_not_called_wrong() {
+    let (b, at) = (node("B"), Ns::s(1));
+    let mut scenario = crate::common::raft(1);
+    scenario.clocks.insert(b, ClockSpec { drift_ppm: 100_000, ..ClockSpec::default() });
+    let clock = run(scenario.clone()).trace().lane(b).expect("a lane").clock.clone();
+    let offset = Some(clock.offset_showing(at, 0));
+    let (over, drift_ppm, rate_ppm, uncertainty, uncertainty_ppm) = (None, None, None, None, None);
+    scenario
+        .push(at, Action::Clock { node: b, offset, over, drift_ppm, rate_ppm, uncertainty, uncertainty_ppm });
+    assert_eq!(clock_words(run(scenario).trace(), b, Key::end_of(at)), "clock +10 %");
 }
 
 /// From where to where a node's interval reaches, and whether it is drawn as a lie.

@@ -220,6 +220,7 @@ fn a_leader_that_has_been_superseded_is_called_stale() {
 #[test]
 fn a_stale_leader_is_called_so_in_whole_words_where_lanes_are_close() {
     let session = example("raft", "A leader cut off");
+    let is_stale_leader = |words: &str| ["leader 1, stale", "stale leader", "old leader"].contains(&words);
     for across_px in [220.0, 260.0, 300.0] {
         let layout = Layout::new(&*session, &View::default(), Space { across_px, ..SPACE });
         let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(2_800))));
@@ -228,7 +229,7 @@ fn a_stale_leader_is_called_so_in_whole_words_where_lanes_are_close() {
             Geometry::Text { content, .. } => Some(content.as_str()),
             _ => None,
         });
-        assert!(words.clone().any(|words| words.contains("stale")), "{:?}", words.collect::<Vec<_>>());
+        assert!(words.clone().any(is_stale_leader), "{:?}", words.collect::<Vec<_>>());
     }
 }
 

@@ -145,7 +145,7 @@ impl Oral {
             _ if general.has_ordered => format!("I {decision}, as I ordered."),
             (0, 0) => format!("Nobody told me anything: I {decision}."),
             (attack, retreat) => {
-                format!("I was told attack {attack} times and retreat {retreat} times: I {decision}.")
+                format!("I count {attack} for attack and {retreat} for retreat: I {decision}.")
             }
         });
     }
