@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { playhead, ready, until } from "./hands.mjs";
+import { choose, playhead, press, ready, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const caption = (page) => page.locator(".last-event").innerText();
@@ -16,28 +16,69 @@ async function teach(page, title) {
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
 }
 
-test("a lecturer teaches four stories with ten clicks, and the class sees nothing before it happens", async (t) => {
-  const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
+test("a lecturer teaches four stories before a class with ten clicks, each up to its answer", async (t) => {
+  const { page, shot } = await open(t, { viewport: { width: 1280, height: 720 } });
   await ready(page);
   let clicks = 0;
+  const click = (name) => ((clicks += 1), page.getByRole("button", { name, exact: typeof name === "string" }).click());
   const stories = [
-    ["Leader crash", /C crashes/, 2, /it leads term 2/],
-    ["Minority leader", /Partition B C c1 \| A D E c2/, 2, /it leads term 2/],
-    ["Duelling proposers", /may propose tea/, 1, /Ballot 3\.A/],
-    ["Blocked participants", /A crashes/, 1, /I am blocked/],
+    ["Leader crash", /The leader, C, crashes.*How will the others notice/s, /B leads term 2/],
+    ["Minority leader", /each side has a leader.*Who gets an answer/s, /answered c1.*c2 waits/],
+    ["Duelling proposers", /refuse A's tea.*What does that do to B/s, /refuse B's coffee/],
+    ["Blocked participants", /A decides, and crashes.*May they commit/s, /Both are blocked/],
   ];
-  for (const [title, first, presses, last] of stories) {
-    await teach(page, title);
-    assert.match(await caption(page), first);
-    const notes = page.locator(".lesson-notes");
-    assert.doesNotMatch(await notes.innerText(), /Answer/);
-    assert.doesNotMatch((await playhead(page)).place, / of /, "how long the story is stays hidden, too");
-    for (let press = 0; press < presses; press++) await page.getByRole("button", { name: /^Next highlight/ }).click();
-    clicks += 1 + presses;
-    await until(async () => last.test(await caption(page)), `${title}: ${last}`);
-    assert.match(await notes.innerText(), /Answer/);
+  const shown = page.locator(".stage-caption .caption");
+  for (const [title, question, answer] of stories) {
+    await click(title);
+    if (clicks === 1) {
+      await page.locator(".lesson-notes").waitFor();
+      await click("Present");
+    }
+    await until(async () => question.test(await shown.innerText()), `${title}: ${question}`);
+    await shot(`lesson ${title} 1`);
+    await click(/^Next highlight/);
+    await until(async () => answer.test(await shown.innerText()), `${title}: ${answer}`);
+    assert.ok(await page.locator(".caption-ask").isHidden(), "the question is answered");
+    assert.ok((await shown.evaluate((words) => parseFloat(getComputedStyle(words).fontSize))) >= 24, "the last row can read it");
+    await shot(`lesson ${title} 2`);
   }
-  assert.equal(clicks, 10);
+  assert.ok(clicks <= 10, `${clicks} clicks`);
+  await page.keyboard.press("Escape");
+  await page.locator(".presenting").waitFor({ state: "detached" });
+  assert.doesNotMatch((await playhead(page)).place, / of /, "what comes next stays hidden");
+});
+
+test("the notes give the answer when the run has shown it, and an edited run speaks for itself", async (t) => {
+  const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
+  await ready(page);
+  await teach(page, "Split vote");
+  const notes = page.locator(".lesson-notes");
+  assert.doesNotMatch((await playhead(page)).place, / of /, "how long the story is stays hidden, too");
+  await press(page, "d");
+  assert.match(await caption(page), /two votes each/);
+  assert.doesNotMatch(await notes.innerText(), /Answer/);
+  await press(page, "d");
+  assert.match(await notes.innerText(), /Answer/);
+  await press(page, "a");
+  assert.match(await caption(page), /two votes each/);
+  await toNode(page, "E", "Crash");
+  await press(page, "d", "d");
+  assert.doesNotMatch(await caption(page), /E's timer fired next/);
+});
+
+test("the list of protocols has a search, which finds what they teach", async (t) => {
+  const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
+  await ready(page);
+  await choose(page, "Protocol", "Search by topic…");
+  const sheet = page.locator('[data-sheet="topics"]');
+  await sheet.locator("input:focus").waitFor();
+  await page.keyboard.type("no such topic");
+  await sheet.getByText("Nothing found").waitFor();
+  await sheet.getByRole("textbox", { name: "Topic" }).fill("fencing");
+  await sheet.getByRole("region", { name: "Labs" }).getByRole("link").first().waitFor();
+  await sheet.getByRole("region", { name: "Teach this" }).getByRole("button", { name: /^Slow clock/ }).click();
+  await page.locator(".lesson-notes").getByText(/both hold the lock/).waitFor();
+  await sheet.waitFor({ state: "detached" });
 });
 
 test("a lesson is a link, ends, and stays in the list of examples when the row is put away", async (t) => {
@@ -54,20 +95,4 @@ test("a lesson is a link, ends, and stays in the list of examples when the row i
   await page.locator(".teach").waitFor({ state: "hidden" });
   await page.locator("select[name=examples]").selectOption("snapshot");
   await page.locator(".lesson-notes").getByText(/Three accounts/).waitFor();
-});
-
-test("before an audience a story asks its question, leads to the next, and leaves no answer behind", async (t) => {
-  const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
-  await ready(page);
-  await teach(page, "Leader crash");
-  await page.keyboard.press("v");
-  const ask = page.locator(".caption-ask");
-  await ask.getByText(/How will the others notice/).waitFor();
-  await page.keyboard.press("PageDown");
-  await ask.waitFor({ state: "hidden" });
-  await page.getByRole("combobox", { name: "Lesson" }).selectOption({ label: "Blocked participants" });
-  await ask.getByText(/May they commit now/).waitFor();
-  await page.keyboard.press("Escape");
-  await page.locator(".presenting").waitFor({ state: "detached" });
-  assert.doesNotMatch((await playhead(page)).place, / of /, "what comes next stays hidden");
 });

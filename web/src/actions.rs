@@ -59,6 +59,8 @@ pub enum Pop {
     Partition(Option<NodeId>, Option<Ns>),
     /// Link and file.
     Share,
+    /// The search for lessons, protocols and labs.
+    Topics,
     /// Keys and first steps.
     Help,
     /// Options of the diagram.

@@ -43,7 +43,8 @@ use crate::top::bar::Bar;
 use crate::top::help::HELP;
 use crate::top::options::{Options, order};
 use crate::top::share::{SHARE, ShareProps};
-use crate::top::teach::{NOTES, teach, use_lesson};
+use crate::top::teach::{NOTES, is_answered, teach, use_lesson};
+use crate::top::topics::TOPICS;
 use crate::transport::caption::use_caption;
 use crate::transport::progress::progress;
 use crate::transport::{HealthData, Transport, transport};
@@ -225,7 +226,7 @@ fn Page(props: &PageProps) -> Html {
     let stage = if lecture.on || lecture.notes {
         let prose = lesson.iter().flat_map(|lesson| NOTES.into_iter().zip(lesson.notes()));
         let prose = prose.map(|(word, note)| format!("{word}: {note}")).collect();
-        let ask = lesson.as_ref().filter(|lesson| work.now <= lesson.at());
+        let ask = lesson.as_ref().filter(|lesson| !is_answered(&***lesson, &work));
         let with = StageProps {
             actions: actions.clone(),
             work: work.clone(),
@@ -315,6 +316,9 @@ pub fn overlay(
         Some(Pop::Share) => {
             let with = ShareProps { work: work.clone(), look: look.clone(), shelf, shown };
             html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
+        }
+        Some(Pop::Topics) => {
+            html! { <Sheet key="topics" title="Search by topic" name="topics"><Lazy part={TOPICS.with(())} /></Sheet> }
         }
         Some(Pop::Help) => {
             html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(())} /></Sheet> }

@@ -23,20 +23,36 @@ pub struct Lesson {
     pub name: String,
     /// What its button says.
     pub title: String,
-    /// Where its run is paused.
-    #[serde(deserialize_with = "written")]
-    pub at: Ns,
+    /// Other words that a search finds it by.
+    pub keywords: Vec<String>,
     /// What the presenter can point at.
     pub point: String,
     /// What to ask the class.
     pub ask: String,
-    /// What the next highlights show, and so the answer.
+    /// The answer to that.
     pub answer: String,
-    /// What is so at that moment.
-    pub here: Predicate,
-    /// What the notes promise: it is so at the end of the run.
-    pub later: Vec<Predicate>,
+    /// How much larger than usual its diagram is.
+    pub zoom: Option<f64>,
+    /// The moments of its story, in order. It opens at the first one.
+    #[serde(rename = "stop")]
+    pub stops: Vec<Stop>,
     scenario: toml::Table,
+}
+
+/// A moment of a lesson's story.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Stop {
+    /// When it is.
+    #[serde(deserialize_with = "written")]
+    pub at: Ns,
+    /// What the class reads there.
+    pub says: String,
+    /// What must hold there, for that to be true.
+    pub that: Predicate,
+    /// Whether the run has answered the lesson's question by then.
+    #[serde(default)]
+    pub answers: bool,
 }
 
 #[derive(Deserialize)]
@@ -45,6 +61,11 @@ struct Lessons {
 }
 
 impl Lesson {
+    /// Where its run is paused when it opens.
+    pub fn at(&self) -> Ns {
+        self.stops.first().map_or(Ns::ZERO, |stop| stop.at)
+    }
+
     /// The protocol that it runs.
     pub fn protocol(&self) -> &str {
         self.scenario.get("protocol").and_then(toml::Value::as_str).unwrap_or_default()

@@ -32,29 +32,6 @@ pub fn summary_of(id: &str) -> Option<&'static Summary> {
     course().iter().find(|lab| lab.id == id)
 }
 
-/// Whether a search finds a lab: every word of it stands somewhere in what is told of the lab, keywords included.
-pub fn finds(words: &str, lab: &Summary) -> bool {
-    let steps = lab.steps.iter().map(|step| step.title.as_str());
-    let parts = [&lab.id, &lab.title, &lab.chapter, lab.lead(), &lab.claim, &lab.protocol];
-    let keywords = lab.keywords.iter().map(String::as_str);
-    has_all(words, &parts.into_iter().chain(keywords).chain(steps).collect::<Vec<_>>().join("\n"))
-}
-
-/// How well a search fits a lab that it finds; the lowest fits best. Its title says what a lab is about, and then its keywords,
-/// the most important one first.
-pub fn rank(words: &str, lab: &Summary) -> usize {
-    let phrase = words.trim().to_lowercase();
-    let about = || std::iter::once(&lab.title).chain(&lab.keywords);
-    let place = about().position(|text| text.to_lowercase().contains(&phrase));
-    place.unwrap_or_else(|| about().count())
-}
-
-/// Whether every word stands somewhere in a text.
-pub fn has_all(words: &str, text: &str) -> bool {
-    let text = text.to_lowercase();
-    words.to_lowercase().split_whitespace().all(|word| text.contains(word))
-}
-
 thread_local! {
     /// The labs that have been fetched.
     static HERE: RefCell<BTreeMap<Rc<str>, Known>> = const { RefCell::new(BTreeMap::new()) };

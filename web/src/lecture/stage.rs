@@ -2,7 +2,6 @@
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use lightcone_labs::OFFERED;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
@@ -17,7 +16,6 @@ use crate::lazy;
 use crate::lecture::channel::{NOT_OPENED, Order, Slip, open_window, use_channel};
 use crate::lecture::state::{Lecture, LectureAction};
 use crate::parts::button::Button;
-use crate::parts::pick_list::PickList;
 use crate::store::gesture;
 use crate::store::run::protocol;
 use crate::store::work::{Work, WorkAction};
@@ -78,21 +76,15 @@ fn Stage(props: &StageProps) -> Html {
                 { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).class("quiet").html() }
                 { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).class("quiet").html() }
                 { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }
-                if let Some(lesson) = lesson { { lessons(actions, lesson) } }
                 { Button::new(Sign::Cross, "End the lecture", end).hint("Esc").class("quiet").html() }
+            </div>
+            // The way to the next story, without leaving the audience.
+            <div class="lessons" role="group" aria-label="Lessons" hidden={lesson.is_none()}>
+                { teach::choices(actions, lesson) }
             </div>
             { over_all(lecture) }
         </section>
     }
-}
-
-/// The way to the next story, without leaving the audience.
-fn lessons(actions: &Actions, open: &str) -> Html {
-    let choices: Vec<(AttrValue, AttrValue)> =
-        OFFERED.iter().map(|&(name, title)| (name.into(), title.into())).collect();
-    let actions = actions.clone();
-    let onpick = Callback::from(move |name: String| teach::open(&actions, &name));
-    html! { <PickList label="Lesson" labelled={false} {choices} value={open.to_owned()} {onpick} name="lesson" /> }
 }
 
 /// What lies over all: the dark screen, and the red dot.
@@ -161,9 +153,11 @@ fn upcoming_highlight(work: &Work) -> String {
     if work.playing {
         return String::new();
     }
-    let session = work.run.session();
-    let next = session.trace().notable().into_iter().find(|&stop| stop > work.now);
-    next.map_or_else(String::new, |next| words::happened(&*session, &work.scenario, next))
+    let Some(next) = work.highlights().into_iter().find(|&stop| stop > work.now) else {
+        return String::new();
+    };
+    let happened = || words::happened(&*work.run.session(), &work.scenario, next);
+    work.story_at(next).map_or_else(happened, str::to_owned)
 }
 
 /// What the lecturer wants to know of this moment.

@@ -24,6 +24,9 @@ use crate::store::run::protocol;
 use crate::store::work::WorkAction;
 use crate::top::teach;
 
+/// The entry in the list of protocols that opens the search. No protocol has this name.
+const SEARCH: &str = "?";
+
 /// Properties of [`Bar`].
 #[derive(Properties, PartialEq)]
 pub struct BarProps {
@@ -101,10 +104,13 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
         choices.insert(0, (scenario.protocol.clone().into(), title.clone()));
         groups.insert(0, "Recorded".into());
     }
+    choices.insert(0, (SEARCH.into(), "Search by topic…".into()));
+    groups.insert(0, AttrValue::default());
     let onpick = {
         let actions = actions.clone();
-        Callback::from(move |name: String| {
-            actions.open.emit(Opening::Link(name));
+        Callback::from(move |name: String| match name.as_str() {
+            SEARCH => actions.pop.set(Some(Pop::Topics)),
+            _ => actions.open.emit(Opening::Link(name)),
         })
     };
     let seed = format!("seed {}", scenario.seed);

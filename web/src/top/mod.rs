@@ -7,3 +7,4 @@ pub mod legend;
 pub mod options;
 pub mod share;
 pub mod teach;
+pub mod topics;

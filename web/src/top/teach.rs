@@ -19,7 +19,7 @@ use crate::lazy::{self, NotFetched};
 use crate::parts::button::Button;
 use crate::store::look::{LESSON, LookAction, PreferencesAction};
 use crate::store::opening::Opening;
-use crate::store::work::{Work, WorkAction};
+use crate::store::work::{Story, Work, WorkAction};
 
 /// What the notes of a lesson are.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
@@ -34,6 +34,8 @@ pub trait Taught {
     fn protocol(&self) -> &str;
     /// What it opens, once that code is here.
     fn document(&self) -> Result<Document, String>;
+    /// Its story, once that code is here.
+    fn story(&self) -> Option<Story>;
 }
 
 lazy::chunk! {
@@ -46,7 +48,7 @@ lazy::chunk! {
 
 impl Taught for Lesson {
     fn at(&self) -> Key {
-        Key::end_of(self.at)
+        Key::end_of(Lesson::at(self))
     }
 
     fn notes(&self) -> [&str; 3] {
@@ -62,10 +64,17 @@ impl Taught for Lesson {
         let here: Vec<ProtocolEntry> = all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect();
         let text = |text: String| Value::from(text);
         // What led there is in sight.
-        let from = ("from".to_owned(), text(format!("{}ns", self.at.0)));
-        let view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
+        let from = ("from".to_owned(), text(format!("{}ns", Lesson::at(self).0)));
+        let mut view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
+        view.extend(self.zoom.map(|zoom| ("zoom".to_owned(), Value::from(zoom))));
         let scenario = self.scenario(&here)?;
         Ok(Document { playhead: Some(Taught::at(self)), view, ..Document::from(scenario) })
+    }
+
+    fn story(&self) -> Option<Story> {
+        let stops = self.stops.iter().map(|stop| (Key::end_of(stop.at), stop.says.clone())).collect();
+        let answered = Key::end_of(self.stops.iter().find(|stop| stop.answers)?.at);
+        Some(Story { scenario: self.document().ok()?.scenario, stops, answered })
     }
 }
 
@@ -73,7 +82,7 @@ impl Taught for Lesson {
 pub fn open(actions: &Actions, name: &str) {
     let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
-        match fetched(name).await {
+        match fetched(name).await.map(|lesson| lesson.map(|lesson| lesson.document())) {
             Ok(Some(Ok(document))) => actions.open.emit(Opening::Document(Box::new(document))),
             Ok(Some(Err(why))) => actions.work.dispatch(WorkAction::Complain(why)),
             Ok(None) => {}
@@ -85,10 +94,10 @@ pub fn open(actions: &Actions, name: &str) {
 const NOT_HERE: &str =
     "This lesson could not be loaded. Your run is unchanged. Choose the lesson again to try once more.";
 
-async fn fetched(name: String) -> Result<Option<Result<Document, String>>, NotFetched> {
+async fn fetched(name: String) -> Result<Option<Rc<dyn Taught>>, NotFetched> {
     let Some(lesson) = LESSONS.fetch().await?(&name) else { return Ok(None) };
     chunk::fetch(&Scenario::new(lesson.protocol(), 1)).await?;
-    Ok(Some(lesson.document()))
+    Ok(Some(lesson))
 }
 
 /// The lesson that is open, once it is here. While it is told, what comes next is hidden.
@@ -105,7 +114,11 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
             set.set(None);
             if let Some(name) = name.clone() {
                 spawn_local(async move {
-                    set.set(LESSONS.fetch().await.ok().and_then(|lessons| lessons(&name)));
+                    let lesson = fetched(name).await.ok().flatten();
+                    if let Some(story) = lesson.as_ref().and_then(|lesson| lesson.story()) {
+                        work.dispatch(WorkAction::Tell(Rc::new(story)));
+                    }
+                    set.set(lesson);
                 });
             }
         }
@@ -121,12 +134,6 @@ pub fn teach(
     lesson: &Option<Rc<dyn Taught>>,
     work: &Work,
 ) -> Html {
-    let choice = |&(name, title): &(&'static str, &'static str)| {
-        let is_open = open.as_deref() == Some(name);
-        let actions = actions.clone();
-        let onclick = Callback::from(move |_: MouseEvent| self::open(&actions, name));
-        html! { <button type="button" class="lesson" aria-pressed={is_open.to_string()} {onclick}>{ title }</button> }
-    };
     let close = if open.is_some() {
         Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson))
     } else {
@@ -137,21 +144,37 @@ pub fn teach(
         <section class="teach" aria-label="Teach this" hidden={put_away && open.is_none()}>
             <div class="lessons">
                 <span class="teach-title">{ "Teach this" }</span>
-                { for OFFERED.iter().map(choice) }
+                { choices(actions, open) }
                 { close.class("quiet").html() }
             </div>
-            if let Some(lesson) = lesson { { notes(&**lesson, work.now > lesson.at()) } }
+            if let Some(lesson) = lesson { { notes(&**lesson, is_answered(&**lesson, work)) } }
         </section>
     }
 }
 
-/// What to point at, to ask and to press. The answer stands there once the presenter has gone on, for the class reads along.
-fn notes(lesson: &dyn Taught, has_gone_on: bool) -> Html {
+/// A button for each lesson.
+pub fn choices(actions: &Actions, open: &Option<String>) -> Html {
+    let choice = |&(name, title): &(&'static str, &'static str)| {
+        let is_open = open.as_deref() == Some(name);
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_: MouseEvent| self::open(&actions, name));
+        html! { <button type="button" class="lesson" aria-pressed={is_open.to_string()} {onclick}>{ title }</button> }
+    };
+    OFFERED.iter().map(choice).collect()
+}
+
+/// Whether the run has answered the lesson's question. Of an edited run, it is only known that the presenter has gone on.
+pub fn is_answered(lesson: &dyn Taught, work: &Work) -> bool {
+    work.story().map_or(work.now > lesson.at(), |story| work.now >= story.answered)
+}
+
+/// What to point at, to ask and to press. The answer comes no sooner than the run shows it, because the class reads along.
+fn notes(lesson: &dyn Taught, is_answered: bool) -> Html {
     let [point, ask, answer] = lesson.notes();
-    let next = if has_gone_on {
+    let next = if is_answered {
         html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }
     } else {
-        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next, step by step. " }<kbd>{ "Space" }</kbd>{ " plays it. " }<kbd>{ "v" }</kbd>{ " shows it large, " }<kbd>{ "n" }</kbd>{ " opens your notes." }</span></p> }
+        html! { <p><b>{ "Go on" }</b><span><kbd>{ "d" }</kbd>{ " shows what happens next. " }<kbd>{ "Space" }</kbd>{ " plays it. " }<kbd>{ "v" }</kbd>{ " shows it large, " }<kbd>{ "n" }</kbd>{ " opens your notes." }</span></p> }
     };
     html! {
         <div class="lesson-notes" aria-live="polite">

@@ -34,7 +34,10 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
             text: broken.unwrap_or_else(|| words::happened(&*session, session.scenario(), *at)).into(),
         }
     });
-    (*caption).clone()
+    match work.story_at(at) {
+        Some(sentence) => Caption { text: sentence.to_owned().into(), ..*caption },
+        None => (*caption).clone(),
+    }
 }
 
 /// What broke at this very event, in a sentence.

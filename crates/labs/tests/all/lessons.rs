@@ -1,10 +1,9 @@
 //! Each lesson shows what its lecturer's notes describe.
 
-use lightcone_labs::{Judge, OFFERED, end, lessons};
+use lightcone_labs::{Judge, OFFERED, find_labs, find_lessons, find_protocols, lessons};
 use lightcone_protocols::all;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::{Progress, Session};
-use lightcone_sim::time::Ns;
 
 fn run(lesson: &lightcone_labs::Lesson) -> Box<dyn Session> {
     let scenario = lesson.scenario(all()).unwrap_or_else(|error| panic!("{}: {error}", lesson.name));
@@ -15,16 +14,8 @@ fn run(lesson: &lightcone_labs::Lesson) -> Box<dyn Session> {
     session
 }
 
-/// The events that the next highlights lead to, as the page tells them.
-fn story(session: &dyn Session, here: Key) -> Vec<String> {
-    let trace = session.trace();
-    let stops = trace.notable().into_iter().filter(|&stop| stop > here);
-    let told = stops.filter_map(|stop| Some((stop, session.explain(trace.last_event(stop)?)?)));
-    told.map(|(stop, told)| format!("{}: {}. {}", stop.at, told.title, told.notes.join(" "))).collect()
-}
-
 #[test]
-fn every_lesson_pauses_where_its_story_turns_and_shows_what_its_notes_promise() {
+fn every_stop_of_every_lesson_shows_what_it_says() {
     assert_eq!(lessons().len(), 10);
     let offered = lessons().iter().map(|lesson| (lesson.name.as_str(), lesson.title.as_str()));
     assert!(offered.eq(OFFERED.iter().copied()));
@@ -32,26 +23,38 @@ fn every_lesson_pauses_where_its_story_turns_and_shows_what_its_notes_promise() 
     for lesson in lessons() {
         let session = run(lesson);
         let judge = Judge::new(&*session, &[]);
-        let here = Key::end_of(lesson.at);
         let mut must = |holds: bool, what: String| {
             if !holds {
                 wrong.push(format!("{}: {what}", lesson.name));
             }
         };
-        must(judge.holds(&lesson.here, here), format!("{:?} at {}", lesson.here, lesson.at));
-        let last = session.trace().last_event(here).and_then(|last| session.trace().event(last));
-        let is_fresh = last.is_some_and(|last| lesson.at.since(last.at()) < Ns::ms(10));
-        must(is_fresh, "the caption tells of what has just happened".to_owned());
-        must(!lesson.later.is_empty(), "it promises nothing".to_owned());
-        for later in &lesson.later {
-            must(judge.holds(later, end(&*session)), format!("{later:?}"));
+        let holds =
+            |stop: usize, at: usize| judge.holds(&lesson.stops[stop].that, Key::end_of(lesson.stops[at].at));
+        for (place, stop) in lesson.stops.iter().enumerate() {
+            must(holds(place, place), format!("{:?} at {}", stop.that, stop.at));
         }
-        let story = story(&*session, here);
-        println!("\n{} ({})\n  {}", lesson.title, lesson.at, story.join("\n  "));
-        must((2..=16).contains(&story.len()), format!("{} presses tell it", story.len()));
+        let answers: Vec<usize> =
+            (0..lesson.stops.len()).filter(|&place| lesson.stops[place].answers).collect();
+        must(matches!(answers[..], [1 | 2]), "one or two presses lead to the answer".to_owned());
+        must(answers.iter().all(|&answer| !holds(answer, 0)), "it opens with its answer".to_owned());
+        must(lesson.stops.is_sorted_by_key(|stop| stop.at), "its stops are not in order".to_owned());
         for entry in &session.scenario().script {
             must(session.trace().has_acted(entry.id), format!("the entry at {} does nothing", entry.at));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_search_finds_lessons_and_protocols_by_what_they_teach() {
+    for (words, protocol) in
+        [("fencing", "lease"), ("GC pause", "lease"), ("Split  Brain", "raft"), ("clock skew", "lww")]
+    {
+        let found = find_protocols(words, &find_labs(words), all());
+        assert!(found.iter().any(|entry| entry.name == protocol), "{words}");
+        assert!(found.len() < all().len() / 4, "{words} finds {}", found.len());
+    }
+    let names = |words| find_lessons(words).iter().map(|lesson| lesson.name.as_str()).collect::<Vec<_>>();
+    assert_eq!(names("split brain"), ["minority-leader", "stale-read"]);
+    assert!(names("no such topic").is_empty());
 }

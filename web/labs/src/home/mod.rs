@@ -5,15 +5,12 @@ mod onward;
 mod thumbnail;
 mod viewport;
 
-use lightcone_labs::{CHAPTERS, Summary, course};
+use lightcone_labs::{CHAPTERS, Summary, course, find_labs, find_protocols};
 use lightcone_protocols::all;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_web::icons::{Sign, icon};
 use web_sys::{Event, HtmlInputElement, InputEvent};
 use yew::prelude::*;
 
-use crate::course::{finds, has_all, rank};
 use crate::home::card::Card;
 use crate::home::onward::{Forget, way};
 use crate::progress::Progress;
@@ -35,11 +32,8 @@ pub struct Props {
 #[component]
 pub fn Home(props: &Props) -> Html {
     let words = use_state_eq(String::new);
-    let mut found: Vec<&'static Summary> = course().iter().filter(|lab| finds(&words, lab)).collect();
+    let found = find_labs(&words);
     let is_search = !words.trim().is_empty();
-    if is_search {
-        sort_by_key(&mut found, |lab| rank(&words, lab));
-    }
     let oninput = {
         let words = words.setter();
         Callback::from(move |event: InputEvent| {
@@ -139,11 +133,7 @@ fn far(chapter: &str, progress: &Progress) -> Html {
 
 /// A sandbox for each protocol that a search finds, by its own words or by a lab that runs it.
 fn sandboxes(words: &str, found: &[&'static Summary]) -> Html {
-    let is_found = |entry: &&ProtocolEntry| {
-        has_all(words, &[entry.name, entry.title, entry.summary].join("\n"))
-            || found.iter().any(|lab| lab.protocol == entry.name)
-    };
-    let entries: Vec<&ProtocolEntry> = all().iter().filter(is_found).collect();
+    let entries = find_protocols(words, found, all());
     html! {
         <section class="chapter" aria-label="Sandboxes" hidden={entries.is_empty()}>
             <h2>{ "Sandboxes" }</h2>

@@ -7,6 +7,7 @@ pub mod branches;
 pub mod computing;
 mod edits;
 mod steps;
+mod story;
 mod travel;
 
 use std::rc::Rc;
@@ -18,6 +19,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::{AttrValue, Reducible};
 
+pub use self::story::Story;
 use crate::dom;
 use crate::store::opening::Opening;
 use crate::store::run::Run;
@@ -44,6 +46,8 @@ pub struct Work {
     pub is_veiled: bool,
     /// Whether a lesson is told: then what lies ahead is hidden, and nothing comes after the run's end.
     pub is_lesson: bool,
+    /// The story of that lesson, once it has loaded.
+    story: Option<Rc<Story>>,
     /// What was done last, in a sentence.
     pub said: Announcement,
     /// What could not be done.
@@ -231,6 +235,8 @@ pub enum WorkAction {
     Veil(bool),
     /// A lesson is told, or no longer.
     Teach(bool),
+    /// The story of that lesson has loaded.
+    Tell(Rc<Story>),
     /// It stands before an audience, which is not to see a crash before it happens; or no longer.
     Present(bool),
     /// Says what could not be done.
@@ -265,6 +271,7 @@ impl Work {
             quiz,
             is_veiled: false,
             is_lesson: false,
+            story: None,
             said: Announcement::default(),
             trouble: None,
             awaited: None,
@@ -343,7 +350,8 @@ impl Reducible for Work {
             WorkAction::Continue | WorkAction::Cancel => {}
             WorkAction::GoOn => work.resume(),
             WorkAction::Replace(other) => {
-                return Rc::new(Work { is_veiled: work.is_veiled, is_lesson: work.is_lesson, ..*other });
+                let Work { is_veiled, is_lesson, story, .. } = work;
+                return Rc::new(Work { is_veiled, is_lesson, story, ..*other });
             }
             WorkAction::Step => work.step(),
             WorkAction::StepBack => work.step_back(),
@@ -414,7 +422,8 @@ impl Reducible for Work {
                 work.is_veiled = on;
                 work.say(if on { "Future events are hidden." } else { "Future events are shown." });
             }
-            WorkAction::Teach(on) => (work.is_lesson, work.is_veiled) = (on, on),
+            WorkAction::Teach(on) => (work.is_lesson, work.is_veiled, work.story) = (on, on, None),
+            WorkAction::Tell(story) => work.story = Some(story).filter(|_| work.is_lesson),
             WorkAction::Present(on) => work.is_veiled = on || work.is_lesson,
             WorkAction::Complain(text) => work.complain(text),
             WorkAction::Await(title) => work.awaited = Some(title),

@@ -75,7 +75,7 @@ impl Work {
     /// To the next event that matters, or else to the last one of the run. Where none ever matters, as in most logs, and
     /// where everything waits, that is a step.
     pub(super) fn next_highlight(&mut self) {
-        let notable = self.run.session().trace().notable();
+        let notable = self.highlights();
         if notable.is_empty() || gesture::holds_all(&*self.run.session(), self.now) {
             return self.step();
         }
@@ -105,7 +105,7 @@ impl Work {
 
     /// To the event before that matters, or to the beginning.
     pub(super) fn previous_highlight(&mut self) {
-        let notable = self.run.session().trace().notable();
+        let notable = self.highlights();
         if notable.is_empty() {
             return self.step_back();
         }
@@ -137,7 +137,8 @@ impl Work {
     fn arrive(&mut self, now: Key) {
         let before = self.now;
         self.now = now;
-        let said = words::happened(&*self.run.session(), &self.scenario, now);
+        let happened = || words::happened(&*self.run.session(), &self.scenario, now);
+        let said = self.story_at(now).map_or_else(happened, str::to_owned);
         let broke = self.broke_since(before).unwrap_or_default();
         self.say(format!("{said} {broke}").trim_end().to_owned());
     }

@@ -1,0 +1,57 @@
+//! Finds labs, lessons and protocols by what they teach.
+
+use lightcone_sim::registry::ProtocolEntry;
+
+use crate::catalog::{Summary, course};
+use crate::lessons::{Lesson, lessons};
+
+/// The labs in which every word stands somewhere, best first. Without words, all labs in the order of the course.
+pub fn find_labs(words: &str) -> Vec<&'static Summary> {
+    let is_found = |lab: &&Summary| {
+        let steps = lab.steps.iter().map(|step| step.title.as_str());
+        let parts = [&lab.id, &lab.title, &lab.chapter, lab.lead(), &lab.claim, &lab.protocol];
+        has_all(words, parts.into_iter().chain(lab.keywords.iter().map(String::as_str)).chain(steps))
+    };
+    let mut found: Vec<&Summary> = course().iter().filter(is_found).collect();
+    found.sort_by_key(|lab| rank(words, lab));
+    found
+}
+
+/// The lessons in which every word stands somewhere.
+pub fn find_lessons(words: &str) -> Vec<&'static Lesson> {
+    let is_found = |lesson: &&Lesson| {
+        has_all(words, [&lesson.title, &lesson.point].into_iter().chain(&lesson.keywords).map(String::as_str))
+    };
+    lessons().iter().filter(is_found).collect()
+}
+
+/// The protocols that have every word in their own description, and then those that run in these labs.
+pub fn find_protocols<'a>(
+    words: &str,
+    labs: &[&Summary],
+    protocols: &'a [ProtocolEntry],
+) -> Vec<&'a ProtocolEntry> {
+    let is_found = |entry: &&ProtocolEntry| has_all(words, [entry.name, entry.title, entry.summary]);
+    let mut found: Vec<&ProtocolEntry> = protocols.iter().filter(is_found).collect();
+    for lab in labs {
+        if found.iter().all(|entry| entry.name != lab.protocol) {
+            found.extend(protocols.iter().find(|entry| entry.name == lab.protocol));
+        }
+    }
+    found
+}
+
+/// How well a search fits a lab that it finds; the lowest fits best. Its title says what a lab is about, and then its keywords,
+/// the most important one first.
+fn rank(words: &str, lab: &Summary) -> usize {
+    let phrase = words.trim().to_lowercase();
+    let about = || std::iter::once(&lab.title).chain(&lab.keywords);
+    let place = about().position(|text| text.to_lowercase().contains(&phrase));
+    place.unwrap_or_else(|| about().count())
+}
+
+/// Whether every word stands in one of these texts.
+fn has_all<'a>(words: &str, texts: impl IntoIterator<Item = &'a str>) -> bool {
+    let text = texts.into_iter().collect::<Vec<_>>().join("\n").to_lowercase();
+    words.to_lowercase().split_whitespace().all(|word| text.contains(word))
+}

@@ -1,0 +1,46 @@
+//! The story of a lesson: the moments at which the clicker stops, and what the class reads there.
+
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+
+use crate::store::work::Work;
+
+/// The story of a lesson.
+#[derive(Debug, PartialEq)]
+pub struct Story {
+    /// The run that it is about.
+    pub scenario: Scenario,
+    /// Its moments in order, each with its sentence.
+    pub stops: Vec<(Key, String)>,
+    /// From here on the run has answered the lesson's question.
+    pub answered: Key,
+}
+
+impl Work {
+    /// The story of the lesson that is open, unless the run was edited: then its sentences may be untrue.
+    pub fn story(&self) -> Option<&Story> {
+        let until = self.scenario.until;
+        self.story.as_deref().filter(|story| Scenario { until, ..story.scenario.clone() } == *self.scenario)
+    }
+
+    /// What the story says at this moment, if it stops there.
+    pub fn story_at(&self, moment: Key) -> Option<&str> {
+        let (_, sentence) = self.story()?.stops.iter().find(|(stop, _)| *stop == moment)?;
+        Some(sentence)
+    }
+
+    /// The moments that the clicker goes to: those of the story, and the notable events before and after it.
+    pub fn highlights(&self) -> Vec<Key> {
+        let mut moments = self.run.session().trace().notable();
+        if let Some(Story { stops, .. }) = self.story()
+            && let (Some(first), Some(last)) = (stops.first(), stops.last())
+        {
+            let from = moments.partition_point(|&moment| moment <= first.0);
+            let after = moments.split_off(moments.partition_point(|&moment| moment <= last.0));
+            moments.truncate(from);
+            moments.extend(stops.iter().map(|(stop, _)| *stop));
+            moments.extend(after);
+        }
+        moments
+    }
+}
