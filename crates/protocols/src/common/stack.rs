@@ -54,14 +54,22 @@ impl<T> Stack<T> {
     /// The items from one place up to another, this one not included. Time: that of one [`Stack::get`], and one step more
     /// for each of them.
     pub fn span(&self, from: usize, to: usize) -> Vec<&T> {
+        self.map_span(from, to, |value| value)
+    }
+
+    /// The same, with something made of each item.
+    pub fn map_span<'a, U>(&'a self, from: usize, to: usize, map: impl Fn(&'a T) -> U) -> Vec<U> {
         let count = to.min(self.height()).saturating_sub(from);
+        if count == 0 {
+            return Vec::new();
+        }
         let mut item = self.0.as_ref();
         while let Some(above) = item.filter(|item| item.height > from + count) {
-            item = above.above((from + count).saturating_sub(1)).filter(|_| from + count > 0);
+            item = above.above(from + count - 1);
         }
         let mut items = Vec::with_capacity(count);
         while let Some(next) = item.filter(|_| items.len() < count) {
-            items.push(&next.value);
+            items.push(map(&next.value));
             item = next.below.as_ref();
         }
         items.reverse();

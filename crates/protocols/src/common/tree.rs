@@ -37,7 +37,7 @@ fn rank(inserted: u32) -> u32 {
 
 /// The node, or a copy of it in its place if others have it as well.
 fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
-    if Arc::get_mut(node).is_none() {
+    if Arc::strong_count(node) > 1 {
         let Node { item, rank, below: [less, more] } = &**node;
         *node = Arc::new(Node { item: item.clone(), rank: *rank, below: [less.clone(), more.clone()] });
     }

@@ -3,7 +3,7 @@
 //! All of them rest on one fact: any two majorities of the same servers have a member in common, and that one remembers.
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::sorted::{Set, sort_by};
+use lightcone_sim::sorted::Set;
 
 /// How many of so many servers are a majority.
 pub const fn majority(servers: usize) -> usize {
@@ -67,14 +67,26 @@ pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vo
 }
 
 /// The most that so many of these values reach: with 2, 5 and 3 and a quorum of two, 3. `None`: there are fewer.
-pub fn reached_by<T: Ord>(mut values: Vec<T>, quorum: usize) -> Option<T> {
-    sort_by(&mut values, |one, other| one > other);
-    values.into_iter().nth(quorum.checked_sub(1)?)
+pub fn reached_by<T: Ord>(values: Vec<T>, quorum: usize) -> Option<T> {
+    nth_greatest(values.into_iter(), quorum)
+}
+
+/// The n-th greatest value, counted from 1.
+fn nth_greatest<T: Ord>(values: impl Iterator<Item = T>, n: usize) -> Option<T> {
+    let mut greatest: Vec<T> = Vec::with_capacity(n.min(values.size_hint().0));
+    for value in values {
+        let place = greatest.partition_point(|kept| *kept >= value);
+        if place < n {
+            greatest.truncate(n - 1);
+            greatest.insert(place, value);
+        }
+    }
+    if greatest.len() == n { greatest.pop() } else { None }
 }
 
 /// The most that a majority of these servers has reached; `None`: there are no servers.
 pub fn reached<T: Ord>(voters: &Set<NodeId>, value: impl Fn(NodeId) -> T) -> Option<T> {
-    reached_by(voters.iter().map(|&voter| value(voter)).collect(), majority(voters.len()))
+    nth_greatest(voters.iter().map(|&voter| value(voter)), majority(voters.len()))
 }
 
 /// Whether every quorum of so many servers of the one group has a member in common with every quorum of the other.

@@ -223,11 +223,16 @@ impl Clock {
 
     /// The span in which what happens at this time and rank lies.
     pub fn segment(&self, at: Ns, rank: u32) -> &Segment {
+        // Most clocks are never set.
+        if let [only] = &self.segments[..] {
+            return only;
+        }
         let after = self.segments.partition_point(|segment| (segment.from, segment.rank) <= (at, rank));
         &self.segments[after.saturating_sub(1)]
     }
 
     /// What the clocks show to what happens at this time and rank.
+    #[inline]
     pub fn read(&self, at: Ns, rank: u32) -> Reading {
         let segment = self.segment(at, rank);
         let elapsed = segment.elapsed(at);
@@ -240,6 +245,7 @@ impl Clock {
     }
 
     /// What the wall clock shows to what happens at this time and rank.
+    #[inline]
     pub fn wall(&self, at: Ns, rank: u32) -> LocalNs {
         self.read(at, rank).wall
     }

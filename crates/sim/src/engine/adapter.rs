@@ -353,10 +353,13 @@ impl<P: Protocol> Machine for Adapter<P> {
         {
             asked = Some(&call.op);
         }
+        let (protocol, at) = (&self.protocol, now.0);
+        let mut report = Report { event, surroundings, violations, is_unsigned: false };
         for monitor in &mut self.monitors {
-            let (protocol, at) = (&self.protocol, now.0);
-            let seen = Seen { protocol, event, at, asked, state, stable, is_byzantine };
-            monitor.observe(seen, &mut Report { monitor: monitor.name(), event, surroundings, violations });
+            monitor.observe(Seen { protocol, event, at, asked, state, stable, is_byzantine }, &mut report);
+            if report.is_unsigned {
+                report.sign(monitor.name());
+            }
         }
         let state = state?;
         Some((self.protocol.status(state, stable), self.protocol.correction(state)))

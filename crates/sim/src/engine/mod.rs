@@ -13,6 +13,7 @@ mod forms;
 mod machine;
 mod node;
 mod part;
+mod queue;
 mod record;
 mod replay;
 mod reuse;
@@ -20,13 +21,11 @@ mod session;
 mod snapshot;
 mod step;
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-
 pub(crate) use self::adapter::Adapter;
 use self::machine::{Done, Input};
 pub(crate) use self::machine::{Form, Machine};
 use self::node::{Around, LiveNode, Node};
+use self::queue::Queue;
 pub(crate) use self::replay::Playback;
 pub(crate) use self::reuse::head;
 use self::snapshot::Snapshots;
@@ -63,7 +62,7 @@ pub(crate) struct Engine {
     marks: Vec<Vec<MsgId>>,
     links: Links,
     pub nodes: Vec<LiveNode>,
-    queue: BinaryHeap<Reverse<Queued>>,
+    queue: Queue<Queued>,
     #[cfg(feature = "planted")]
     flaw: Option<crate::planted::Flaw>,
     #[cfg(feature = "planted")]
@@ -103,7 +102,7 @@ impl Engine {
             links: Links::new(&scenario.network),
             checkpoints: vec![Vec::new(); set.len()],
             nodes: vec![LiveNode::default(); set.len()],
-            queue: BinaryHeap::new(),
+            queue: Queue::new(),
             #[cfg(feature = "planted")]
             flaw: None,
             #[cfg(feature = "planted")]
@@ -137,11 +136,12 @@ impl Engine {
             let start = self.scenario.workload.first_call(number);
             self.ask_later(NodeId::client(number), start);
         }
+        self.queue.plan();
     }
 
     #[cfg(not(feature = "planted"))]
     fn enqueue(&mut self, key: Key) {
-        self.queue.push(Reverse(key));
+        self.queue.push(key);
     }
 
     #[cfg(feature = "planted")]
@@ -149,12 +149,12 @@ impl Engine {
         let is_flawed = self.flaw == Some(crate::planted::Flaw::TiesByInsertion);
         self.counter += u64::from(is_flawed);
         let place = self.counter;
-        self.queue.push(Reverse((key.instant(), place, key)));
+        self.queue.push((key.instant(), place, key));
     }
 
     /// What is to come, in no order.
     fn coming(&self) -> impl Iterator<Item = Key> + '_ {
-        self.queue.iter().map(|&Reverse(queued)| key_of(queued))
+        self.queue.iter().map(key_of)
     }
 
     /// Chance for the next message. (It is always the run's own, but for the planted flaw.)
@@ -191,20 +191,14 @@ impl Engine {
     pub fn compute(&mut self, until: Ns, max_events: u64) -> Progress {
         let enough = (self.trace.order.len() as u64).saturating_add(max_events);
         while (self.trace.order.len() as u64) < enough {
-            match self.queue.peek() {
-                Some(&Reverse(queued)) if key_of(queued).at <= until => {
-                    let key = key_of(queued);
-                    self.queue.pop();
-                    self.trace.reached = key.at;
-                    self.happen(key);
-                    if self.trace.order.len() >= self.snapshots.next {
-                        self.take_snapshot(key);
-                    }
-                }
-                _ => {
-                    self.trace.reached = self.trace.reached.max(until);
-                    return Progress::Done;
-                }
+            let Some(key) = self.queue.pop_if(|queued| key_of(queued).at <= until).map(key_of) else {
+                self.trace.reached = self.trace.reached.max(until);
+                return Progress::Done;
+            };
+            self.trace.reached = key.at;
+            self.happen(key);
+            if self.trace.order.len() >= self.snapshots.next {
+                self.take_snapshot(key);
             }
         }
         Progress::More
@@ -224,6 +218,7 @@ struct Activation {
 
 impl Engine {
     /// What sets a handler going, and what it needs to know: live and derived again alike.
+    #[inline]
     fn around(&self, activation: Activation, with_notes: bool) -> (Input, Around) {
         let Activation { index, event, key, cause, number } = activation;
         let (me, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);

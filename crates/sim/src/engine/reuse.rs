@@ -163,6 +163,7 @@ impl Engine {
             self.coming().filter(|&key| self.is_of_script(key) && key > snapshot.key).collect();
         self.queue.clear();
         script.into_iter().chain(snapshot.queue.iter().copied()).for_each(|key| self.enqueue(key));
+        self.queue.plan();
         self.marks = head(&old.marks, snapshot.count / MARK_EVERY);
         self.trace.marks = head(&old.trace.marks, snapshot.count / MARK_EVERY);
         self.trace.order = head(&old.trace.order, snapshot.count);

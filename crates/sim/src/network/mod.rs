@@ -244,6 +244,7 @@ impl Decider<'_> {
     }
 
     /// The way of a message or copy that nobody touches.
+    #[inline]
     fn way(&self, link: &Link, sending: Sending) -> Way {
         let Sending { id, to, link_count: n, sent, .. } = sending;
         let natural = (self.links.arrival(self.chance, sending, link), 0);
@@ -256,25 +257,12 @@ impl Decider<'_> {
         decided.copies.push((number, record));
     }
 
+    #[inline]
     fn travel(&mut self, sending: Sending, mut way: Way, decided: &mut Decided) -> MessageRecord {
         let Sending { id, to, sent, event, .. } = sending;
         let natural = way.natural;
-        let mut by_hand = false;
-        for touch in merged(self.plan, id, sent, natural) {
-            match touch {
-                Change::HoldAll(at) => way.wait(at),
-                Change::GoOn(at) => way.release_all(at),
-                Change::Touch(touch) if touch.what == TouchKind::Rewrite => {
-                    by_hand |= self.rewrite(sending, touch, &mut way, decided);
-                }
-                Change::Touch(touch) => {
-                    if way.touch(touch) {
-                        by_hand = true;
-                        decided.acted.push(touch.entry);
-                    }
-                }
-            }
-        }
+        let is_untouched = self.plan.held.is_empty() && touches(self.plan, id).is_empty();
+        let by_hand = !is_untouched && self.change(sending, &mut way, decided);
         let mut fate = way.fate();
         if fate.kind != FateKind::Dropped {
             let watched_from = match self.links.cut_rule {
@@ -289,6 +277,28 @@ impl Decider<'_> {
             }
         }
         MessageRecord { to, event, sent, natural, fate, by_hand, arrived: Ns::NEVER }
+    }
+
+    /// Applies all that a person does to a message on its way. Returns whether any touch found it.
+    #[cold]
+    fn change(&mut self, sending: Sending, way: &mut Way, decided: &mut Decided) -> bool {
+        let mut by_hand = false;
+        for touch in merged(self.plan, sending.id, sending.sent, way.natural) {
+            match touch {
+                Change::HoldAll(at) => way.wait(at),
+                Change::GoOn(at) => way.release_all(at),
+                Change::Touch(touch) if touch.what == TouchKind::Rewrite => {
+                    by_hand |= self.rewrite(sending, touch, way, decided);
+                }
+                Change::Touch(touch) => {
+                    if way.touch(touch) {
+                        by_hand = true;
+                        decided.acted.push(touch.entry);
+                    }
+                }
+            }
+        }
+        by_hand
     }
 
     /// A person puts a forged form in the place of what is on its way, and has not been cut off by then.
@@ -324,9 +334,6 @@ enum Change {
 /// All that may change the way of a message, in order of time: touches by hand, and spans in which everything waits.
 fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change> {
     let touches = touches(plan, id);
-    if plan.held.is_empty() && touches.is_empty() {
-        return Vec::new();
-    }
     let mut changes: Vec<(Instant, Change)> =
         touches.iter().map(|&touch| (touch.at, Change::Touch(touch))).collect();
     for &(from, to) in

@@ -84,17 +84,26 @@ pub struct Violation {
 /// Where a monitor says what broke, and asks about the run beyond the node that it is shown.
 #[derive(Debug)]
 pub struct Report<'a> {
-    pub(crate) monitor: &'static str,
     pub(crate) event: EventId,
     pub(crate) surroundings: Surroundings<'a>,
     pub(crate) violations: &'a mut Vec<Violation>,
+    /// Whether violations still lack their monitor's name. To ask every monitor for it at every event would take long.
+    pub(crate) is_unsigned: bool,
 }
 
 impl Report<'_> {
     /// The invariant broke at the event just seen, given also what happened at `evidence`.
     pub fn violated(&mut self, text: String, evidence: impl IntoIterator<Item = EventId>) {
         let evidence = evidence.into_iter().filter(|&event| event != self.event).collect();
-        self.violations.push(Violation { monitor: self.monitor, event: self.event, evidence, text });
+        self.violations.push(Violation { monitor: "", event: self.event, evidence, text });
+        self.is_unsigned = true;
+    }
+
+    /// Names the monitor that reported the last violations.
+    pub(crate) fn sign(&mut self, monitor: &'static str) {
+        let unsigned = self.violations.iter_mut().rev().take_while(|violation| violation.monitor.is_empty());
+        unsigned.for_each(|violation| violation.monitor = monitor);
+        self.is_unsigned = false;
     }
 
     /// All nodes of the run.

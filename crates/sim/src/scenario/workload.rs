@@ -1,5 +1,7 @@
 //! What clients call unasked: which operation, and when.
 
+use std::fmt::Write;
+
 use crate::chance::Chance;
 use crate::ids::NodeId;
 use crate::scenario::{Workload, WorkloadMode};
@@ -38,8 +40,16 @@ impl Workload {
 
 /// The operation's text with the client's count and number in it.
 pub(crate) fn fill(template: &str, client: NodeId, n: u32) -> String {
-    if !template.contains('{') {
-        return template.to_owned();
+    let mut parts = template.split('{');
+    let mut text = String::with_capacity(template.len() + 8);
+    text.extend(parts.next());
+    for part in parts {
+        // Writing to a string cannot fail.
+        let _ = match (part.strip_prefix("n}"), part.strip_prefix("c}")) {
+            (Some(rest), _) => write!(text, "{n}{rest}"),
+            (_, Some(rest)) => write!(text, "{}{rest}", client.number() + 1),
+            _ => write!(text, "{{{part}"),
+        };
     }
-    template.replace("{n}", &n.to_string()).replace("{c}", &(client.number() + 1).to_string())
+    text
 }

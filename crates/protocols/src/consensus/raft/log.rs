@@ -171,8 +171,14 @@ impl Log {
     /// At most `limit` entries from an index on.
     pub fn entries_from(&self, index: Index, limit: u32) -> Vec<Entry> {
         let from = self.place(index).unwrap_or(0);
-        let slots = self.slots.span(from, from.saturating_add(limit as usize));
-        slots.into_iter().map(|slot| slot.entry.clone()).collect()
+        self.slots.map_span(from, from.saturating_add(limit as usize), |slot| slot.entry.clone())
+    }
+
+    /// The entries from one index to another, both included.
+    pub(super) fn span(&self, first: Index, last: Index) -> Vec<&Entry> {
+        let from = self.place(first).unwrap_or(0);
+        let count = usize::try_from(last.next().0.saturating_sub(first.0)).unwrap_or(usize::MAX);
+        self.slots.map_span(from, from.saturating_add(count), |slot| &slot.entry)
     }
 
     /// The first of the entries that lead up to `index` in one and the same term, looking no further back than to

@@ -55,18 +55,22 @@ impl Step<'_, '_> {
 
     /// The others that get the log.
     pub(super) fn peers(&self) -> Vec<NodeId> {
-        self.others(self.config().members())
+        let config = self.config();
+        if config.outgoing.is_empty() && config.learners.is_empty() {
+            return self.others(&config.voters);
+        }
+        self.others(&config.members())
     }
 
     /// The others whose votes count.
     pub(super) fn voting_peers(&self) -> Vec<NodeId> {
         let config = self.config();
-        self.others(config.voters.iter().chain(&config.outgoing).copied().collect())
+        self.others(&config.voters.iter().chain(&config.outgoing).copied().collect())
     }
 
-    fn others(&self, servers: Set<NodeId>) -> Vec<NodeId> {
+    fn others(&self, servers: &Set<NodeId>) -> Vec<NodeId> {
         // Logs may come from anywhere; messages go only to servers that exist.
-        servers.into_iter().filter(|&server| server != self.me() && self.exists(server)).collect()
+        servers.iter().copied().filter(|&server| server != self.me() && self.exists(server)).collect()
     }
 
     fn exists(&self, server: NodeId) -> bool {

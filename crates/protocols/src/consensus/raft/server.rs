@@ -198,10 +198,13 @@ impl Step<'_, '_> {
             self.server.commit_index
         };
         let next = self.server.last_applied.next();
-        let count = limit.next().0.saturating_sub(next.0);
-        for entry in self.log().entries_from(next, u32::try_from(count).unwrap_or(u32::MAX)) {
-            self.server.last_applied = self.server.last_applied.next();
-            self.apply_entry(self.server.last_applied, &entry);
+        if next <= limit {
+            // A copy of the log costs less than copies of its entries.
+            let log = self.log().clone();
+            for entry in log.span(next, limit) {
+                self.server.last_applied = self.server.last_applied.next();
+                self.apply_entry(self.server.last_applied, entry);
+            }
         }
         self.plan_snapshot();
     }
