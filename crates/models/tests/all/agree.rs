@@ -3,6 +3,7 @@
 use lightcone_explore::{Found, Network, Progress, Report};
 use lightcone_labs::Lab;
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::bully::Bully;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::transactions::TxnStore;
@@ -28,19 +29,19 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>) -> Report {
 }
 
 /// Plays a scenario to its end.
-fn run<P: Protocol>(scenario: &Scenario) -> Run<P> {
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+fn run<P: Registered>(scenario: &Scenario) -> Run<P> {
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run
 }
 
 /// Whether a run of this scenario breaks a property.
-fn breaks<P: Protocol>(scenario: &Scenario, property: &str) -> bool {
+fn breaks<P: Registered>(scenario: &Scenario, property: &str) -> bool {
     run::<P>(scenario).trace().violations().iter().any(|violation| violation.monitor == property)
 }
 
 /// Whether what was found breaks again as it is played.
-fn breaks_again<P: Protocol>(query: &Query, found: &Found) -> bool {
+fn breaks_again<P: Registered>(query: &Query, found: &Found) -> bool {
     breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
 
@@ -55,7 +56,7 @@ fn scene<'a>(lab: &'a Lab, title: &str) -> &'a Scenario {
 
 /// What a run of a lab shows is as short as what the explorer finds, and breaks the same: the network waits for the person, and
 /// each further entry is a step.
-fn is_as_short<P: Protocol>(lab: &Lab, title: &str, query: &Query) {
+fn is_as_short<P: Registered>(lab: &Lab, title: &str, query: &Query) {
     let found = query.search.report().found.unwrap();
     let scenario = scene(lab, title);
     assert!(matches!(scenario.script[0].action, Action::HoldAll { on: true }), "{title}");

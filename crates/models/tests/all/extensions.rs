@@ -2,6 +2,7 @@
 
 use lightcone_explore::{Found, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::run::Run;
 
@@ -21,7 +22,7 @@ fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
 /// Plays what was found, and tells what broke in that run.
 fn played(query: &Query, found: &Found) -> Vec<&'static str> {
     let scenario = query.search.scenario(found).unwrap();
-    let mut run = Run::<Raft>::start(scenario.clone()).unwrap();
+    let mut run = Raft::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
 }

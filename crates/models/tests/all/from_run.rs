@@ -4,6 +4,7 @@ use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
 };
 use lightcone_models::{Query, RunQuestion, ask, askable, few};
+use lightcone_protocols::Registered;
 use lightcone_protocols::find;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::ids::NodeId;
@@ -34,8 +35,8 @@ fn raft(nodes: u16) -> Scenario {
     (find("raft").unwrap().scenario)(Some(nodes))
 }
 
-fn run<P: Protocol>(scenario: &Scenario, until: Ns) -> Run<P> {
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+fn run<P: Registered>(scenario: &Scenario, until: Ns) -> Run<P> {
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(until, u64::MAX);
     run
 }

@@ -3,6 +3,7 @@
 use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::explored::Explored;
@@ -24,10 +25,10 @@ fn report(model: &str, set: &[(&str, u64)], property: Option<&str>, depth: u32) 
 }
 
 /// Plays what was found, and tells what clients saw in that run up to what cannot be explained.
-fn story<P: Explored>(query: &Query) -> Vec<String> {
+fn story<P: Explored + Registered>(query: &Query) -> Vec<String> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     let history = history(&run);
     let wrong = first_unexplained(P::OBJECT.unwrap(), &history).expect("an answer that cannot be");

@@ -2,6 +2,7 @@
 
 use lightcone_explore::{Intervention, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::protocol::Protocol;
@@ -18,9 +19,9 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -
 }
 
 /// Plays what was found: what broke in that run, and how many messages were rewritten in it.
-fn played<P: Protocol>(query: &Query) -> (Vec<&'static str>, usize) {
+fn played<P: Registered>(query: &Query) -> (Vec<&'static str>, usize) {
     let scenario = query.search.scenario(&query.search.report().found.unwrap()).unwrap();
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     let lies = scenario.script.iter().filter(|entry| matches!(entry.action, Action::Rewrite { .. }));
     (run.trace().violations().iter().map(|violation| violation.monitor).collect(), lies.count())

@@ -4,6 +4,7 @@
 
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
@@ -121,10 +122,10 @@ fn verdicts_are_the_same_with_every_reduction() {
 type Play = fn(&Query) -> Vec<&'static str>;
 
 /// Plays what was found, and tells what broke in that run.
-fn played<P: Protocol>(query: &Query) -> Vec<&'static str> {
+fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
     let found = query.search.report().found.unwrap();
     let scenario = query.search.scenario(&found).unwrap();
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     run.trace().violations().iter().map(|violation| violation.monitor).collect()
 }

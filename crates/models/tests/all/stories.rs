@@ -2,6 +2,7 @@
 
 use lightcone_explore::{Found, Network, Progress};
 use lightcone_models::{Query, Question, find};
+use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
@@ -20,9 +21,9 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
 }
 
 /// Plays what was found, and tells what broke in that run.
-fn played<P: Protocol>(query: &Query, found: &Found) -> (Vec<&'static str>, Scenario) {
+fn played<P: Registered>(query: &Query, found: &Found) -> (Vec<&'static str>, Scenario) {
     let scenario = query.search.scenario(found).unwrap();
-    let mut run = Run::<P>::start(scenario.clone()).unwrap();
+    let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     (run.trace().violations().iter().map(|violation| violation.monitor).collect(), scenario)
 }
@@ -184,7 +185,7 @@ fn a_lease_is_trusted_while_another_clock_runs_ahead_and_the_read_is_stale() {
     // The same deeds, with reads through the log: the story itself is at fault for nothing.
     let mut scenario = scenario;
     scenario.params.insert("lease".to_owned(), 0.into());
-    let mut run = Run::<Raft>::start(scenario.clone()).unwrap();
+    let mut run = Raft::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);
     assert!(run.trace().violations().is_empty());
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::bank::Bank;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
@@ -105,7 +106,7 @@ fn parameters_that_make_no_sense_are_refused() {
         ("initial", json!(1_000_000_001_u64)),
         ("initial", json!(-1)),
     ] {
-        let refused = Run::<Bank>::start(with(Bank::scenario(None), name, value)).map(|_| ()).unwrap_err();
+        let refused = Bank::start_run(with(Bank::scenario(None), name, value)).map(|_| ()).unwrap_err();
         assert!(refused.to_string().contains(name), "{refused}");
     }
     assert!("count".parse::<lightcone_protocols::bank::messages::Take>().is_err());

@@ -2,6 +2,7 @@
 
 use crate::story::{A, B, C, Story, example, play};
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
+use lightcone_protocols::Registered;
 use lightcone_protocols::chat::Chat;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -74,8 +75,7 @@ fn a_phone_keeps_its_lines_in_a_crash_and_forgets_what_it_thought_about() {
 fn times_that_make_no_sense_are_refused() {
     for (least, most, says) in [(2, 1, "at most the second"), (0, u64::MAX, "an hour")] {
         let scenario = crate::story::with(crate::story::with(quiet(), "think_min", least), "think_max", most);
-        let refused =
-            lightcone_sim::run::Run::<Chat>::start(scenario).err().expect("it is refused").to_string();
+        let refused = Chat::start_run(scenario).err().expect("it is refused").to_string();
         assert!(refused.contains(says), "{refused}");
     }
     let own = Chat::scenario(Some(1));

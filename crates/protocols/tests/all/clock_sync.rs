@@ -1,6 +1,7 @@
 //! Clock synchronization tests: error bounds and their causes.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_protocols::cristian::{Cristian, Params, TIME_SERVER};
 use lightcone_sim::ids::NodeId;
@@ -45,7 +46,7 @@ fn cristian(seed: u64, drift_ppm: u64) -> Scenario {
 /// How wrong a node's clock was each time that it was set, and half of the true round trip before it.
 fn errors(scenario: Scenario) -> Vec<(u64, u64)> {
     let until = scenario.until;
-    let mut run = Run::<Cristian>::start(scenario).expect("a valid scenario");
+    let mut run = Cristian::start_run(scenario).expect("a valid scenario");
     assert_eq!(run.run_until(until, 100_000), Progress::Done);
     assert_eq!(run.trace().violations(), [], "the error is more than the node believes");
     let trace = run.trace();

@@ -1,6 +1,7 @@
 //! The example of a protocol of one's own, in stories.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::gossip::Gossip;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -35,7 +36,7 @@ fn a_single_server_gossips_with_itself() {
 
 #[test]
 fn a_run_that_has_begun_goes_on_without_a_limit() {
-    let mut run = Run::<Gossip>::start(Gossip::scenario(None)).unwrap();
+    let mut run = Gossip::start_run(Gossip::scenario(None)).unwrap();
     assert_eq!(run.run_until(Ns::s(10), 10), Progress::More);
     assert_eq!(run.run_until(Ns::s(10), u64::MAX), Progress::Done);
     assert_eq!(run.trace().reached(), Ns::s(10));

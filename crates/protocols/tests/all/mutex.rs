@@ -1,6 +1,7 @@
 //! Lamport's mutual exclusion, in stories.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::mutex::Mutex;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -146,7 +147,7 @@ fn parameters_that_make_no_sense_are_refused() {
         ("resend", json!(10), "or 0 for never"),
         ("variant", json!("wrong"), "variant"),
     ] {
-        let refused = Run::<Mutex>::start(with(Mutex::scenario(None), name, value)).map(|_| ()).unwrap_err();
+        let refused = Mutex::start_run(with(Mutex::scenario(None), name, value)).map(|_| ()).unwrap_err();
         assert!(refused.to_string().contains(why), "{refused}");
     }
     assert!("leave".parse::<lightcone_protocols::mutex::messages::Enter>().is_err());

@@ -1,6 +1,7 @@
 //! The Byzantine generals, in stories: every traitor, every lie.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::oral::Oral;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -153,7 +154,7 @@ fn who_is_honest_again_says_what_it_means_and_has_been_a_traitor_all_the_same() 
 fn what_comes_from_nobody_who_should_say_it_is_ignored_and_bad_settings_are_refused() {
     for (n, m) in [(1, 1), (11, 1), (4, 3)] {
         let scenario = generals(n, m, "attack");
-        assert!(lightcone_sim::run::Run::<Oral>::start(scenario).is_err(), "{n} generals, m = {m}");
+        assert!(Oral::start_run(scenario).is_err(), "{n} generals, m = {m}");
     }
     // A word that comes twice counts once.
     let mut scenario = generals(4, 1, "attack");

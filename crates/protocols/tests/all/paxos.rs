@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::paxos::Paxos;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -163,7 +164,7 @@ fn each_mistake_shows_what_it_breaks_and_the_same_scenario_is_fine_without_it() 
 
 #[test]
 fn what_cannot_be_is_refused_with_a_reason() {
-    let refused = |scenario| match lightcone_sim::run::Run::<Paxos>::start(scenario) {
+    let refused = |scenario| match Paxos::start_run(scenario) {
         Ok(_) => panic!("this was accepted"),
         Err(error) => error.to_string(),
     };

@@ -4,6 +4,7 @@
 use std::marker::PhantomData;
 
 use lightcone_check::{Budget, Data, Model, Question, judge, runs};
+use lightcone_protocols::Registered;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
@@ -79,7 +80,7 @@ pub fn served(story: &Story) -> usize {
 
 /// The same. If that is less than three, the run goes on for three times as long: where messages are lost, a group that can spare
 /// nobody needs some luck before it serves again.
-pub fn served_at_last<P: Protocol>(story: &Story) -> usize {
+pub fn served_at_last<P: Registered>(story: &Story) -> usize {
     let scenario = story.session().scenario();
     match served(story) {
         0..3 => served(&play::<P>(longer(scenario))),
@@ -104,7 +105,7 @@ pub struct Stage<P> {
     protocol: PhantomData<P>,
 }
 
-impl<P: Protocol> Stage<P> {
+impl<P: Registered> Stage<P> {
     /// So many clients, which wait to be asked.
     pub fn new(variant: &str, clients: u16) -> Stage<P> {
         let mut scenario = with(quiet::<P>(), "variant", variant);

@@ -1,6 +1,7 @@
 //! Tests the guarantees of connections: order and no duplicates within one, and nothing beyond.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::stream::Stream;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -153,6 +154,8 @@ fn a_server_that_has_crashed_resets_what_it_no_longer_knows() {
 fn two_who_ask_at_once_share_one_connection() {
     use lightcone_protocols::connection::Connected;
     use lightcone_protocols::two_generals::TwoGenerals;
+    use lightcone_sim::run::Run;
+    use lightcone_sim::session::{Progress, Session};
     // Whether by one or by both, all that is sent arrives, and the generals act together.
     for seed in 1..=40 {
         let mut scenario = Scenario { seed, ..TwoGenerals::scenario(None) };
@@ -160,14 +163,17 @@ fn two_who_ask_at_once_share_one_connection() {
         scenario.until = Ns::s(20);
         let scenario = with(with(scenario, "dawn", Ns::s(19).0), "retries", 20);
         let scenario = with(scenario, "rto", Ns::ms(50).0);
-        assert_eq!(play::<Connected<TwoGenerals>>(scenario).broken(), [""; 0], "seed {seed}");
+        let until = scenario.until;
+        let mut run = Run::<Connected<TwoGenerals>>::start(scenario).unwrap();
+        assert_eq!(run.run_until(until, 100_000), Progress::Done);
+        assert_eq!(run.trace().violations(), [], "seed {seed}");
     }
 }
 
 #[test]
 fn bad_parameters_are_refused_with_a_sentence() {
     let refused = |name: &str, value: serde_json::Value| {
-        let started = lightcone_sim::run::Run::<Stream>::start(with(calm(), name, value));
+        let started = Stream::start_run(with(calm(), name, value));
         started.err().expect("it is refused").0
     };
     assert!(refused("window", 0.into()).contains("`window` must be from 1 to 1000"));

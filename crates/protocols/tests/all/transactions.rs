@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::story::{A, CALM, Story, example, play, quiet, trouble, with};
 use lightcone_check::{Data, Model, Question, judge, runs};
+use lightcone_protocols::Registered;
 use lightcone_protocols::transactions::{Level, TxnStore};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -299,7 +300,7 @@ fn the_little_language_says_what_is_wrong_with_a_transaction() {
             Ok((*offered).to_owned())
         );
     }
-    let refused = lightcone_sim::run::Run::<TxnStore>::start(with(quiet::<TxnStore>(), "constraint", "x"));
+    let refused = TxnStore::start_run(with(quiet::<TxnStore>(), "constraint", "x"));
     assert!(refused.err().expect("it is refused").to_string().contains("`x` is no constraint"));
 }
 

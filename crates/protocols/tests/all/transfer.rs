@@ -1,6 +1,7 @@
 //! Bank transfers over a network that rewrites, in stories.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::transfer::Transfer;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
@@ -138,7 +139,7 @@ fn a_message_without_numbers_is_spoilt_by_corruption() {
 #[test]
 fn bad_settings_and_orders_are_refused() {
     for scenario in [Transfer::scenario(Some(2)), with(Transfer::scenario(None), "patience", 0)] {
-        assert!(lightcone_sim::run::Run::<Transfer>::start(scenario).is_err());
+        assert!(Transfer::start_run(scenario).is_err());
     }
     let entry = lightcone_protocols::find("transfer").expect("it is registered");
     for text in ["", "pay", "pay 1 to", "pay x to 7", "pay 1 to 9999999", "pay 1 into 7", "pay -1 to 7"] {

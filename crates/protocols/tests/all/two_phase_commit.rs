@@ -1,6 +1,7 @@
 //! Two-phase commit tests: given this scenario, this happens.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -179,7 +180,7 @@ fn each_mistake_breaks_atomicity_and_the_same_scenario_is_fine_without_it() {
 
 #[test]
 fn what_cannot_be_is_refused_with_a_reason() {
-    let refused = |scenario| match lightcone_sim::run::Run::<TwoPhaseCommit>::start(scenario) {
+    let refused = |scenario| match TwoPhaseCommit::start_run(scenario) {
         Ok(_) => panic!("this was accepted"),
         Err(error) => error.to_string(),
     };

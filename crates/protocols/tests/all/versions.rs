@@ -1,6 +1,7 @@
 //! A store with siblings, in stories: what each kind of clock keeps, loses and takes for a conflict.
 
 use crate::story::*;
+use lightcone_protocols::Registered;
 use lightcone_protocols::versions::Versions;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
@@ -176,9 +177,7 @@ fn a_put_that_comes_twice_is_one_write_and_no_answer_is_none() {
 #[test]
 fn what_makes_no_sense_is_refused_in_a_sentence() {
     let refused = |name, value: serde_json::Value| {
-        Run::<Versions>::start(with(Versions::scenario(None), name, value))
-            .err()
-            .map(|error| error.to_string())
+        Versions::start_run(with(Versions::scenario(None), name, value)).err().map(|error| error.to_string())
     };
     for (name, value, about) in [
         ("prune", 5.into(), "not pruned"),

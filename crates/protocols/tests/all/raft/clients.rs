@@ -1,5 +1,6 @@
 //! Clients look for the leader, ask again, and are served once (§8).
 
+use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::Run;
@@ -121,7 +122,7 @@ fn a_client_without_its_disk_is_told_its_count_and_goes_on() {
 #[test]
 fn bad_parameters_are_refused_in_one_sentence() {
     let refused = |change: fn(&mut lightcone_protocols::raft::Params)| {
-        Run::<Raft>::start(with(quiet(3), change)).err().map(|bad| bad.0).unwrap_or_default()
+        Raft::start_run(with(quiet(3), change)).err().map(|bad| bad.0).unwrap_or_default()
     };
     let text = refused(|params| params.election_timeout_max = Ns::ms(10));
     assert_eq!(text, "election_timeout_max (10 ms) must not be below election_timeout_min (150 ms)");
@@ -135,6 +136,6 @@ fn bad_parameters_are_refused_in_one_sentence() {
     );
     let mut scenario = quiet(3);
     scenario.params.insert("variant".to_owned(), "no-such".into());
-    let text = Run::<Raft>::start(scenario).err().map(|bad| bad.0).unwrap_or_default();
+    let text = Raft::start_run(scenario).err().map(|bad| bad.0).unwrap_or_default();
     assert!(text.contains("no-such") && text.contains("vote-not-persisted"), "{text}");
 }

@@ -6,6 +6,7 @@
 //! Here, a run begins when that heartbeat arrives: all election timers start at once. The paper does not say how long a message
 //! takes one way. [`WAY`] is chosen so that one of its figures comes out, the median at 150 to 155 ms; the others follow.
 
+use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::order::Key;
 use lightcone_sim::run::Run;
@@ -29,7 +30,7 @@ fn downtime(seed: u64, (min, max): (u64, u64)) -> Option<f64> {
         params.logs = vec![vec![1, 1], vec![1, 1], vec![1], vec![1], vec![1, 1]];
     });
     scenario.push(Ns(1), Action::Crash { node: E });
-    let mut run = Run::<Raft>::start(scenario).unwrap();
+    let mut run = Raft::start_run(scenario).unwrap();
     for moment in (1..=200).map(|step| Ns::ms(50 * step)) {
         run.run_until(moment, u64::MAX);
         let trace = run.trace();

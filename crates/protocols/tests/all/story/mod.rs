@@ -1,5 +1,6 @@
 //! Shared test helpers: plays a scenario, answers questions about what happened, and makes trouble.
 
+use lightcone_protocols::Registered;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -31,9 +32,9 @@ pub fn example<P: Protocol>(title: &str) -> Scenario {
 pub struct Story(Box<dyn Session>);
 
 /// Runs a scenario to its end.
-pub fn play<P: Protocol>(scenario: Scenario) -> Story {
+pub fn play<P: Registered>(scenario: Scenario) -> Story {
     let until = scenario.until;
-    let mut run = Run::<P>::start(scenario).expect("the scenario makes sense");
+    let mut run = P::start_run(scenario).expect("the scenario makes sense");
     assert_eq!(run.run_until(until, 100_000), Progress::Done, "a run of so few seconds is over by now");
     Story(Box::new(run))
 }
