@@ -23,9 +23,9 @@ test("a lecturer teaches four stories before a class with ten clicks, each up to
   const click = (name) => ((clicks += 1), page.getByRole("button", { name, exact: typeof name === "string" }).click());
   const stories = [
     ["Leader crash", /The leader, C, crashes.*How will the others notice/s, /B leads term 2/],
-    ["Minority leader", /each side has a leader.*Who gets an answer/s, /answered c1.*c2 waits/],
+    ["Minority leader", /each side has a leader.*Who gets an answer/s, /answered c2.*c1 waits/],
     ["Duelling proposers", /refuse A's tea.*What does that do to B/s, /refuse B's coffee/],
-    ["Blocked participants", /A decides, and crashes.*May they commit/s, /Both are blocked/],
+    ["Blocked participants", /A decides, and crashes.*May B and C commit/s, /Both are blocked/],
   ];
   const shown = page.locator(".stage-caption .caption");
   for (const [title, question, answer] of stories) {

@@ -241,12 +241,15 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
         put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
         let after = bold_width(&name, size) + text * 0.6;
         // That it still leads matters more than in which epoch.
-        let role = said.role.rsplit_once(' ').map_or(said.role.as_str(), |(role, _)| role);
+        let role = session.trace().status(node, now).filter(|_| said.hue.is_some());
+        let role = role.map_or(said.role.as_str(), |status| status.role);
         let stale = [format!("{}, stale", said.role), format!("stale {role}"), format!("old {role}")]
             .into_iter()
             .find(|words| width(words, text) <= room - after)
             .unwrap_or_else(|| "stale".to_owned());
         let content = match said.condition {
+            // The colour tells the epoch, too.
+            "" if width(&said.role, text) > room - after => role,
             "" => said.role.as_str(),
             "stale" => &stale,
             condition => condition,
