@@ -184,6 +184,7 @@ test(
     await page.emulateMedia({ media: "print" });
     await until(async () => (await figures(page))[0] === "raft/election/3.svg", "the figure");
     assert.equal(await page.getByText("The author's figure").isVisible(), false);
+    assert.equal(await to(page, () => getComputedStyle(document.querySelector("lightcone-diagram")).breakInside), "avoid");
     await to(page, () => document.querySelector("lightcone-diagram").goto(1));
     await page.getByText("The author's figure").waitFor();
   },

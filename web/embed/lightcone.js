@@ -35,7 +35,7 @@
   // Sheets that a script makes are allowed where a page's policy forbids styles within it.
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(`
-    :host { display: block; position: relative; box-sizing: border-box; max-width: 100%; }
+    :host { display: block; position: relative; box-sizing: border-box; max-width: 100%; break-inside: avoid; }
     :host([hidden]) { display: none; }
     /* The end of this transition tells that the page's colours have changed. */
     .room { transition: color 1ms; }
