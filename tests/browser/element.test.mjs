@@ -191,12 +191,14 @@ test(
 );
 
 test("on paper a run is a picture with its words", undrivable("Firefox cannot be told over WebDriver to look as if it printed"), async (t) => {
-  const { page } = await opened(t, `<lightcone-diagram src="#raft?t=200ms"></lightcone-diagram>`);
+  const { page } = await opened(t, `<lightcone-diagram src="#raft?nodes=5&until=20s&t=200ms"></lightcone-diagram>`);
   await shows(await live(page), 1);
   await page.emulateMedia({ media: "print" });
   await page.getByRole("img", { name: "A run, step 1" }).waitFor();
   const picture = await to(page, () => decodeURIComponent(document.querySelector("lightcone-diagram").shadowRoot.querySelector("img").src));
   assert.match(picture, /candidate[\s\S]*#caption$/);
+  const [width, height] = picture.match(/id="caption" viewBox="0 0 ([\d.]+) ([\d.]+)"/).slice(1).map(Number);
+  assert.ok(width > 900 && width <= 960 && width / height > 1.6, `as wide as the element: ${width} by ${height}`);
   assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector("lightcone-diagram").shadowRoot.querySelector("iframe")).display), "none");
 });
 

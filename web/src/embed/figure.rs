@@ -1,44 +1,67 @@
 //! A static picture of a frame for printing, because off-screen frames are not drawn and printed ones are clipped.
 
-use lightcone_diagram::Caption;
-use lightcone_formats::picture::{Picture, Size};
-use lightcone_sim::time::Ns;
+use lightcone_diagram::{Caption, Flow, Frame, Layout, View, lit, svg_with_caption};
 
+use crate::diagram::pane::space;
+use crate::embed::content::{is_narrow, text_px};
 use crate::store::look::Look;
 use crate::store::work::Work;
 
-/// The room for it, in px.
-const ROOM: Size = Size::Box(960, 720);
-/// Smaller text is hard to read, in px.
-const SMALL_PX: f64 = 10.0;
-/// A run with more events takes too long to lay out beside everything else.
-const MANY: usize = 3_000;
-/// So often the part that is shown is halved at most.
-const HALVINGS: usize = 10;
+/// The size of the smallest text, in px, as in the figures of labs.
+const TEXT_PX: f64 = 14.0;
+/// The least distance between lanes, in px.
+const LANE_GAP_PX: f64 = 40.0;
+/// The greatest width, in px. Paper would shrink the text of a wider picture too much.
+const MAX_WIDTH_PX: f64 = 960.0;
+/// The room for one line of the caption, in px.
+const CAPTION_PX: f64 = 34.0;
+/// The least zoom. Below it, too many marks overlap.
+const MIN_ZOOM: f64 = 0.15;
+/// The share of the time axis that lies before the playhead.
+const PAST: f64 = 0.7;
+/// A run with fewer events is stretched to fill the picture.
+const SHORT_RUN: usize = 1_000;
+/// Laying out more events would block the page.
+const MAX_EVENTS: usize = 100_000;
 
-/// The run around its playhead, as much of it as can be read, with a caption below.
-pub fn figure(work: &Work, look: &Look, caption: Caption<'_>) -> Option<String> {
-    if work.run.events() > MANY {
+/// Draws the run around its playhead, in the shape of a frame of this size, with a caption below.
+pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption<'_>) -> Option<String> {
+    let events = work.run.events();
+    if events > MAX_EVENTS {
         return None;
     }
-    let mut picture = Picture::of(&look.to_map(), work.quiz).ok()?;
-    picture.size = ROOM;
+    let flow = match (look.turned, is_narrow(frame_size)) {
+        (true, _) => look.view.flow,
+        (false, true) => Flow::TopToBottom,
+        (false, false) => Flow::LeftToRight,
+    };
+    let mut view = View {
+        flow,
+        text_px: TEXT_PX,
+        lane_gap_px: LANE_GAP_PX,
+        hide_future: work.hides(),
+        overview: false,
+        ..look.view.clone()
+    };
     let session = work.run.session();
-    let now = work.now.at;
-    let (mut from, mut to) = (Ns::ZERO, work.scenario.until.max(now));
-    let mut parts = vec![picture.lay(&*session)];
-    while parts.len() <= HALVINGS && parts.last()?.text_px() < SMALL_PX {
-        let (before, after) = (now.0 - from.0, to.0 - now.0);
-        if after >= before {
-            to = Ns(now.0 + after / 2);
-        } else {
-            from = Ns(now.0 - before / 2);
-        }
-        (picture.from, picture.to) = ((from > Ns::ZERO).then_some(from), Some(to));
-        parts.push(picture.lay(&*session));
+    let zoom = Layout::natural_zoom(&*session) * look.zoom.max(MIN_ZOOM);
+    let space = space(picture_size(frame_size), flow, zoom);
+    if events < SHORT_RUN {
+        view.stretch = Layout::stretch(&*session, &view, space);
     }
-    // Many lanes make the text small as well, and a shorter part does not help there.
-    let largest = parts.iter().map(|laid| laid.text_px()).fold(0.0, f64::max);
-    let laid = parts.iter().find(|laid| laid.text_px() >= largest * 0.95)?;
-    Some(laid.figure(&*session, work.now, caption))
+    let layout = Layout::new(&*session, &view, space);
+
+    let length = (space.along_px - layout.gutter()).max(1.0);
+    let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
+    let start = layout.clear_edge(start.max(0.0)).max(0.0);
+    let window = (start, start + length);
+    let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(work.now) });
+    scene.layers.extend(view.request.and_then(|request| lit::layer(&layout, &*session, request)));
+    Some(svg_with_caption(&scene, window, caption))
+}
+
+/// The size of the picture without its caption. Scaled to the frame, its text is as large as the frame's.
+fn picture_size((width, height): (f64, f64)) -> (f64, f64) {
+    let scale = TEXT_PX / text_px((width, height));
+    ((width * scale).min(MAX_WIDTH_PX), height * scale - CAPTION_PX)
 }

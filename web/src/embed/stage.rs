@@ -159,7 +159,7 @@ pub fn Stage(props: &Props) -> Html {
             if ask == Ask::Figure {
                 let caption = Caption { heading: &words.0, text: &words.1 };
                 let too_large = || Notice::Error { text: TOO_LARGE.to_owned(), of: "figure".to_owned() };
-                let svg = figure(&work, &look, caption);
+                let svg = figure(&work, &look, window_size(), caption);
                 return wire.say(&svg.map_or_else(too_large, |svg| Notice::Figure { svg }), id.as_ref());
             }
             obey.emit(ask);
