@@ -190,8 +190,13 @@ test(
   },
 );
 
-test("on paper a run is a picture with its words", undrivable("Firefox cannot be told over WebDriver to look as if it printed"), async (t) => {
-  const { page } = await opened(t, `<lightcone-diagram src="#raft?nodes=5&until=20s&t=200ms"></lightcone-diagram>`);
+test("on paper a run is a picture with its words, or else a link", undrivable("Firefox cannot be told over WebDriver to look as if it printed"), async (t) => {
+  const { page } = await opened(
+    t,
+    `<lightcone-diagram src="#raft?nodes=5&until=20s&t=200ms"></lightcone-diagram><p style="height: 4000px">Much to read.</p>
+     <lightcone-diagram src="#2pc?t=20ms" step="2" title="Far below"></lightcone-diagram>
+     <lightcone-diagram src="#raaft" title="No such run"></lightcone-diagram>`,
+  );
   await shows(await live(page), 1);
   await page.emulateMedia({ media: "print" });
   await page.getByRole("img", { name: "A run, step 1" }).waitFor();
@@ -200,6 +205,11 @@ test("on paper a run is a picture with its words", undrivable("Firefox cannot be
   const [width, height] = picture.match(/id="caption" viewBox="0 0 ([\d.]+) ([\d.]+)"/).slice(1).map(Number);
   assert.ok(width > 900 && width <= 960 && width / height > 1.6, `as wide as the element: ${width} by ${height}`);
   assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector("lightcone-diagram").shadowRoot.querySelector("iframe")).display), "none");
+
+  // A run that nobody has scrolled to has its picture too, and keeps no frame.
+  await page.getByRole("img", { name: "Far below" }).waitFor();
+  assert.equal(await page.locator("lightcone-diagram").nth(1).locator("iframe").count(), 0);
+  await page.getByRole("link", { name: /^No such run\s+http.*#raaft$/ }).waitFor();
 });
 
 test("without scripts there is the figure that the page brings", async (t) => {

@@ -79,15 +79,16 @@ test("a page with a strict policy of its own shows diagrams, or says what its po
     return `<!DOCTYPE html><html lang="en"><head><meta charset="utf-8"><title>Strict</title>
       <meta http-equiv="Content-Security-Policy" content="default-src 'none'; ${policy.replaceAll("LIGHTCONE", origin)}">
       <script src="${lightcone}embed/lightcone.js" defer></script></head>
-      <body><lightcone-diagram lab="raft/election"></lightcone-diagram></body></html>`;
+      <body><lightcone-diagram lab="raft/election"></lightcone-diagram><lightcone-diagram src="#2pc"></lightcone-diagram></body></html>`;
   };
   const site = await elsewhere(t, {
-    "enough.html": around("script-src LIGHTCONE; img-src LIGHTCONE; frame-src LIGHTCONE"),
+    "enough.html": around("script-src LIGHTCONE; img-src LIGHTCONE data:; frame-src LIGHTCONE"),
     "no-frames.html": around("script-src LIGHTCONE; img-src LIGHTCONE"),
   });
   const { page } = await open(t, { url: `${site}enough.html`, expect: [/[Cc]ontent.[Ss]ecurity.[Pp]olicy/, /forbids the diagram/, /BLOCKED_BY_CSP/] });
   await live(page);
+  await page.waitForFunction(() => document.querySelector("[src='#2pc']").shadowRoot.querySelector("img").naturalWidth > 0);
   await page.goto(`${site}no-frames.html`);
-  await page.getByRole("alert").getByText("frame-src").waitFor();
+  await page.getByRole("alert").getByText("frame-src").first().waitFor();
   await until(async () => (await figures(page))[0] === "raft/election/1.svg", "the figure");
 });

@@ -189,8 +189,9 @@ test("the speaker's view shows the step of the deck", async (t) => {
 test("what is printed has a page for each step, with its figure", async (t) => {
   const { page, shot } = await present(t, "?print-pdf");
   const steps = [1, 2, 3, 4].map((step) => `raft/election/${step}.svg`);
-  await until(async () => (await figures(page)).join() === [...steps, null, null, null].join(), "a page for each step");
-  // Of a link there are no figures: its frames are printed.
+  await until(async () => (await figures(page)).slice(0, 4).join() === steps.join(), "a page for each step");
+  assert.equal((await figures(page)).length, 7);
+  // The figures of a link come from its frames.
   for (const [number, step] of [2, 3, 4].entries()) {
     const frame = await live(page, 4 + number);
     await frame.waitForFunction((step) => document.querySelector("[data-step]")?.dataset.step === String(step), step);

@@ -3,7 +3,8 @@
 // The same text is a module as well (`lightcone.mjs`, written by crates/xtask/src/hosts.rs).
 //
 // What is live stands in a frame, which is asked for absolute steps (`docs/frames.md`, "Messages"): so it shows the same
-// however one came there. Until it has drawn, and on paper always, a figure stands in its place.
+// however one came there. Until it has drawn, and on paper always, a figure stands in its place. Labs have figures as files.
+// The figure of a run comes from its frame, or from a temporary frame while the diagram is not live.
 
 (() => {
   const NAME = "lightcone-diagram";
@@ -16,6 +17,8 @@
   const PAGES = /^(https?|file):\/\//i;
   /** A run that was saved as HTML: its file, and perhaps another run that it is to open. */
   const FILE = /^[^?#]+\.html?(?=#|$)/i;
+  /** The name of a diagram that has no `title`. */
+  const UNTITLED = "Diagram of a distributed system";
   const SCRIPT = document.currentScript?.src;
   /** The folder of the page: the one around this script's. Text within a page, or in a `data:` address, has none. */
   let home = PAGES.test(SCRIPT ?? "") ? new URL("..", SCRIPT).href : undefined;
@@ -25,8 +28,14 @@
   const OFTEN = 200;
   /** So long, in ms, after a frame has loaded, it may take to give a sign. */
   const PATIENCE = 8_000;
+  /** The same for a file, which waits for no network. */
+  const FILE_PATIENCE = 1_000;
   /** So long, in ms, a diagram stands still before its picture is taken. */
   const REST = 500;
+  /** How long a run that is not live waits before it asks for a snapshot, in ms. */
+  const SNAPSHOT_DELAY = 1_500;
+  /** How long a temporary frame may take to send its picture, in ms. */
+  const SNAPSHOT_TIMEOUT = 20_000;
   /** So long, in ms, a page takes at most to fade from light to dark. */
   const FADE = 600;
   // The same by the names of today and those of before 2024.
@@ -57,9 +66,13 @@
     iframe { opacity: 0; pointer-events: none; }
     .live > iframe { opacity: 1; pointer-events: auto; }
     .live > .figure { visibility: hidden; }
+    .link { display: none; position: absolute; inset: 0; padding: 1em; border: 1px solid; color: inherit; }
+    .link { font: 16px/1.4 system-ui, sans-serif; white-space: pre-line; overflow-wrap: anywhere; text-decoration: none; }
     @media print {
-      .drawn > iframe { display: none; }
+      iframe, .room::before { display: none !important; }
       .drawn > .figure { visibility: visible; }
+      .room:not(.drawn) > .figure { visibility: hidden; }
+      .room:not(.drawn) > .link { display: block; }
     }
   `);
 
@@ -76,6 +89,9 @@
 
   /** A whole address that ends with a slash. */
   const folder = (address) => new URL(address.replace(/\/?$/, "/"), document.baseURI).href;
+
+  /** How long the frame at an address may take to give a sign after it has loaded, in ms. */
+  const patience = (address) => (address.startsWith("file:") ? FILE_PATIENCE : PATIENCE);
 
   const isCount = (number) => Number.isSafeInteger(number) && number > 0;
   /** A step as it is written in an attribute; what is none is the first. */
@@ -112,6 +128,39 @@
   /** What reveal.js draws beside a slide, as the ground of it. */
   const SLIDE_GROUND = ["", "-color", "-gradient", "-image", "-video", "-iframe"].map((kind) => `data-background${kind}`);
 
+  /** The end of the queue of snapshots. They take turns, so that a page has at most one temporary frame. */
+  let snapshots = Promise.resolve();
+
+  /** Loads an address in a temporary frame. Resolves to the SVG of a step, or to nothing if that fails or is aborted. */
+  function snapshot(parent, address, step, signal) {
+    const frame = Object.assign(document.createElement("iframe"), { src: address, inert: true });
+    const listening = new AbortController();
+    const ask = (message) => frame.contentWindow.postMessage({ lightcone: VERSION, id: 1, ...message }, "*");
+    let timeout;
+    let silence;
+    let hasAnswered = false;
+    return new Promise((resolve) => {
+      const fail = () => resolve();
+      const hear = ({ source, data }) => {
+        if (source !== frame.contentWindow || data?.lightcone !== VERSION) return;
+        hasAnswered = true;
+        if (data.type === "ready") ask(data.step === step ? { type: "figure" } : { type: "goto", step });
+        else if (data.type === "stepchanged" && data.id) ask({ type: "figure" });
+        else if (data.type === "figure") resolve(data.svg);
+        else if (data.type === "error") fail();
+      };
+      addEventListener("message", hear, { signal: listening.signal });
+      signal.addEventListener("abort", fail);
+      frame.addEventListener("load", () => (silence = setTimeout(() => hasAnswered || fail(), patience(address))));
+      timeout = setTimeout(fail, SNAPSHOT_TIMEOUT);
+      parent.append(frame);
+    }).finally(() => {
+      [timeout, silence].forEach(clearTimeout);
+      listening.abort();
+      frame.remove();
+    });
+  }
+
   class Diagram extends HTMLElement {
     static observedAttributes = ["lab", "src", "step", "view", "theme", "keys", "title", "base", "still"];
 
@@ -121,6 +170,10 @@
     /** A picture of a run, and the step that it shows. Labs have figures of their own. */
     #picture;
     #picturing;
+    /** The latest request for a snapshot: its step, and the controller that aborts it. */
+    #snapshot;
+    /** The title and the address, for paper, if there is no figure. */
+    #link = document.createElement("a");
     /** The address of a figure that did not come. */
     #lost;
     /** What keeps it from being live, in a sentence. */
@@ -167,7 +220,8 @@
       this.#room.className = "room";
       this.#missing.className = "missing";
       this.#missing.setAttribute("role", "alert");
-      this.#room.append(figure, this.#missing);
+      this.#link.className = "link";
+      this.#room.append(figure, this.#link, this.#missing);
       this.#own.addEventListener("slotchange", () => this.#draw());
       this.#figure.addEventListener("error", () => {
         this.#lost = this.#figure.getAttribute("src");
@@ -239,14 +293,18 @@
     start() {
       const ready = new Promise((resolve) => (this.#isLive ? resolve() : this.#whenReady.push(resolve)));
       if (this.#frame || !this.isConnected || this.#isStill()) return ready;
-      const address = this.#address();
-      if (!address) return ready;
+      const { address, problem } = this.#source();
+      if (problem) {
+        this.#miss(problem);
+        return ready;
+      }
       this.#sight.disconnect();
+      this.#cancelSnapshot();
       // A frame whose address changes would add to the history of the page around it, so that each address has its own.
       this.#frame = document.createElement("iframe");
       this.#frame.src = address;
       this.#frame.allow = "fullscreen; clipboard-write";
-      this.#frame.title = this.title || "Diagram of a distributed system";
+      this.#frame.title = this.title || UNTITLED;
       this.#shown = JSON.stringify(this.#ground());
       this.#frame.style.colorScheme = this.#scheme(true);
       this.#frame.addEventListener("load", ({ target }) => {
@@ -272,9 +330,9 @@
       else this.#later = setTimeout(() => this.#near(this.#isNear), OFTEN);
     }
 
-    /** Whether it is to remain a figure, and has one of its step. */
+    /** Whether it is to remain a figure, and has one of its step. A picture of a run comes too late to count. */
     #isStill() {
-      return this.hasAttribute("still") && this.#room.classList.contains("drawn");
+      return this.hasAttribute("still") && this.#room.classList.contains("drawn") && !this.#figure.matches("[src^='data:']:not([hidden])");
     }
 
     connectedCallback() {
@@ -344,6 +402,7 @@
       this.#isLive = false;
       this.#steps = undefined;
       this.#picture = undefined;
+      this.#cancelSnapshot();
       this.#room.classList.remove("live");
     }
 
@@ -361,8 +420,8 @@
       return base ? folder(base) : home;
     }
 
-    /** Where the frame finds what it is to show. */
-    #address() {
+    /** The `address` for a frame and the `link` to the whole page, or the `problem` with the attributes. */
+    #source() {
       const lab = this.getAttribute("lab");
       const written = this.getAttribute("src") ?? "";
       const [file] = FILE.exec(written) ?? [];
@@ -372,24 +431,18 @@
       const page = PAGES.test(src) ? src.replace(/#.*$/s, "") : "";
       const home = page && !lab ? page.replace(/[?].*$/s, "") : this.#home();
       const shown = lab ? `lab/${lab}/${this.#step}` : src.slice(page.length).replace(/^#/, "");
-      if (!shown && !file) {
-        this.#miss("This diagram needs a `lab` or a `src`.");
-        return null;
-      }
+      if (!shown && !file) return { problem: "This diagram needs a `lab` or a `src`." };
       if (/^data:/i.test(written)) {
-        this.#miss("The file of this run has become part of the page. Add `data-external=\"1\"` so that Pandoc does not embed it.");
-        return null;
+        return { problem: "The file of this run has become part of the page. Add `data-external=\"1\"` so that Pandoc does not embed it." };
       }
-      if (!PAGES.test(home ?? "")) {
-        this.#miss("This diagram needs a `base`: the address or folder of Lightcone's page.");
-        return null;
-      }
+      if (!PAGES.test(home ?? "")) return { problem: "This diagram needs a `base`: the address or folder of Lightcone's page." };
       const asked = { view: this.getAttribute("view"), ...this.#ground(), keys: this.getAttribute("keys") };
       const query = Object.entries(asked).filter(([, value]) => value);
       const words = query.map(([name, value]) => `&${name}=${encodeURIComponent(value)}`);
       // At the address of a folder there may be a list of its files, or a page of the server's own.
       const index = home.endsWith("/") ? "index.html" : "";
-      return `${home}${index}?embed${words.join("")}#${shown}`;
+      const link = shown.startsWith("lab/") ? `${home}${index}?embed#${shown}` : `${home}${index}${shown && "#"}${shown}`;
+      return { address: `${home}${index}?embed${words.join("")}#${shown}`, link };
     }
 
     /**
@@ -458,10 +511,37 @@
       this.#own.hidden = isOurs;
       this.#room.classList.toggle("drawn", isOurs || (isOwn && isFirst));
       this.#near(this.#isNear);
-      if (!isOurs) return;
+      if (!isOurs) {
+        if (!(isOwn && isFirst)) this.#replaceFigure();
+        return;
+      }
       if (this.#figure.getAttribute("src") !== src) this.#figure.src = src;
       this.#figure.alt = this.title || `${lab ?? "A run"}, step ${this.#step}`;
       this.#figure.style.colorScheme = this.#scheme();
+    }
+
+    /** Without a figure, paper gets the title and the link. A run that is not live asks for a snapshot meanwhile. */
+    #replaceFigure() {
+      if (!this.isConnected) return;
+      const { link = "" } = this.#source();
+      this.#link.href = link;
+      this.#link.textContent = `${this.title || UNTITLED}\n${link}`;
+      if (!link || this.#frame || this.getAttribute("lab") || this.#snapshot?.step === this.#step) return;
+      this.#cancelSnapshot();
+      this.#snapshot = { step: this.#step, controller: new AbortController() };
+      const { step, controller: { signal } } = this.#snapshot;
+      const take = async () => {
+        const address = !signal.aborted && this.#source().address;
+        const svg = address && (await snapshot(this.shadowRoot, address, step, signal));
+        if (svg && !signal.aborted) this.#take({ svg }, step);
+      };
+      // Diagrams in sight go live first, and need no snapshot.
+      setTimeout(() => (snapshots = snapshots.then(take).catch(reportError)), SNAPSHOT_DELAY);
+    }
+
+    #cancelSnapshot() {
+      this.#snapshot?.controller.abort();
+      this.#snapshot = undefined;
     }
 
     #ask(message) {
@@ -505,8 +585,8 @@
       if (!this.getAttribute("lab")) this.#picturing = setTimeout(() => this.#isLive && this.#ask({ type: "figure" }), REST);
     }
 
-    #take({ svg }) {
-      this.#picture = { step: this.#step, src: `data:image/svg+xml,${encodeURIComponent(svg)}#caption` };
+    #take({ svg }, step = this.#step) {
+      this.#picture = { step, src: `data:image/svg+xml,${encodeURIComponent(svg)}#caption` };
       this.#draw();
     }
 
@@ -523,6 +603,8 @@
     /** Without a height of its own it is as high as what it shows. */
     #resize({ width, height }) {
       if (width > 0 && height > 0) this.#room.style.aspectRatio = `${width} / ${height}`;
+      // The picture has the shape of the frame.
+      this.#wantPicture();
     }
 
     /** A key that the frame does not use is the page's, as if it had been pressed on this element. */
@@ -536,6 +618,7 @@
     }
 
     #failed({ text, of }) {
+      // Paper gets the title and the link instead.
       if (of === "figure") return;
       if (!this.#isLive) this.#miss(String(text));
       this.#tell("error", { text: String(text) });
