@@ -109,11 +109,14 @@ test("a diagram takes the ground of its page, of one colour or of many", async (
 
 test("what is missing is said in its place, and the figure stays", async (t) => {
   const body = `<lightcone-diagram lab="raft/elektion"><b>My figure</b></lightcone-diagram>
-    <lightcone-diagram src="#raaft" style="height: 200px"></lightcone-diagram>`;
+    <lightcone-diagram src="#raaft" style="height: 200px"></lightcone-diagram>
+    <lightcone-diagram lab="raft/election" still><span slot="fallback">No script</span></lightcone-diagram>`;
   const { page } = await opened(t, body, { expect: [/could not be opened/, /Failed to load resource/, /not fetched/] });
   await page.getByRole("alert").getByText("raft/elektion").waitFor();
   await page.getByRole("alert").getByText("raaft").waitFor();
   assert.ok(await page.getByText("My figure").isVisible());
+  await until(async () => (await figures(page))[2] === "raft/election/1.svg", "the lab's figure, in spite of the fallback");
+  assert.equal(await page.getByText("No script").isVisible(), false);
 });
 
 test("v fills the screen with a diagram, or says why not", undrivable("WebDriver's windows fill no screen"), async (t) => {
@@ -216,11 +219,12 @@ test("without scripts there is the figure that the page brings", async (t) => {
   const site = await elsewhere(t, {
     "page.html": (lightcone) =>
       embedding(
-        `<lightcone-diagram lab="raft/election"><img src="${lightcone}figures/raft/election/1.svg" alt="Everybody waits"></lightcone-diagram>`,
+        `<lightcone-diagram lab="raft/election"><img src="${lightcone}figures/raft/election/1.svg" alt="Everybody waits"><span slot="fallback">No script</span></lightcone-diagram>`,
       )(lightcone),
   });
   const { page } = await open(t, { url: `${site}page.html`, context: { javaScriptEnabled: false } });
   const figure = page.getByRole("img", { name: "Everybody waits" });
   await figure.waitFor();
   assert.ok((await figure.boundingBox()).width > 600);
+  assert.ok(await page.getByText("No script").isVisible());
 });

@@ -214,6 +214,7 @@
       super();
       const root = this.attachShadow({ mode: "open" });
       root.adoptedStyleSheets = [sheet];
+      // There is no slot `fallback`: such content shows only until the element is defined.
       const figure = document.createElement("div");
       figure.className = "figure";
       figure.append(this.#own, this.#figure);
@@ -310,7 +311,8 @@
       this.#frame.addEventListener("load", ({ target }) => {
         // A file or a server that is not there gives no error, but a page of the browser's.
         if (this.#hasAnswered || target !== this.#frame) return;
-        this.#silence = setTimeout(() => this.#miss(`Nothing answers at ${address.replace(/[?#].*$/s, "")}`), PATIENCE);
+        clearTimeout(this.#silence);
+        this.#silence = setTimeout(() => this.#miss(`Nothing answers at ${address.replace(/[?#].*$/s, "")}`), patience(address));
       });
       this.#missing.before(this.#frame);
       addEventListener("message", this.#hear);

@@ -14,7 +14,8 @@ window.RevealLightcone = (() => {
 
   // The element's script lies beside this one, unless this one has become part of the deck.
   const script = document.currentScript?.src;
-  if (/^(https?|file):/.test(script) && !customElements.get(NAME) && !document.querySelector('script[src$="/embed/lightcone.js"]')) {
+  const isInlined = !/^(https?|file):/.test(script);
+  if (!isInlined && !customElements.get(NAME) && !document.querySelector('script[src$="/embed/lightcone.js"]')) {
     document.head.append(Object.assign(document.createElement("script"), { src: new URL("lightcone.js", script).href }));
   }
 
@@ -22,10 +23,12 @@ window.RevealLightcone = (() => {
   addEventListener("load", () => {
     if (customElements.get(NAME)) return;
     for (const diagram of document.querySelectorAll(NAME)) {
-      const missing = document.createElement("p");
+      // This says more than the author's fallback. The element hides both once it is defined.
+      diagram.querySelector(":scope > [slot=fallback]")?.remove();
+      const missing = Object.assign(document.createElement("p"), { slot: "fallback" });
       missing.textContent = "This diagram needs the script embed/lightcone.js, which has not been loaded.";
+      if (isInlined) missing.append(' If Pandoc or Quarto made this deck, add data-external="1" to the script tag of embed/reveal.js.');
       diagram.append(missing);
-      customElements.whenDefined(NAME).then(() => missing.remove());
     }
   });
 

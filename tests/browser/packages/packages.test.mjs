@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import test from "node:test";
@@ -90,7 +90,13 @@ test("a deck on a stick has live diagrams without a network: a lab, a run, and a
   await ready(saved);
   await page.keyboard.press("ArrowRight");
   // An empty slide would leave its reader to guess.
-  await page.locator("lightcone-diagram").nth(3).getByRole("alert").filter({ hasText: "lost.html" }).waitFor();
+  await page.locator("lightcone-diagram").nth(3).getByRole("alert").filter({ hasText: "lost.html" }).waitFor({ timeout: 6_000 });
+
+  // Pandoc's `--embed-resources` makes the plugin part of the deck, where it cannot find the element's script.
+  const plugin = readFileSync(join(deck, "lightcone/embed/reveal.js"), "utf8");
+  writeFileSync(join(deck, "inlined.html"), `<lightcone-diagram lab="raft/election"></lightcone-diagram><script>${plugin}</script>`);
+  await page.goto(pathToFileURL(join(deck, "inlined.html")).href);
+  await page.getByText('data-external="1"').waitFor();
 });
 
 test("the npm package serves the page, and has the element and the plugin as modules", async (t) => {

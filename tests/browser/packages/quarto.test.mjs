@@ -41,6 +41,7 @@ test("a deck has a live diagram, and a handout has its figure", { skip }, async 
   write(folder, "handout.qmd", "---", "format: typst", "---", "", '{{< lightcone raft/election step=2 title="A <leader>" >}}');
   quarto(folder, "render", "deck.qmd");
   quarto(folder, "render", "handout.qmd");
+  assert.match(readFileSync(join(folder, "deck.html"), "utf8"), /slot="fallback">\s*This diagram needs \S*lightcone\/embed\/reveal\.js/);
   assert.equal(readFileSync(join(folder, "handout.pdf")).subarray(0, 5).toString(), "%PDF-");
 
   // Quarto's decks fetch what draws formulas from its host.

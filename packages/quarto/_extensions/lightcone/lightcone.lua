@@ -53,7 +53,9 @@ local function lightcone(args, kwargs, meta)
       table.insert(html, " " .. name .. '="' .. escaped(given[name]) .. '"')
     end
   end
-  return pandoc.RawBlock("html", table.concat(html) .. "></lightcone-diagram>")
+  -- The element hides this once its script has loaded.
+  local fallback = '<span slot="fallback">This diagram needs ' .. escaped(home .. "embed/" .. script) .. ".</span>"
+  return pandoc.RawBlock("html", table.concat(html) .. ">" .. fallback .. "</lightcone-diagram>")
 end
 
 return { lightcone = lightcone }

@@ -69,9 +69,14 @@ impl Host {
         let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
         // Left alone, it is as light or dark as the page around it.
         let own = if theme == "auto" { String::new() } else { format!(" theme=\"{theme}\"") };
-        let diagram = |more: &str| {
+        let diagram = |more: &str, script: &str| {
             let what = shown.attributes();
-            format!("<lightcone-diagram{more}{own} title=\"{title}\"\n  {what}></lightcone-diagram>")
+            // The element hides this once its script has loaded.
+            let fallback =
+                format!("<span slot=\"fallback\">This diagram needs {folder}/embed/{script}.</span>");
+            format!(
+                "<lightcone-diagram{more}{own} title=\"{title}\"\n  {what}>\n  {fallback}\n</lightcone-diagram>"
+            )
         };
         match self {
             Host::Html => format!(
@@ -79,11 +84,14 @@ impl Host {
                 shown.fragment()
             ),
             Host::Element => {
-                format!("<script src=\"{folder}/embed/lightcone.js\"></script>\n{}", diagram(""))
+                format!(
+                    "<script src=\"{folder}/embed/lightcone.js\"></script>\n{}",
+                    diagram("", "lightcone.js")
+                )
             }
             Host::Reveal => format!(
                 "<section>\n{}\n</section>\n\n<script src=\"{folder}/embed/reveal.js\"></script>",
-                diagram(&format!(" steps=\"{}\"", shown.presses()))
+                diagram(&format!(" steps=\"{}\"", shown.presses()), "reveal.js")
             ),
         }
     }
@@ -210,5 +218,9 @@ mod tests {
         assert!(frame.contains("https://a.example/?embed&amp;theme=auto#lab/raft/election/2"), "{frame}");
         assert!(element.contains("lab=\"raft/election\" step=\"2\""), "{element}");
         assert!(reveal.contains(" steps=\"6\""), "{reveal}");
+        for (code, script) in [(element, "lightcone.js"), (reveal, "reveal.js")] {
+            let fallback = format!("slot=\"fallback\">This diagram needs https://a.example/embed/{script}.");
+            assert!(code.contains(&fallback), "{code}");
+        }
     }
 }
