@@ -165,6 +165,23 @@ test("the diagram's own buttons move the deck, and the deck's keys go on from th
   await shown(page, [3, -1, 2]);
   await page.keyboard.press("PageDown");
   await shown(page, [3, 0, 3]);
+
+  // WebDriver's windows fill no screen.
+  if (inFirefox) return;
+  const fillsScreen = (wanted) => page.waitForFunction((wanted) => Boolean(document.fullscreenElement) === wanted, wanted);
+  await press("Full screen", 1);
+  await fillsScreen(true);
+  await page.keyboard.press("v");
+  await fillsScreen(false);
+  await page.keyboard.press("v");
+  await fillsScreen(true);
+  assert.equal(await page.evaluate(() => Reveal.isPaused()), false);
+  // Another slide ends full screen, and v is the deck's key again.
+  await page.keyboard.press("End");
+  await shown(page, PLACES[LAST]);
+  await fillsScreen(false);
+  await page.keyboard.press("v");
+  await page.waitForFunction(() => Reveal.isPaused());
 });
 
 test("the speaker's view shows the step of the deck", async (t) => {

@@ -133,12 +133,19 @@ window.RevealLightcone = (() => {
     wake(slides[here - 1]);
   }
 
+  /** Takes full screen and the focus from the diagrams of other slides: they would cover this slide, or get its keys. */
+  function release(deck) {
+    const isElsewhere = (element) => element?.matches(NAME) && !deck.getCurrentSlide().contains(element);
+    if (isElsewhere(document.fullscreenElement)) document.exitFullscreen();
+    if (isElsewhere(document.activeElement)) document.activeElement.shadowRoot.activeElement?.blur();
+  }
+
   /** Makes a diagram the deck's. */
   function adopt(deck, diagram) {
     mark(diagram);
     // The deck decides what is live: an overview of fifty slides is one of figures.
     if (!diagram.hasAttribute("still")) diagram.setAttribute("still", ASLEEP);
-    if (!diagram.hasAttribute("keys")) diagram.setAttribute("keys", "none");
+    if (!diagram.hasAttribute("keys")) diagram.setAttribute("keys", "fullscreen");
     // It is as high as its run wants, and the slide stays in the middle.
     diagram.addEventListener("ready", () => deck.layout());
     diagram.addEventListener("stepchanged", ({ detail }) => lead(deck, diagram, detail));
@@ -188,7 +195,10 @@ window.RevealLightcone = (() => {
         for (const [event, inert] of [["overviewshown", true], ["overviewhidden", false]]) {
           deck.on(event, () => diagrams().forEach((diagram) => Object.assign(diagram, { inert })));
         }
-        deck.on("slidechanged", () => arrive(deck));
+        deck.on("slidechanged", () => {
+          release(deck);
+          arrive(deck);
+        });
         if (deck.isReady()) arrive(deck);
         else deck.on("ready", () => arrive(deck));
       });

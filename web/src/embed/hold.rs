@@ -34,7 +34,7 @@ pub fn use_hold() -> bool {
 /// In a deck, a swipe over a frame that has not the focus turns the slide: the deck hears the arrow key that does the same.
 #[hook]
 pub fn use_swipes(keys: Keys, wire: &Wire, held: bool) {
-    use_effect_with((keys == Keys::None && !held, wire.clone()), |(is_deck, wire)| {
+    use_effect_with((keys != Keys::Usual && !held, wire.clone()), |(is_deck, wire)| {
         let listeners = is_deck.then(|| {
             let from = Rc::new(Cell::new(None));
             ["touchstart", "touchend"].map(|name| {

@@ -30,6 +30,15 @@ fn ask(event: &KeyboardEvent) -> Option<Ask> {
     }
 }
 
+/// Whether the frame handles the key for this request, rather than the page around it.
+fn is_used(keys: Keys, ask: Ask) -> bool {
+    match keys {
+        Keys::Usual => true,
+        Keys::FullScreen => ask == Ask::FillScreen,
+        Keys::None => false,
+    }
+}
+
 /// Hears keys wherever the focus is in the frame. `close` is there while something is open that Escape closes.
 #[hook]
 pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Option<Callback<()>>) {
@@ -52,7 +61,7 @@ pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Optio
             if let Some(close) = close {
                 event.prevent_default();
                 close.emit(());
-            } else if let Some(ask) = ask(event).filter(|_| keys == Keys::Usual) {
+            } else if let Some(ask) = ask(event).filter(|&ask| is_used(keys, ask)) {
                 event.prevent_default();
                 obey.emit(ask);
             } else {

@@ -45,13 +45,16 @@ pub enum Keys {
     /// Those that step and play.
     #[default]
     Usual,
+    /// Only the key for full screen. Decks need the others.
+    FullScreen,
     /// None: all are the embedding page's.
     None,
 }
 
 impl Keys {
-    /// Both with their names.
-    pub const ALL: [(&str, Keys); 2] = [("usual", Keys::Usual), ("none", Keys::None)];
+    /// Every choice with its name.
+    pub const ALL: [(&str, Keys); 3] =
+        [("usual", Keys::Usual), ("fullscreen", Keys::FullScreen), ("none", Keys::None)];
 }
 
 /// A colour as CSS writes it, if the text is no more than that.

@@ -65,8 +65,11 @@ pub fn row(shown: Row<'_>, obey: &Callback<Ask>, whole: Callback<(), String>) ->
                 <b hidden={heading.is_empty() || is_bad}>{ heading }</b>
                 <span class={is_bad.then_some("wrong")}>{ text }</span>
             </div>
-            <a class="button quiet embed-whole" hidden={!options.controls} href={dom::page()} target="_blank" rel="noopener"
-                title="Open the whole page" aria-label="Open the whole page" {onclick}>{ icon(Sign::Go) }</a>
+            <div class="embed-end" hidden={!options.controls}>
+                { Button::new(Sign::Fit, "Full screen", press(Ask::FillScreen)).hint("v").class("quiet").html() }
+                <a class="button quiet embed-whole" href={dom::page()} target="_blank" rel="noopener"
+                    title="Open the whole page" aria-label="Open the whole page" {onclick}>{ icon(Sign::Go) }</a>
+            </div>
         </footer>
     }
 }
