@@ -288,6 +288,7 @@
       this.#step = read(stepOf(src));
       this.setAttribute("src", src);
       this.#renew();
+      this.#draw();
     }
 
     /** Makes it live now, rather than when it comes into sight; the promise is kept when it has drawn. */
