@@ -305,7 +305,8 @@
       // A frame whose address changes would add to the history of the page around it, so that each address has its own.
       this.#frame = document.createElement("iframe");
       this.#frame.src = address;
-      this.#frame.allow = "fullscreen; clipboard-write";
+      // A file has no origin that could be allowed by name.
+      this.#frame.allow = `fullscreen${address.startsWith("file:") ? " *" : ""}; clipboard-write`;
       this.#frame.title = this.title || UNTITLED;
       this.#shown = JSON.stringify(this.#ground());
       this.#frame.style.colorScheme = this.#scheme(true);

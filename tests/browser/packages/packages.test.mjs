@@ -88,6 +88,7 @@ test("a deck on a stick has live diagrams without a network: a lab, a run, and a
   await page.keyboard.press("ArrowRight");
   const saved = await live(page, 2);
   await ready(saved);
+  assert.ok(await saved.evaluate(() => document.fullscreenEnabled), "a file may fill the screen");
   await page.keyboard.press("ArrowRight");
   // An empty slide would leave its reader to guess.
   await page.locator("lightcone-diagram").nth(3).getByRole("alert").filter({ hasText: "lost.html" }).waitFor({ timeout: 6_000 });
