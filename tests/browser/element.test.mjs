@@ -109,11 +109,14 @@ test("a diagram takes the ground of its page, of one colour or of many", async (
 
 test("what is missing is said in its place, and the figure stays", async (t) => {
   const body = `<lightcone-diagram lab="raft/elektion"><b>My figure</b></lightcone-diagram>
-    <lightcone-diagram src="#raaft" style="height: 200px"></lightcone-diagram>`;
+    <lightcone-diagram src="#raaft" style="height: 200px"></lightcone-diagram>
+    <lightcone-diagram lab="raft/election" still><span slot="fallback">No script</span></lightcone-diagram>`;
   const { page } = await opened(t, body, { expect: [/could not be opened/, /Failed to load resource/, /not fetched/] });
   await page.getByRole("alert").getByText("raft/elektion").waitFor();
   await page.getByRole("alert").getByText("raaft").waitFor();
   assert.ok(await page.getByText("My figure").isVisible());
+  await until(async () => (await figures(page))[2] === "raft/election/1.svg", "the lab's figure, in spite of the fallback");
+  assert.equal(await page.getByText("No script").isVisible(), false);
 });
 
 test("v fills the screen with a diagram, or says why not", undrivable("WebDriver's windows fill no screen"), async (t) => {
@@ -184,30 +187,44 @@ test(
     await page.emulateMedia({ media: "print" });
     await until(async () => (await figures(page))[0] === "raft/election/3.svg", "the figure");
     assert.equal(await page.getByText("The author's figure").isVisible(), false);
+    assert.equal(await to(page, () => getComputedStyle(document.querySelector("lightcone-diagram")).breakInside), "avoid");
     await to(page, () => document.querySelector("lightcone-diagram").goto(1));
     await page.getByText("The author's figure").waitFor();
   },
 );
 
-test("on paper a run is a picture with its words", undrivable("Firefox cannot be told over WebDriver to look as if it printed"), async (t) => {
-  const { page } = await opened(t, `<lightcone-diagram src="#raft?t=200ms"></lightcone-diagram>`);
+test("on paper a run is a picture with its words, or else a link", undrivable("Firefox cannot be told over WebDriver to look as if it printed"), async (t) => {
+  const { page } = await opened(
+    t,
+    `<lightcone-diagram src="#raft?nodes=5&until=20s&t=200ms"></lightcone-diagram><p style="height: 4000px">Much to read.</p>
+     <lightcone-diagram src="#2pc?t=20ms" step="2" title="Far below"></lightcone-diagram>
+     <lightcone-diagram src="#raaft" title="No such run"></lightcone-diagram>`,
+  );
   await shows(await live(page), 1);
   await page.emulateMedia({ media: "print" });
   await page.getByRole("img", { name: "A run, step 1" }).waitFor();
   const picture = await to(page, () => decodeURIComponent(document.querySelector("lightcone-diagram").shadowRoot.querySelector("img").src));
   assert.match(picture, /candidate[\s\S]*#caption$/);
+  const [width, height] = picture.match(/id="caption" viewBox="0 0 ([\d.]+) ([\d.]+)"/).slice(1).map(Number);
+  assert.ok(width > 900 && width <= 960 && width / height > 1.6, `as wide as the element: ${width} by ${height}`);
   assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector("lightcone-diagram").shadowRoot.querySelector("iframe")).display), "none");
+
+  // A run that nobody has scrolled to has its picture too, and keeps no frame.
+  await page.getByRole("img", { name: "Far below" }).waitFor();
+  assert.equal(await page.locator("lightcone-diagram").nth(1).locator("iframe").count(), 0);
+  await page.getByRole("link", { name: /^No such run\s+http.*#raaft$/ }).waitFor();
 });
 
 test("without scripts there is the figure that the page brings", async (t) => {
   const site = await elsewhere(t, {
     "page.html": (lightcone) =>
       embedding(
-        `<lightcone-diagram lab="raft/election"><img src="${lightcone}figures/raft/election/1.svg" alt="Everybody waits"></lightcone-diagram>`,
+        `<lightcone-diagram lab="raft/election"><img src="${lightcone}figures/raft/election/1.svg" alt="Everybody waits"><span slot="fallback">No script</span></lightcone-diagram>`,
       )(lightcone),
   });
   const { page } = await open(t, { url: `${site}page.html`, context: { javaScriptEnabled: false } });
   const figure = page.getByRole("img", { name: "Everybody waits" });
   await figure.waitFor();
   assert.ok((await figure.boundingBox()).width > 600);
+  assert.ok(await page.getByText("No script").isVisible());
 });

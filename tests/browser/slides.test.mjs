@@ -165,6 +165,23 @@ test("the diagram's own buttons move the deck, and the deck's keys go on from th
   await shown(page, [3, -1, 2]);
   await page.keyboard.press("PageDown");
   await shown(page, [3, 0, 3]);
+
+  // WebDriver's windows fill no screen.
+  if (inFirefox) return;
+  const fillsScreen = (wanted) => page.waitForFunction((wanted) => Boolean(document.fullscreenElement) === wanted, wanted);
+  await press("Full screen", 1);
+  await fillsScreen(true);
+  await page.keyboard.press("v");
+  await fillsScreen(false);
+  await page.keyboard.press("v");
+  await fillsScreen(true);
+  assert.equal(await page.evaluate(() => Reveal.isPaused()), false);
+  // Another slide ends full screen, and v is the deck's key again.
+  await page.keyboard.press("End");
+  await shown(page, PLACES[LAST]);
+  await fillsScreen(false);
+  await page.keyboard.press("v");
+  await page.waitForFunction(() => Reveal.isPaused());
 });
 
 test("the speaker's view shows the step of the deck", async (t) => {
@@ -189,8 +206,9 @@ test("the speaker's view shows the step of the deck", async (t) => {
 test("what is printed has a page for each step, with its figure", async (t) => {
   const { page, shot } = await present(t, "?print-pdf");
   const steps = [1, 2, 3, 4].map((step) => `raft/election/${step}.svg`);
-  await until(async () => (await figures(page)).join() === [...steps, null, null, null].join(), "a page for each step");
-  // Of a link there are no figures: its frames are printed.
+  await until(async () => (await figures(page)).slice(0, 4).join() === steps.join(), "a page for each step");
+  assert.equal((await figures(page)).length, 7);
+  // The figures of a link come from its frames.
   for (const [number, step] of [2, 3, 4].entries()) {
     const frame = await live(page, 4 + number);
     await frame.waitForFunction((step) => document.querySelector("[data-step]")?.dataset.step === String(step), step);

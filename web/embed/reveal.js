@@ -14,7 +14,8 @@ window.RevealLightcone = (() => {
 
   // The element's script lies beside this one, unless this one has become part of the deck.
   const script = document.currentScript?.src;
-  if (/^(https?|file):/.test(script) && !customElements.get(NAME) && !document.querySelector('script[src$="/embed/lightcone.js"]')) {
+  const isInlined = !/^(https?|file):/.test(script);
+  if (!isInlined && !customElements.get(NAME) && !document.querySelector('script[src$="/embed/lightcone.js"]')) {
     document.head.append(Object.assign(document.createElement("script"), { src: new URL("lightcone.js", script).href }));
   }
 
@@ -22,10 +23,12 @@ window.RevealLightcone = (() => {
   addEventListener("load", () => {
     if (customElements.get(NAME)) return;
     for (const diagram of document.querySelectorAll(NAME)) {
-      const missing = document.createElement("p");
+      // This says more than the author's fallback. The element hides both once it is defined.
+      diagram.querySelector(":scope > [slot=fallback]")?.remove();
+      const missing = Object.assign(document.createElement("p"), { slot: "fallback" });
       missing.textContent = "This diagram needs the script embed/lightcone.js, which has not been loaded.";
+      if (isInlined) missing.append(' If Pandoc or Quarto made this deck, add data-external="1" to the script tag of embed/reveal.js.');
       diagram.append(missing);
-      customElements.whenDefined(NAME).then(() => missing.remove());
     }
   });
 
@@ -130,12 +133,19 @@ window.RevealLightcone = (() => {
     wake(slides[here - 1]);
   }
 
+  /** Takes full screen and the focus from the diagrams of other slides: they would cover this slide, or get its keys. */
+  function release(deck) {
+    const isElsewhere = (element) => element?.matches(NAME) && !deck.getCurrentSlide().contains(element);
+    if (isElsewhere(document.fullscreenElement)) document.exitFullscreen();
+    if (isElsewhere(document.activeElement)) document.activeElement.shadowRoot.activeElement?.blur();
+  }
+
   /** Makes a diagram the deck's. */
   function adopt(deck, diagram) {
     mark(diagram);
     // The deck decides what is live: an overview of fifty slides is one of figures.
     if (!diagram.hasAttribute("still")) diagram.setAttribute("still", ASLEEP);
-    if (!diagram.hasAttribute("keys")) diagram.setAttribute("keys", "none");
+    if (!diagram.hasAttribute("keys")) diagram.setAttribute("keys", "fullscreen");
     // It is as high as its run wants, and the slide stays in the middle.
     diagram.addEventListener("ready", () => deck.layout());
     diagram.addEventListener("stepchanged", ({ detail }) => lead(deck, diagram, detail));
@@ -185,7 +195,10 @@ window.RevealLightcone = (() => {
         for (const [event, inert] of [["overviewshown", true], ["overviewhidden", false]]) {
           deck.on(event, () => diagrams().forEach((diagram) => Object.assign(diagram, { inert })));
         }
-        deck.on("slidechanged", () => arrive(deck));
+        deck.on("slidechanged", () => {
+          release(deck);
+          arrive(deck);
+        });
         if (deck.isReady()) arrive(deck);
         else deck.on("ready", () => arrive(deck));
       });
