@@ -9,8 +9,8 @@ import { open } from "./harness.mjs";
 const field = (page) => page.getByLabel("Search the events");
 const count = (page) => page.locator(".search-found [role=status]");
 
-/** Two requests to a shop; the second waits long for its store. */
-function trace() {
+/** Two requests to a shop; the second waits long for its store. `jobs` short spans run meanwhile, and the first of them fails. */
+function trace(jobs = 0) {
   const spans = [];
   const span = (service, id, parent, name, from, to, attributes = []) =>
     spans.push({
@@ -22,6 +22,8 @@ function trace() {
   span("store", "2", "1", "write", 1005, 1010);
   span("shop", "3", "", "buy", 1100, 1300);
   span("store", "4", "3", "write", 1110, 1290, [{ key: "row", value: { stringValue: "carrots" } }]);
+  for (let job = 0; job < jobs; job++) span("cron", `a${job}`, "", "job", 900 + job / 16, 900 + (job + 0.5) / 16);
+  if (jobs) spans[4].scopeSpans[0].spans[0].status = { code: 2 };
   return JSON.stringify({ resourceSpans: spans });
 }
 
@@ -47,7 +49,8 @@ test("a search rings what it finds, counts it, and goes from one to the next", a
 
 test("one click finds the slowest request of a trace and says what it waited for", async (t) => {
   const { page } = await open(t);
-  await openFile(page, trace());
+  // The trace opens close to the failed job. The slowest request is so dense that it needs the overview.
+  await openFile(page, trace(6_400));
   await page.locator(".lasted").first().waitFor({ state: "attached" });
   await page.getByRole("button", { name: "Find the slowest request" }).click();
   const request = page.locator(".request");
@@ -55,6 +58,11 @@ test("one click finds the slowest request of a trace and says what it waited for
   assert.match(await request.locator("p").textContent(), /buy at shop took 200 ms, 90 % of it: write \(store\)/);
   assert.deepEqual(await request.locator(".share-took").allTextContents(), ["20 ms", "180 ms"]);
   await page.locator(".critical").first().waitFor({ state: "attached" });
+  await page.locator(".stage.afar").waitFor();
+  await until(async () => {
+    const [path, pane] = await Promise.all([".critical", ".pane > .scroll"].map((part) => page.locator(part).first().boundingBox()));
+    return path && path.x >= pane.x && path.x + path.width <= pane.x + pane.width;
+  }, "the critical path in sight");
   await request.getByRole("button", { name: /write/ }).click();
   await page.locator(".attributes", { hasText: "carrots" }).waitFor();
   await field(page).fill("carrots");

@@ -293,11 +293,21 @@ pub fn Pane(props: &PaneProps) -> Html {
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
+                { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
             <div class="map" hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
     }
+}
+
+/// Gives the scrolling element the overview's length at once. The overview's chunk may come after the pane has scrolled.
+fn extent(plan: Option<&Plan>) -> Html {
+    let style = plan.map(|Plan(layout)| {
+        let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
+        format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil())
+    });
+    html! { <div class="scroll-extent" ~style={style.unwrap_or_default()} /> }
 }
 
 /// What a click opens that is folded: events in one mark, or nodes in one lane.
