@@ -1,6 +1,6 @@
 //! Compares two runs: the events unique to each, and where they first diverge.
 //!
-//! **Two logs**: an event is the same in both if it happened at a host of the same name, has the same text, and has the same
+//! **Two logs**: an event is the same in both if it happened at a host of the same name, has the same text and outcome, and has the same
 //! place in the order of that host. Places are found as between two versions of a file, so one event more does not make all
 //! later ones differ. Times do not count: two executions never take equally long.
 //!
@@ -222,7 +222,8 @@ impl Differences {
                 2 => " and one more event".to_owned(),
                 count => format!(" and {} more events", count - 1),
             };
-            format!("“{}”{more}", excerpt(&text_of(runs[run], only.begin())))
+            let outcome = excerpt(&outcome(runs[run], only.begin(), Texts::Whole));
+            format!("“{}”{outcome}{more}", excerpt(&text_of(runs[run], only.begin())))
         };
         match difference.only {
             [Some(one), Some(other)] => format!(
@@ -274,7 +275,9 @@ fn line(runs: [&dyn Session; 2], nodes: [Option<NodeId>; 2], texts: Texts) -> Li
             nodes[run].and_then(|node| runs[run].trace().lane(node)).map_or(0, |lane| lane.events.len());
         let text = move |index| {
             let text = nodes[run].map(|node| text_of(runs[run], EventId { node, index })).unwrap_or_default();
-            if texts == Texts::Whole { text } else { Cow::Owned(without_numbers(&text)) }
+            let text = if texts == Texts::Whole { text } else { Cow::Owned(without_numbers(&text)) };
+            let outcome = nodes[run].map(|node| outcome(runs[run], EventId { node, index }, texts));
+            text + Cow::Owned(outcome.unwrap_or_default())
         };
         (1..=count as u32).map(text)
     };
@@ -297,6 +300,17 @@ fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
             Cow::Owned(own.unwrap_or(title))
         }
     }
+}
+
+/// How a span ended, such as ` (failed, 503)`; empty if the log does not say. Status codes count even without numbers.
+fn outcome(session: &dyn Session, id: EventId, texts: Texts) -> String {
+    let Some(span) = session.span(id) else { return String::new() };
+    let statuses = span.attributes.lines().filter_map(|line| match line.split_once('=')? {
+        ("status", message) if texts == Texts::WithoutNumbers => Some(without_numbers(message)),
+        (key, value) => (key == "status" || key.ends_with("status_code")).then(|| value.to_owned()),
+    });
+    let parts: Vec<String> = span.failed.then(|| "failed".to_owned()).into_iter().chain(statuses).collect();
+    if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
 }
 
 /// A text in which words that hold a digit are all the same.

@@ -50,6 +50,7 @@ impl Lanes {
         view: &View,
         space: &Space,
         (before, after): (f64, f64),
+        is_log: bool,
     ) -> Lanes {
         let shown = shown(nodes, view);
         let begins = |place: usize| place > 0 && begins_a_group(&shown, belong, place);
@@ -57,7 +58,7 @@ impl Lanes {
         let calls = if shown.last().is_some_and(|node| node.is_client()) { CALLS } else { 0.0 };
         let steps = shown.len() as f64 + groups as f64 * GROUPS_APART + calls;
         let room = (space.across_px - before - after).max(0.0);
-        let least = least_gap(view, shown.len());
+        let least = least_gap(view, shown.len(), is_log);
         // Names stand side by side above lanes that run down.
         let most = view.text_px * if view.flow == Flow::TopToBottom { 16.0 } else { 24.0 };
         let most = most.max(least).max(view.lane_gap_px);
@@ -149,11 +150,13 @@ impl Lanes {
 }
 
 /// Lanes come closer as there are more of them, but keep room for a line of text each.
-fn least_gap(view: &View, count: usize) -> f64 {
+fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
     let text = view.text_px;
     match (view.flow, count) {
         // A phone is narrow.
         (Flow::TopToBottom, _) => view.lane_gap_px.min(48.0).min(text * 3.4).max(text * 2.0),
+        // Two logs that are compared share the height of one.
+        (_, 0..=40) if is_log && view.lane_gap_px < text * 2.8 => view.lane_gap_px.max(text * 2.0),
         (_, 0..=12) => view.lane_gap_px.max(text * 2.8),
         (_, 13..=40) => text * 2.8,
         _ => text * 2.0,

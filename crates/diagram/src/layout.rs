@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Map;
@@ -446,7 +447,7 @@ pub(crate) fn sane(view: &View, space: Space, reached: Ns) -> (View, Space) {
 pub(crate) fn lanes_of(nodes: Nodes, scenario: &Scenario, view: &View, space: &Space) -> Lanes {
     // A lane of its own says whose it is.
     let belong = if scenario.names.is_empty() { Vec::new() } else { named_alike(scenario) };
-    Lanes::new(nodes, &belong, view, space, margins(view))
+    Lanes::new(nodes, &belong, view, space, margins(view), is_recorded(scenario))
 }
 
 fn sane_zoom(px_per_s: f64) -> f64 {

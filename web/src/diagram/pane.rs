@@ -10,6 +10,7 @@ use lightcone_diagram::{
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -41,6 +42,8 @@ use crate::views::sights::sights;
 pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
 /// How close lanes come where there is little room, in heights of the text.
 const TIGHT: f64 = 2.8;
+/// The same for two logs that are compared.
+const TIGHTEST: f64 = 2.0;
 /// No frame of playing passes over more than this.
 const LEAP: Ns = Ns::ms(250);
 /// How long the light cone of an edit glows, in ms.
@@ -153,9 +156,10 @@ pub fn Pane(props: &PaneProps) -> Html {
     let (flow, overview) = (view.flow, view.overview);
     let space = size.map(|size| space(size, flow, *natural * props.look.zoom));
     // Lanes that run from left to right come closer before one has to scroll to see them all.
-    let tight =
-        flow == Flow::LeftToRight || props.fixed || props.look.bare || work.branches.shown().is_some();
-    let view = if tight { View { lane_gap_px: view.text_px * TIGHT, ..view } } else { view };
+    let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
+    let tight = flow == Flow::LeftToRight || compares || props.look.bare;
+    let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
+    let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
     let stretch = use_stretch(work, &view, size, *natural);
     let view = View { stretch, ..view };
     let told = use_ghosts(view.stamps, &actions);

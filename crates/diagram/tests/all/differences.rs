@@ -6,6 +6,7 @@ use lightcone_diagram::overlay::Two;
 use lightcone_diagram::{Frame, Layout, Space, View};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::Detail;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -133,4 +134,27 @@ fn what_only_one_run_has_is_lit_on_its_lanes() {
     };
     assert_eq!(lit(0), [""; 0]);
     assert_eq!(lit(1), ["B:2"]);
+}
+
+#[test]
+fn spans_of_one_name_differ_by_failure_and_by_status() {
+    let trace = |failed, attributes| {
+        let detail = Detail { lasted: Some(1_000), failed, attributes, ..Detail::default() };
+        common::spans(&["pay"], &[(0, "Charge", 0)], &[detail])
+    };
+    let runs = [trace(false, ""), trace(true, "status=declined")];
+    let (found, _) = Differences::of_logs(two(&runs));
+    assert_eq!(sentences(&runs, &found), ["pay: “Charge” in good, “Charge” (failed, declined) in bad"]);
+    let runs = [trace(false, "http.status_code=200"), trace(false, "http.status_code=404")];
+    assert_eq!(Differences::of(two(&runs), Texts::WithoutNumbers).counts(), [1, 1]);
+    let runs = [trace(false, "user=ann"), trace(false, "user=bob")];
+    assert_eq!(Differences::of(two(&runs), Texts::Whole).counts(), [0, 0]);
+}
+
+#[test]
+fn five_hosts_and_the_axis_fit_into_half_a_small_window() {
+    let log = log(&["a: x", "b: x", "c: x", "d: x", "e: x"]);
+    let view = View { text_px: 12.0, lane_gap_px: 24.0, ..View::default() };
+    let layout = Layout::new(&*log, &view, Space { across_px: 205.0, along_px: 900.0, px_per_s: 2_400.0 });
+    assert!(layout.across() <= 205.0, "{}", layout.across());
 }

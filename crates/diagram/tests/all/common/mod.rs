@@ -96,3 +96,19 @@ pub fn log(lines: &[&str], messages: &[(u32, u32)]) -> Box<dyn Session> {
     let recording = Recording::new(hosts.clone(), &told, messages).expect("a log in order");
     run(recorded::scenario(recording, ""))
 }
+
+/// A trace without messages. Each span has a host, a name and a start in ms; `details` has the rest.
+pub fn spans(
+    hosts: &[&str],
+    spans: &[(u32, &str, u64)],
+    details: &[recorded::Detail<'_>],
+) -> Box<dyn Session> {
+    use lightcone_sim::pauses;
+    let events: Vec<LoggedEvent<'_>> = spans
+        .iter()
+        .map(|&(lane, words, ms)| LoggedEvent { lane, at: Some(ms * 1_000_000), words })
+        .collect();
+    let hosts = hosts.iter().map(|&host| host.to_owned()).collect();
+    let recording = Recording::with_details(hosts, &events, details, &[], &pauses::none);
+    run(recorded::scenario(pauses::at_once(recording).expect("a recording").0, ""))
+}
