@@ -14,6 +14,7 @@ use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
 use crate::locals::{Bunch, bunches};
+use crate::palette::host_hue;
 use crate::view::View;
 
 /// What the layout needs to know of a message, asked of the session once.
@@ -25,6 +26,11 @@ pub(crate) struct MessageSummary {
     pub hidden: bool,
     /// It folds.
     pub folded: bool,
+}
+
+/// The epoch that colours a message. In a log, the sender's hue stands for it.
+fn colour(session: &dyn Session, sender: NodeId, epoch: Option<u64>) -> Option<u64> {
+    epoch.or_else(|| host_hue(session, sender).map(u64::from))
 }
 
 /// A stretch of routine on one line.
@@ -128,7 +134,7 @@ fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<
     let told = |id| {
         let MsgView { kind, epoch, routine, .. } = session.message(id)?;
         let hidden = view.hidden_kinds.contains(kind);
-        Some((id, MessageSummary { epoch, routine, hidden, folded: false }))
+        Some((id, MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded: false }))
     };
     forms.filter(|&id| session.is_forged(id)).filter_map(told).collect()
 }
@@ -153,7 +159,7 @@ fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> V
             }
             !news && !message.by_hand && !changes_receiver(session, message)
         });
-        told.push(MessageSummary { epoch, routine, hidden, folded });
+        told.push(MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded });
     }
     told
 }

@@ -8,7 +8,7 @@ use lightcone_sim::trace::{Instant, Lane};
 
 use crate::lanes::Lanes;
 use crate::moment::Moment;
-use crate::palette::EPOCHS;
+use crate::palette::lane_hue;
 use crate::pen::{Pen, Words, at};
 use crate::scene::Target;
 use crate::text::{brief, shorten};
@@ -56,7 +56,7 @@ pub(crate) fn strips(session: &dyn Session, lanes: &Lanes, weave: &Weave, text: 
                 to: weave.axis.x_of((event.key.at + lasted, 0)).min(weave.end).max(from + 1.0),
                 near,
                 far: near + height,
-                hue: (lane as u64 % (EPOCHS - 1)) as u8 + 1,
+                hue: lane_hue(lane),
             });
         }
     }

@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 
 use crate::critical::{CriticalPath, Section, critical_path};
 use crate::layout::Layout;
-use crate::palette::EPOCHS;
+use crate::palette::lane_hue;
 use crate::pen::{Pen, Place, Words, at};
 use crate::scene::{Layer, Shape, Target};
 use crate::text::{brief, shorten, width};
@@ -227,8 +227,7 @@ impl<'a> Rows<'a> {
     }
 
     fn hue(&self, node: NodeId) -> u8 {
-        let lane = self.layout.nodes.index(node).unwrap_or(0);
-        (lane as u64 % (EPOCHS - 1)) as u8 + 1
+        lane_hue(self.layout.nodes.index(node).unwrap_or(0))
     }
 
     /// Draws what was waited for in a stretch of time, and tells where that begins and ends.

@@ -7,8 +7,10 @@ use lightcone_sim::trace::{EventKind, Lane};
 
 use crate::bands::name_of;
 use crate::moment::Moment;
+use crate::palette::host_hue;
 use crate::pen::{Pen, Place, Words};
 use crate::scene::{Anchor, Target};
+use crate::table::is_error;
 use crate::text::grouped;
 use crate::view::View;
 
@@ -28,7 +30,7 @@ impl Bunch {
     }
 }
 
-/// The bunches of a lane. What is marked by a note or a violation, and what lasted, stays by itself.
+/// The bunches of a lane. What is marked by a note or a violation, an error, and what lasted, stays by itself.
 pub(crate) fn bunches(
     session: &dyn Session,
     view: &View,
@@ -50,7 +52,8 @@ pub(crate) fn bunches(
             && !speaks
             && pinned.binary_search(&id).is_err()
             && !ops.contains(&index)
-            && session.lasted(id).is_none();
+            && session.lasted(id).is_none()
+            && !is_error(session, id);
         match &mut open {
             Some(bunch) if folds => bunch.last = index,
             _ => {
@@ -94,6 +97,7 @@ pub(crate) fn mark(
         times[1]
     );
     pen.rect(format!("{id}-bunch"), "bunch", one, other, 5.0 * unit)
+        .hue(host_hue(moment.session, node))
         .target(Target::Event(id))
         .title(title.clone());
     let words = Words {

@@ -10,9 +10,10 @@ use crate::fold::{Folds, Stretch};
 use crate::lanes::Lanes;
 use crate::locals;
 use crate::moment::Moment;
-use crate::palette::hue;
+use crate::palette::{host_hue, hue};
 use crate::pen::{AGAIN, CROSS, HEART, Pen, Place, TIMER, at};
 use crate::scene::Target;
+use crate::table::is_error;
 use crate::text::grouped;
 use crate::weave::{CHUNK, Chunk, Weave};
 
@@ -158,6 +159,9 @@ pub(crate) fn chunk(
     }
 }
 
+/// A triangle, for an error in a log.
+const WARNING: &str = "m0 -8l7.5 13h-15z";
+
 /// Draws the mark of one event.
 pub(crate) fn event_mark(
     pen: &mut Pen,
@@ -169,11 +173,15 @@ pub(crate) fn event_mark(
 ) {
     let key = id.to_string();
     let status = moment.trace.status(id.node, event.key);
-    let epoch = status.and_then(|status| status.epoch).map(hue);
+    let epoch = status.and_then(|status| status.epoch).map(hue).or(host_hue(moment.session, id.node));
     let sends = !moment.trace.sends(id).is_empty();
     let client = if id.node.is_client() { " client" } else { "" };
     let class = |class: &str| format!("{class}{client}{more}");
     let shape = match event.kind {
+        _ if is_error(moment.session, id) => {
+            let way = pen.way().glyph(place, WARNING, u);
+            pen.path(key, class("event error"), way)
+        }
         EventKind::Boot => pen.circle(key, class("event boot"), place, 3.2 * u),
         EventKind::Message | EventKind::Op | EventKind::Local | EventKind::Written => {
             let (name, r) = if sends { ("event sends", 3.6) } else { ("event", 2.8) };

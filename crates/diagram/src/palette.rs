@@ -6,6 +6,10 @@
 
 use std::fmt::Write;
 
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+
 /// How many hues epochs have before they repeat.
 pub const EPOCHS: u64 = 8;
 
@@ -24,6 +28,17 @@ pub enum Theme {
 /// The hue of an epoch.
 pub fn hue(epoch: u64) -> u8 {
     (epoch % EPOCHS) as u8
+}
+
+/// The hue of a host of a log. `None` in a simulated run, where colour means the epoch.
+pub fn host_hue(session: &dyn Session, node: NodeId) -> Option<u8> {
+    let lane = session.trace().nodes().index(node).filter(|_| is_recorded(session.scenario()))?;
+    Some(lane_hue(lane))
+}
+
+/// The hue of a lane, by its place among all nodes.
+pub(crate) fn lane_hue(lane: usize) -> u8 {
+    (lane as u64 % (EPOCHS - 1)) as u8 + 1
 }
 
 /// A custom property and its values: light, dark.

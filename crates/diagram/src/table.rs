@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::reports_error;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Trace};
 
@@ -51,6 +52,12 @@ impl Filter {
         self.node.is_none_or(|node| node == id.node)
             && kinds.is_none_or(|kinds| trace.event(id).is_some_and(|event| kinds.contains(&event.kind)))
     }
+}
+
+/// Whether an event of a log is an error: a span by its status, any other by its text.
+pub fn is_error(session: &dyn Session, id: EventId) -> bool {
+    let span = session.span(id).unwrap_or_default();
+    span.failed || span.lasted.is_none() && session.words(id).is_some_and(reports_error)
 }
 
 /// The sort of an event.

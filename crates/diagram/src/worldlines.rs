@@ -10,7 +10,7 @@ use lightcone_sim::trace::{EventKind, Instant, Lane, Trace};
 
 use crate::lanes::Lanes;
 use crate::moment::Moment;
-use crate::palette::hue;
+use crate::palette::{host_hue, hue};
 use crate::pen::{Pen, at};
 use crate::scene::{Shape, Target};
 use crate::view::{TimeScale, View};
@@ -145,7 +145,7 @@ pub(crate) fn chunk(
             let (class, epoch) = look(line, span.status);
             let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
             pen.line(format!("{node}-{place}"), class, at(span.from, across), at(span.to, across))
-                .hue(epoch)
+                .hue(epoch.or(host_hue(moment.session, node)))
                 .target(Target::Lane(node))
                 .title(status_text(moment.session, &node.to_string(), line, span.status));
             let stale = stales.iter().find(|stale| stale.lane == lane && stale.status == span.status);

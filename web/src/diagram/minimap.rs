@@ -1,4 +1,4 @@
-//! The minimap: the whole run in a strip below the diagram, with a draggable frame for the viewport.
+//! The minimap: the whole run in a strip below the diagram (above it for a log), with a draggable frame for the viewport.
 
 use gloo::events::EventListener;
 use lightcone_diagram::{Flow, strip};
@@ -18,6 +18,8 @@ use crate::words;
 /// How much more than the window a picture must be for a map to be of use, and how many events there must be: for fewer
 /// the scrubber does.
 const WORTH: (f64, usize) = (1.25, 3_000);
+/// How many events a log needs: its reader does not know what is in it.
+const LOG_EVENTS: usize = 25;
 
 /// What [`MINIMAP`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
@@ -39,9 +41,10 @@ pub struct MinimapProps {
 }
 
 /// Whether a picture is so long that a map of it is of use.
-pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64)) -> bool {
+pub fn is_of_use(plan: &Plan, run: &Run, (width, height): (f64, f64), is_single_log: bool) -> bool {
+    let least = if is_single_log { LOG_EVENTS } else { WORTH.1 };
     let along = if plan.0.view().flow == Flow::LeftToRight { width } else { height };
-    plan.0.length() > along * WORTH.0 && run.session().trace().order().len() >= WORTH.1
+    plan.0.length() > along * WORTH.0 && run.session().trace().order().len() >= least
 }
 
 lazy::chunk! {
@@ -87,7 +90,7 @@ fn Minimap(props: &MinimapProps) -> Html {
     };
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let middle = Ns(from.0 / 2 + to.0 / 2);
-    let said = format!("{} to {}", words::clock(from), words::clock(to));
+    let said = [from, to].map(|at| words::moment(props.run.session().trace(), at)).join(" to ");
     let step = (to.since(from).0 / 4_000_000).max(1).to_string();
     html! {
         <div class="minimap lightcone" ref={node}>

@@ -282,7 +282,10 @@ pub fn Pane(props: &PaneProps) -> Html {
             stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks))
         }
     };
-    let map = plan.clone().zip(size).filter(|(plan, size)| !props.fixed && is_of_use(plan, &work.run, *size));
+    let map = plan
+        .clone()
+        .zip(size)
+        .filter(|(plan, size)| !props.fixed && is_of_use(plan, &work.run, *size, is_log && !compares));
     let map = map.map(|(plan, _)| {
         let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
         let with =
@@ -300,7 +303,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
-            <div class="map" hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
+            <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
     }
 }

@@ -16,6 +16,11 @@ use crate::store::opening::Opening;
 use crate::store::work::WorkAction;
 use crate::words::grouped;
 
+/// A log with more events than this opens zoomed out.
+const SHORT: usize = 24;
+/// The zoom at which it opens: twice as many events are in sight, and the start of each line can be read.
+const OPENING_ZOOM: f64 = 0.5;
+
 /// Executions of a log, and which of them are wanted.
 #[derive(Clone)]
 pub struct Wanted {
@@ -83,6 +88,10 @@ async fn open(actions: &Actions, wanted: &Wanted, file: &str, goes: Goes) {
         if let Some((from, to)) = notable {
             let in_sight = [("from", from), ("to", to)];
             document.view.extend(in_sight.map(|(name, at)| (name.to_owned(), format!("{}ns", at.0).into())));
+        }
+        // A trace has its own scale, and zooms to a request.
+        if execution.trace.events().len() > SHORT && !document.view.contains_key("scale") {
+            document.view.insert("zoom".to_owned(), OPENING_ZOOM.into());
         }
         // One reads a log first by who talked to whom.
         document.view.insert("fold_local".to_owned(), true.into());

@@ -26,7 +26,7 @@ pub fn nodes(work: &Work, lanes: &[NodeId]) -> Html {
         let old = before.filter(|&before| has_moved(&*session, node, before, work.now));
         let old = old.and_then(|before| session.node(node, before)).and_then(|old| old.view);
         html! {
-            <Card key={node.to_string()} {node} name={words::name(&work.scenario, node)} state={Rc::new(Quiet::of(&*session, node, state, work.now))} old={old.map(Rc::new)} />
+            <Card key={node.to_string()} {node} colour={epoch::host_class(&*session, node)} name={words::name(&work.scenario, node)} state={Rc::new(Quiet::of(&*session, node, state, work.now))} old={old.map(Rc::new)} />
         }
     };
     html! { <div class="cards">{ for lanes.iter().map(card) }</div> }
@@ -70,6 +70,8 @@ impl Quiet {
 struct CardProps {
     node: NodeId,
     name: String,
+    /// The class that colours a host of a log.
+    colour: Option<String>,
     state: Rc<Quiet>,
     old: Option<Rc<View>>,
 }
@@ -94,7 +96,7 @@ fn Card(props: &CardProps) -> Html {
         )));
     });
     html! {
-        <article class={classes!("card", condition, epoch::class(state.epoch))} data-node={node.to_string()}
+        <article class={classes!("card", condition, epoch::class(state.epoch).or(props.colour.clone()))} data-node={node.to_string()}
             data-role={state.role} data-epoch={epoch.clone()} data-condition={condition} aria-label={format!("State of {}", props.name)}>
             <header class="card-head">
                 <button type="button" class="card-name" data-pops="" title={format!("What to do with {}", props.name)} onclick={onmenu}>{ &props.name }</button>

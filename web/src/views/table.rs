@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of};
+use lightcone_diagram::table::{Filter, SORTS, events, is_error, sentence, sort_of};
 use lightcone_diagram::text::brief;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -330,7 +330,7 @@ impl Row {
         let status = trace.status(id.node, event.key).and_then(|status| status.epoch);
         let class = classes!(
             "event-row",
-            epoch::class(status),
+            epoch::class(status).or(epoch::host_class(&*session, id.node)),
             is_now.then_some("now"),
             is_ahead.then_some("ahead"),
             is_picked.then_some("picked")
@@ -346,7 +346,7 @@ impl Row {
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
-                <td class="what"><div><span class="violated" hidden={!span.failed}>{ "failed " }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
+                <td class="what"><div><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
                 <td class="lamport">{ last }</td>
             </tr>
         }

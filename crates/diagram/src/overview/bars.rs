@@ -9,7 +9,7 @@ use lightcone_sim::trace::{FateKind, Instant, Lane};
 
 use super::{Viewport, span};
 use crate::layout::Layout;
-use crate::palette::hue;
+use crate::palette::{host_hue, hue};
 use crate::pen::{Pen, Place, Words, at};
 use crate::scene::Anchor;
 use crate::text::{grouped, width};
@@ -54,6 +54,7 @@ pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
         let line = viewport.moment.trace.lane(node)?;
         let most = &mut most[usize::from(node.is_client())];
         let lost = lost.get(lane).map_or(&[][..], |lost| lost);
+        let host = host_hue(viewport.moment.session, node);
         let mut events = before(line, edges[0], 0);
         let mut missing = lost.partition_point(|&at| at < edges[0]);
         let mut bars = Vec::with_capacity(edges.len());
@@ -63,7 +64,7 @@ pub(super) fn count(viewport: &Viewport<'_>) -> Counts {
             let bar = Bar {
                 events: (next - events) as u32,
                 lost: (next_missing - missing) as u32,
-                hue: hue_at(line, next),
+                hue: hue_at(line, next).or(host),
             };
             *most = bar.events.max(bar.lost).max(*most);
             bars.push(bar);
@@ -183,10 +184,11 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
     let trace = viewport.moment.trace;
     let (from, to) = (viewport.instant(viewport.window.0), viewport.instant(viewport.window.1));
     let ranges = viewport.lanes().filter_map(|(lane, across)| {
-        let line = trace.lane(viewport.layout.nodes.at(lane))?;
+        let node = viewport.layout.nodes.at(lane);
+        let line = trace.lane(node)?;
         let first = line.messages.partition_point(|message| message.sent < from);
         let last = line.messages.partition_point(|message| message.sent < to);
-        Some((line, across, first..last))
+        Some((line, host_hue(viewport.moment.session, node), across, first..last))
     });
     let ranges: Vec<_> = ranges.collect();
     let count: usize = ranges.iter().map(|(.., range)| range.len()).sum();
@@ -195,7 +197,7 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
     }
     let mut arrows: Map<Option<u8>, Vec<(Place, Place)>> = Map::new();
     let mut lost = Vec::new();
-    for (line, across, range) in ranges {
+    for (line, host, across, range) in ranges {
         for message in &line.messages[range] {
             let Some(to_across) = viewport.layout.lanes.across(message.to) else { continue };
             let (over, part) = ending(message);
@@ -206,7 +208,7 @@ pub(super) fn arrows(pen: &mut Pen, viewport: &Viewport<'_>) {
             let end = at(x0 + (x1 - x0) * part, across + (to_across - across) * part);
             let is_lost =
                 matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
-            let hue = hue_at(line, message.event as usize);
+            let hue = hue_at(line, message.event as usize).or(host);
             let kind = if is_lost { &mut lost } else { arrows.or_default(hue) };
             kind.push((at(x0, across), end));
         }

@@ -7,6 +7,7 @@ use lightcone_sim::trace::{EventKind, Lane};
 
 use super::Viewport;
 use super::index::Fault;
+use crate::palette::host_hue;
 use crate::pen::{CROSS, Pen, Place, Words, at};
 use crate::scene::{Anchor, Target};
 use crate::text::{bold_width, grouped};
@@ -35,7 +36,8 @@ pub(super) fn lanes(pen: &mut Pen, viewport: &Viewport<'_>) {
         }
         for ((class, hue), lines) in spans.iter() {
             let class = if node.is_client() { format!("{class} client") } else { (*class).to_owned() };
-            pen.lines(format!("{node} {class} {hue:?}"), class, lines).hue(*hue);
+            pen.lines(format!("{node} {class} {hue:?}"), class, lines)
+                .hue(hue.or(host_hue(viewport.moment.session, node)));
         }
         paused(pen, viewport, lane, across);
     }

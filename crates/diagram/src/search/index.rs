@@ -9,7 +9,7 @@ use lightcone_sim::trace::{FateKind, Instant, Trace};
 use super::pattern;
 use super::query::{Query, Term, Trait, What};
 use crate::critical::requests;
-use crate::table::{SORTS, sentence};
+use crate::table::{SORTS, is_error, sentence};
 
 /// The text of all events of a run, in lower case, and what else a query may ask of them.
 #[derive(Debug)]
@@ -112,8 +112,7 @@ impl Index {
             What::Longer(length) => self.lasted(session, id).is_some_and(|lasted| lasted > *length),
             What::Shorter(length) => self.lasted(session, id).is_some_and(|lasted| lasted < *length),
             What::Is(Trait::Error) => {
-                session.span(id).is_some_and(|span| span.failed)
-                    || trace.violations().iter().any(|violation| violation.event == id)
+                is_error(session, id) || trace.violations().iter().any(|violation| violation.event == id)
             }
             What::Is(Trait::Lost) => has_lost(trace, id, self.known.instant()),
             What::Is(Trait::Request) => self.request(trace, id).is_some(),

@@ -15,6 +15,7 @@ mod logs;
 mod overlay;
 mod overview;
 mod readers;
+mod recorded;
 mod search;
 mod sentences;
 mod stamps;

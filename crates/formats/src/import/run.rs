@@ -43,7 +43,9 @@ pub async fn scenario_with_pauses(
 pub async fn opened(trace: &Outside, title: &str, pause: &impl AsyncFn()) -> Result<Opened, BadTrace> {
     let recording = recording(trace, pause).await.map_err(|bad| BadTrace::new(None, bad.to_string()))?;
     let (recording, moved) = recording;
-    let notable = recording.notable();
+    // A violation stands at the last event, where a log opens anyway.
+    let densest = || recording.densest_exchange().filter(|_| trace.about().is_none());
+    let notable = recording.notable().or_else(|| recording.first_error()).or_else(densest);
     let mut notes = trace.notes.clone();
     notes.extend(clocks(trace, &moved));
     let mut scenario = recorded::scenario_with_pauses(recording, title, pause).await;

@@ -9,12 +9,14 @@
 
 mod events;
 mod kept;
+mod notable;
 mod order;
 mod session;
 mod text;
 
 pub use self::events::{Detail, LoggedEvent, Message, Recording, STEP, Span};
 pub use self::kept::{scenario, scenario_with_pauses, whole};
+pub use self::notable::reports_error;
 
 use crate::ids::Nodes;
 use crate::registry::ProtocolEntry;

@@ -1,0 +1,71 @@
+//! Tests how a log is drawn, and where it opens.
+
+use crate::common::{self, is, log, raft, run};
+use lightcone_diagram::search::{Index, Query};
+use lightcone_diagram::{Frame, Layout, Scene, Space, View, shapes};
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::{LoggedEvent, Recording, STEP, reports_error};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+const END: Key = Key::end_of(Ns::s(100));
+
+fn scene(session: &dyn Session, view: &View, across_px: f64) -> Scene {
+    let space = Space { across_px, along_px: 900.0, px_per_s: Layout::natural_zoom(session) };
+    let frame =
+        Frame { now: Key::end_of(session.trace().reached()), selected: None, window: None, glow: None };
+    Layout::new(session, view, space).scene(session, &frame)
+}
+
+#[test]
+fn error_words_count_unless_they_are_denied() {
+    for line in
+        ["ERROR disk full", "12:00:00.0 ERROR 0", "level=error", "java.io.IOException: x", "RPC failed"]
+    {
+        assert!(reports_error(line), "{line}");
+    }
+    for line in
+        ["no error", "error=<nil>", "3 passed, 0 failed", "critical section", "FailureDetector", "terror"]
+    {
+        assert!(!reports_error(line), "{line}");
+    }
+}
+
+#[test]
+fn an_error_line_is_found_marked_and_never_folded() {
+    let log = log(&["a: x", "a: x", "a: ERROR disk full", "a: x", "a: x", "b: x"], &[]);
+    let query = Query::read("is:error", &*log).expect("a query");
+    assert_eq!(Index::new(&*log, END).find(&*log, &query), [log.trace().order()[2]]);
+    let scene = scene(&*log, &View { fold_local: true, ..View::default() }, 400.0);
+    assert_eq!(common::count(&scene, "event error"), 1);
+}
+
+#[test]
+fn a_log_has_a_first_error_and_a_densest_exchange() {
+    let event = |place: u32| LoggedEvent {
+        lane: place % 2,
+        at: None,
+        words: if place == 70 { "ERROR" } else { "x" },
+    };
+    let events: Vec<LoggedEvent<'_>> = (0..100).map(event).collect();
+    let messages = [(2, 3), (40, 41), (43, 44), (50, 51), (90, 91)];
+    let log = Recording::new(vec!["a".to_owned(), "b".to_owned()], &events, &messages).expect("a log");
+    let numbers = |(from, to): (Ns, Ns)| (from.0 / STEP.0, to.0 / STEP.0);
+    assert_eq!(log.first_error().map(numbers), Some((65, 71)));
+    assert_eq!(log.densest_exchange().map(numbers), Some((41, 52)));
+}
+
+#[test]
+fn each_host_of_a_log_has_its_colour_on_lane_dots_and_arrows() {
+    let log = log(&["a: asks", "b: hears", "b: answers", "a: hears"], &[(0, 1), (2, 3)]);
+    let scene = scene(&*log, &View::default(), 400.0);
+    for class in ["lane", "event", "arrow"] {
+        let mut hues: Vec<_> =
+            shapes(&scene).filter(|shape| is(shape, class)).map(|shape| shape.epoch).collect();
+        hues.sort();
+        hues.dedup();
+        assert_eq!(hues, [Some(1), Some(2)], "{class}");
+    }
+    let simulated = run(raft(1));
+    assert_eq!(lightcone_diagram::palette::host_hue(&*simulated, simulated.trace().nodes().at(0)), None);
+}

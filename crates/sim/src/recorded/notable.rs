@@ -1,0 +1,67 @@
+//! Finds the part of a log that a reader wants to see first.
+
+use super::Recording;
+use crate::time::Ns;
+
+/// Words that report an error, in any case.
+const ERROR_WORDS: [&str; 9] =
+    ["error", "fatal", "panic", "panicked", "exception", "failed", "failure", "severe", "traceback"];
+/// Log levels that are ordinary words in lower case.
+const ERROR_LEVELS: [&str; 4] = ["ERR", "FAIL", "CRIT", "CRITICAL"];
+/// Words that deny an error when they come before it: `no error`, `0 failed`.
+const DENIALS: [&str; 4] = ["no", "not", "without", "0"];
+/// Values that deny an error: `error=nil`.
+const EMPTY_VALUES: [&str; 5] = ["nil", "null", "none", "false", "0"];
+
+/// How many events an exchange has.
+const EXCHANGE: usize = 12;
+/// How many events are shown before an error.
+const LEAD: usize = 6;
+
+/// Whether a line of a log reports an error: `ERROR disk full`, `java.io.IOException`, but not `error=nil`.
+pub fn reports_error(line: &str) -> bool {
+    let is_in = |list: &[&str], word: &str| list.iter().any(|known| known.eq_ignore_ascii_case(word));
+    let mut words =
+        line.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).peekable();
+    let mut before = "";
+    while let Some(word) = words.next() {
+        let is_error = is_in(&ERROR_WORDS, word)
+            || ERROR_LEVELS.contains(&word)
+            || word.ends_with("Exception")
+            || word.ends_with("Error");
+        // A level is never denied: the `0` beside `ERROR` is a part of a time or a thread's number.
+        let is_level = || word.bytes().all(|byte| byte.is_ascii_uppercase());
+        let is_denied = |after: Option<&&str>| {
+            is_in(&DENIALS, before) || after.is_some_and(|after| is_in(&EMPTY_VALUES, after))
+        };
+        if is_error && (is_level() || !is_denied(words.peek())) {
+            return true;
+        }
+        before = word;
+    }
+    false
+}
+
+impl Recording {
+    /// The first line that reports an error, and a few events before it.
+    pub fn first_error(&self) -> Option<(Ns, Ns)> {
+        let place = (0..self.len()).find(|&place| reports_error(self.words(place)))?;
+        Some((self.events[place.saturating_sub(LEAD)].at, self.events[place].at))
+    }
+
+    /// The first dozen events with the most messages between them. `None`: the log is short, or has no such messages.
+    pub fn densest_exchange(&self) -> Option<(Ns, Ns)> {
+        if self.len() <= 2 * EXCHANGE {
+            return None;
+        }
+        // By the first event of an exchange.
+        let mut counts = vec![0_u32; self.len() - EXCHANGE + 1];
+        for &(from, to) in &self.messages {
+            let first = (to as usize + 1).saturating_sub(EXCHANGE);
+            counts.iter_mut().take(from as usize + 1).skip(first).for_each(|count| *count += 1);
+        }
+        let most = counts.iter().max().filter(|&&most| most > 0)?;
+        let first = counts.iter().position(|count| count == most)?;
+        Some((self.events[first].at, self.events[first + EXCHANGE - 1].at))
+    }
+}
