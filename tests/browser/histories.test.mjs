@@ -111,8 +111,9 @@ test("a dropped history opens as bars, a stale read is ringed, and the run is as
   assert.equal(await view.getByRole("combobox", { name: "data" }).inputValue(), "register-map");
   await until(async () => (await verdict(page, "linearizable")) === "violated", "the verdict");
   await until(async () => (await verdict(page, "sequential")) === "holds", "the verdict");
-  await model(page, "linearizable").click();
+  // The violated model is selected without a click.
   await view.locator(".witness-ring").first().waitFor();
+  assert.equal(await model(page, "linearizable").getAttribute("aria-pressed"), "true");
   assert.ok((await view.locator(".witness-ring").count()) >= 2);
   await view.locator('[data-told="violated"]').waitFor();
   await shot("histories-stale");
@@ -137,7 +138,8 @@ test("transactions that contradict each other in a circle show each step of it",
   await drop(page, "skew.jsonl", SKEW);
   await until(async () => (await model(page, "serializable").count()) && (await verdict(page, "serializable")) === "violated", "the verdict");
   assert.equal(await verdict(page, "snapshot-isolation"), "holds");
-  await model(page, "serializable").click();
+  await page.locator('.saw-model[aria-pressed="true"]').waitFor();
+  if ((await model(page, "serializable").getAttribute("aria-pressed")) === "false") await model(page, "serializable").click();
   await page.locator(".witness-edge").first().waitFor();
   assert.equal(await page.locator(".witness-edge").count(), 2);
   assert.deepEqual(await page.locator(".saw-edge").allTextContents().then((all) => all.sort()), ["rw x", "rw y"]);
@@ -188,7 +190,6 @@ for (const [name, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       assert.deepEqual(await violations(page), []);
       await drop(page, "stale.jsonl", STALE);
       await until(async () => (await page.locator('.file-view [data-model="linearizable"][data-verdict="violated"]').count()) > 0, "the verdict");
-      await page.locator('.file-view [data-model="linearizable"]').click();
       await page.locator(".file-view .witness-ring").first().waitFor();
       await shot(`histories-file-${name}-${colorScheme}`);
       assert.deepEqual(await sideways(page), []);

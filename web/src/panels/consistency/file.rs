@@ -126,7 +126,7 @@ fn View(props: &ViewProps) -> Html {
             </header>
             <div class="file-main">
                 <Bars observed={props.observed.clone()} faults={props.faults.clone()} chosen={(*chosen).clone()} text_px={props.text_px} />
-                <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts"><Judged observed={props.observed.clone()} {onchoose} /></div>
+                <div class="file-side saw" tabindex="0" role="region" aria-label="Verdicts"><Judged observed={props.observed.clone()} {onchoose} selects_violation=true /></div>
             </div>
         </div>
     }

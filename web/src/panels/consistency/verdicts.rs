@@ -21,6 +21,9 @@ pub struct JudgedProps {
     pub observed: SharedHistory,
     /// Told which verdict is looked into.
     pub onchoose: Callback<Option<Chosen>>,
+    /// Whether the first violated model is selected without a click.
+    #[prop_or_default]
+    pub selects_violation: bool,
 }
 
 /// The verdicts on a history.
@@ -32,6 +35,11 @@ pub fn Judged(props: &JudgedProps) -> Html {
     let steps = use_state_eq(|| FIRST_STEPS);
     let model = use_state_eq(|| None::<Model>);
     let heard = use_judging(&props.observed, data, *steps);
+    let violated = heard.verdicts.iter().find(|(_, verdict)| verdict.holds() == Some(false));
+    use_effect_with(violated.map(|&(model, _)| model).filter(|_| props.selects_violation), {
+        let model = model.clone();
+        move |&violated| model.set(model.or(violated))
+    });
     let chosen = model.and_then(|model| {
         let verdict = heard.of(model)?.clone();
         Some(Chosen { observed: props.observed.clone(), model, verdict })
