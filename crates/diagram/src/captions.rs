@@ -179,6 +179,10 @@ impl<'a> Writer<'a> {
             let (near, far) = (bar.near, bar.far);
             self.ground.take(self.area((a + b) / 2.0, (near + far) / 2.0, (b - a) / 2.0, (far - near) / 2.0));
         }
+        for (one, other) in layout.strips.iter().filter_map(|strip| strip.within((from, to))) {
+            let (long, high) = ((other.along - one.along) / 2.0, (other.across - one.across) / 2.0);
+            self.ground.take(self.area(one.along + long, one.across + high, long, high));
+        }
         for gap in layout.weave.axis.breaks.iter().filter(|gap| gap.to > from && gap.from < to) {
             let middle = (gap.from + gap.to) / 2.0;
             let half = (layout.lanes.to - layout.lanes.from) / 2.0;

@@ -7,9 +7,10 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Instant, Lane};
 
 use crate::lanes::Lanes;
+use crate::layout::Layout;
 use crate::moment::Moment;
 use crate::palette::lane_hue;
-use crate::pen::{Pen, Words, at};
+use crate::pen::{Pen, Place, Words, at};
 use crate::scene::Target;
 use crate::text::{brief, shorten};
 use crate::view::Flow;
@@ -28,6 +29,32 @@ pub(crate) struct Strip {
     near: f64,
     far: f64,
     hue: u8,
+    /// Where its name must end: the next strip of a full row may begin before this one is over.
+    name_to: f64,
+}
+
+impl Strip {
+    /// Its name and duration, as far as they fit before `known`.
+    fn name(&self, session: &dyn Session, flow: Flow, text: f64, known: f64) -> Option<String> {
+        if flow != Flow::LeftToRight || self.far - self.near < text * 1.05 {
+            return None;
+        }
+        let whole = format!("{} {}", session.words(self.event).unwrap_or_default(), brief(self.lasted));
+        shorten(&whole, text, self.name_to.min(known) - self.from - text * 0.7)
+    }
+
+    /// Its corners, as far as it lies between two places along the axis.
+    pub fn within(&self, (from, to): (f64, f64)) -> Option<(Place, Place)> {
+        (self.from < to && self.to > from)
+            .then(|| (at(self.from.max(from), self.near), at(self.to.min(to), self.far)))
+    }
+}
+
+/// Whether an event's strip shows its name, so that the event needs no label.
+pub(crate) fn is_named(layout: &Layout, session: &dyn Session, event: EventId) -> bool {
+    let found = layout.strips.binary_search_by_key(&event, |strip| strip.event);
+    let (flow, text) = (layout.view.flow, layout.view.text_px);
+    found.is_ok_and(|place| layout.strips[place].name(session, flow, text, f64::INFINITY).is_some())
 }
 
 /// The least height of a strip, in px.
@@ -36,24 +63,30 @@ const LEAST: f64 = 3.0;
 /// The strips of a run, lane by lane. Only logs have any.
 pub(crate) fn strips(session: &dyn Session, lanes: &Lanes, weave: &Weave, text: f64) -> Vec<Strip> {
     let below = text * 0.55;
-    let mut strips = Vec::new();
+    let mut strips: Vec<Strip> = Vec::new();
     for (lane, (node, line)) in session.trace().lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
         let room = (lanes.below(across) - below - text * 0.5).max(LEAST);
         let rows = Rows::new(session, node, line, (room / (LEAST + 1.0)) as usize);
         let height = (room / rows.ends.len().max(1) as f64 - 1.0).clamp(LEAST, text * 1.5);
+        let mut last_in_row = vec![None; rows.ends.len()];
         for (event, index) in line.events.iter().zip(1..) {
             let id = EventId { node, index };
             let (Some(span), Some(from)) = (session.span(id), weave.event(lane, index)) else { continue };
             let (Some(lasted), Some(row)) = (span.lasted, rows.places[index as usize - 1]) else { continue };
             let near = across + below + row as f64 * (height + 1.0);
+            let to = weave.axis.x_of((event.key.at + lasted, 0)).min(weave.end).max(from + 1.0);
+            if let Some(last) = last_in_row[row].replace(strips.len()) {
+                strips[last].name_to = strips[last].to.min(from);
+            }
             strips.push(Strip {
                 event: id,
                 at: event.key.instant(),
                 lasted,
                 has_failed: span.failed,
                 from,
-                to: weave.axis.x_of((event.key.at + lasted, 0)).min(weave.end).max(from + 1.0),
+                to,
+                name_to: to,
                 near,
                 far: near + height,
                 hue: lane_hue(lane),
@@ -131,12 +164,8 @@ pub(crate) fn chunk(
             .target(Target::Event(strip.event))
             .title(format!("{words}: {}{failed}", strip.lasted));
     }
-    let is_high = |strip: &&Strip| strip.far - strip.near >= text * 1.05 && strip.from >= from;
-    for strip in here().filter(is_high).filter(|_| pen.flow == Flow::LeftToRight).collect::<Vec<_>>() {
-        let words = moment.session.words(strip.event).unwrap_or_default();
-        let whole = format!("{words} {}", brief(strip.lasted));
-        let room = strip.to.min(known) - strip.from - text * 0.7;
-        let Some(content) = shorten(&whole, text, room) else { continue };
+    for strip in here().filter(|strip| strip.from >= from) {
+        let Some(content) = strip.name(moment.session, pen.flow, text, known) else { continue };
         let (x, y) = (strip.from + text * 0.35, strip.far - text * 0.3);
         let words = Words { x, y, ..Words::unplaced(content, text, false) };
         pen.words(format!("{}w", strip.event), "lasted-word", &words).target(Target::Event(strip.event));

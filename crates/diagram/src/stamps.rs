@@ -8,6 +8,7 @@ use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 
 use crate::captions::{About, CROSSINGS, Caption, Writer};
+use crate::lengths::is_named;
 use crate::marks::events_in;
 use crate::pen::{Words, at};
 use crate::proposals::by;
@@ -103,7 +104,7 @@ impl Writer<'_> {
         }
         self.at_events("log-word", &mut |event, (lane, x)| {
             // A fold is labelled by its first event.
-            let is_told = !layout.folds.is_quiet(lane, event.index);
+            let is_told = !layout.folds.is_quiet(lane, event.index) && !is_named(layout, session, event);
             let Some(words) = session.words(event).filter(|_| is_told) else { return Vec::new() };
             let last = layout.folds.bunch(lane, event.index).map_or(event.index, |bunch| bunch.last);
             let room = |after: u32| match layout.view.flow {

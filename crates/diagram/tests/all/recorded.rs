@@ -2,9 +2,9 @@
 
 use crate::common::{self, is, log, raft, run};
 use lightcone_diagram::search::{Index, Query};
-use lightcone_diagram::{Frame, Layout, Scene, Space, View, shapes};
+use lightcone_diagram::{Frame, Geometry, Layout, Scene, Space, TimeScale, View, shapes};
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::{LoggedEvent, Recording, STEP, reports_error};
+use lightcone_sim::recorded::{Detail, LoggedEvent, Recording, STEP, reports_error};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -68,4 +68,25 @@ fn each_host_of_a_log_has_its_colour_on_lane_dots_and_arrows() {
     }
     let simulated = run(raft(1));
     assert_eq!(lightcone_diagram::palette::host_hue(&*simulated, simulated.trace().nodes().at(0)), None);
+}
+
+#[test]
+fn a_span_is_named_once_and_no_label_lies_on_a_strip() {
+    let detail = |event, ms: u64| Detail { event, lasted: Some(ms * 1_000_000), ..Detail::default() };
+    let spans = [(0, "Create", 0), (1, "Check", 10), (1, "Charge", 60)];
+    let trace = common::spans(&["a", "b"], &spans, &[detail(0, 100), detail(1, 1), detail(2, 40)]);
+    let view = View { scale: TimeScale::True, lane_gap_px: 34.0, ..View::default() };
+    for across_px in [130.0, 400.0] {
+        let layout = Layout::new(&*trace, &view, Space { across_px, along_px: 900.0, px_per_s: 6_000.0 });
+        let scene = layout.scene(&*trace, &Frame { now: END, selected: None, window: None, glow: None });
+        assert_eq!(common::texts(&scene).iter().filter(|text| text.starts_with("Create")).count(), 1);
+        for label in shapes(&scene).filter(|shape| is(shape, "log-word")) {
+            let Geometry::Text { x: left, y: base, .. } = label.geometry else { continue };
+            for strip in shapes(&scene).filter(|shape| is(shape, "lasted")) {
+                let Geometry::Rect { x, y, width, height, .. } = strip.geometry else { continue };
+                let is_on = (x..x + width).contains(&left) && (y..y + height + 9.0).contains(&base);
+                assert!(!is_on, "{label:?} lies on {strip:?}");
+            }
+        }
+    }
 }
