@@ -34,6 +34,8 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
                 content,
             },
             Flow::TopToBottom => {
+                // The margin has no room for `event 1234`, and the playhead says what is counted.
+                let content = content.trim_start_matches("event ").to_owned();
                 let x_end = layout.axis_across() - text * 0.4;
                 Words {
                     x: x_end,

@@ -3,6 +3,7 @@
 use lightcone_sim::clock::Segment;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, EventRecord, Trace};
@@ -13,7 +14,7 @@ use crate::layout::Layout;
 use crate::palette::hue;
 use crate::pen::{Pen, Words};
 use crate::scene::{Anchor, Target};
-use crate::text::{BOLD, abbreviate, bold_width, brief, shorten, width};
+use crate::text::{BOLD, abbreviate, bold_width, brief, shorten, shorten_middle, width};
 use crate::view::{Flow, Stamps};
 use crate::worldlines::Stale;
 
@@ -184,6 +185,18 @@ fn name_at(layout: &Layout, session: &dyn Session, node: NodeId) -> String {
     }
 }
 
+/// Shortens a host's name in the middle if cutting off its end would make it read like another host's.
+fn distinct(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
+    if !is_recorded(session.scenario()) || bold_width(&name, size) <= room {
+        return name;
+    }
+    let cut = shorten(&name, size * BOLD, room).unwrap_or_else(|| name.chars().take(3).collect());
+    let start = cut.trim_end_matches('…');
+    let mut others = layout.lanes.shown().iter().map(|&node| name_of(session.scenario(), node));
+    let is_shared = others.any(|other| other != name && other.starts_with(start));
+    if is_shared { shorten_middle(&name, size * BOLD, room) } else { name }
+}
+
 fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
     let trace = session.trace();
     let together = layout.lanes.together(node);
@@ -214,6 +227,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let name = name_at(layout, session, node);
     let title = title(&name, &said);
     let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
+    let name = distinct(layout, session, name, text * 1.25, room);
     pen.shapes.push(hit(layout, node, y));
     let put = |pen: &mut Pen, key: &str, class: &str, x: f64, y: f64, size: f64, room: f64, content: &str| {
         let wide = if class == "head-name" { size * BOLD } else { size };
@@ -263,6 +277,7 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, no
     let title = title(&name, &said);
     // Two heads side by side must not read as one.
     let room = layout.lanes.gap - text * 0.5;
+    let name = distinct(layout, session, name, text, room);
     let (role, epoch) = said.role.rsplit_once(' ').unwrap_or((&said.role, ""));
     let stale = format!("{epoch} {}", said.condition);
     let last = match said.condition {

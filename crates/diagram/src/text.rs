@@ -54,6 +54,17 @@ pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
     (short.chars().count() >= 3).then(|| format!("{short}…"))
 }
 
+/// A name with an ellipsis in the middle. The end gets room first, since numbered hosts differ there.
+pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
+    let letters: Vec<char> = name.chars().collect();
+    let cut = |kept: usize| -> String {
+        let tail = kept.div_ceil(2).max(2).min(kept);
+        letters[..kept - tail].iter().chain(&['…']).chain(&letters[letters.len() - tail..]).collect()
+    };
+    let fitting = (1..letters.len()).map(cut).take_while(|short| width(short, size) <= room);
+    fitting.last().unwrap_or_else(|| name.to_owned())
+}
+
 /// A word cut off with a full stop, which takes less room than an ellipsis; `None` if it fits, or less than three
 /// letters of it do.
 pub(crate) fn abbreviate(word: &str, size: f64, room: f64) -> Option<String> {

@@ -112,7 +112,7 @@ pub fn Table(props: &ViewProps) -> Html {
                 <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
             </div>
             <div ref={node} class="rows" ~style={format!("--row: {height}px")}>
-                <table class={classes!("row-table", (!work.scenario.names.is_empty()).then_some("named"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
+                <table class={classes!("row-table", (!work.scenario.names.is_empty()).then_some("named"), (!session.trace().is_timed()).then_some("numbered"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
                     aria-activedescendant={active} {onkeydown}>
                     <thead><tr aria-rowindex="1">
                         <th scope="col" class="at">{ "Time" }</th><th scope="col" class="who">{ "Node" }</th><th scope="col" class="sort">{ "Kind" }</th>

@@ -2,7 +2,7 @@
 
 use crate::common::{self, is, log, raft, run};
 use lightcone_diagram::search::{Index, Query};
-use lightcone_diagram::{Frame, Geometry, Layout, Scene, Space, TimeScale, View, shapes};
+use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Space, TimeScale, View, shapes};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::{Detail, LoggedEvent, Recording, STEP, reports_error};
 use lightcone_sim::session::Session;
@@ -89,4 +89,26 @@ fn a_span_is_named_once_and_no_label_lies_on_a_strip() {
             }
         }
     }
+}
+
+#[test]
+fn on_a_phone_numbered_hosts_stay_distinct_and_the_axis_has_only_numbers() {
+    let lines: Vec<String> = (0..24).map(|place| format!("kv-node-{}0: x", place % 8 + 1)).collect();
+    let log = log(&lines.iter().map(String::as_str).collect::<Vec<_>>(), &[]);
+    let scene = scene(&*log, &View { flow: Flow::TopToBottom, ..View::default() }, 390.0);
+    let texts = |class| {
+        let texts =
+            shapes(&scene).filter(|shape| is(shape, class)).filter_map(|shape| match &shape.geometry {
+                Geometry::Text { content, .. } => Some(content.clone()),
+                _ => None,
+            });
+        texts.collect::<Vec<_>>()
+    };
+    let names = texts("head-name");
+    assert!(
+        names.len() == 8 && names.iter().zip(1..).all(|(name, n)| name.ends_with(&format!("{n}0"))),
+        "{names:?}"
+    );
+    let numbers = texts("axis-number");
+    assert!(!numbers.is_empty() && numbers.iter().all(|number| number.parse::<u32>().is_ok()), "{numbers:?}");
 }
