@@ -112,5 +112,10 @@ test("a clock that was behind is named beside its host", async (t) => {
   await openFile(page, JSON.stringify({ resourceSpans: [shop, store] }));
   await page.locator(".card", { hasText: "store" }).getByText("clock −4.995 s").waitFor();
   await page.locator("svg text", { hasText: "clock −4.995 s" }).first().waitFor();
-  await page.getByRole("alert").getByText("`store` by 4.995s").waitFor();
+  await page.getByRole("alert").getByText("store by 4.995s").waitFor();
+  await page.getByRole("button", { name: "Table", exact: true }).click();
+  const row = page.locator(".event-row", { hasText: "write" });
+  assert.equal(await row.locator(".moved-clock").textContent(), "clock −4.995 s");
+  await row.click();
+  await page.locator(".look").getByText("by shop#1").waitFor();
 });

@@ -36,10 +36,10 @@ pub fn time(text: &str) -> Result<Ns, String> {
     text.parse()
 }
 
-/// A time that may be below zero.
+/// A time that may be below zero. It is rounded down like [`clock`], so that the two differ by the clock's offset.
 pub fn local(ns: i64) -> String {
     let sign = if ns < 0 { "−" } else { "" };
-    format!("{sign}{}", clock(Ns(ns.unsigned_abs())))
+    format!("{sign}{}", clock(Ns(ns.div_euclid(1_000_000).unsigned_abs() * 1_000_000)))
 }
 
 /// How long until something: `24 ms`, `1.2 s`.
@@ -112,6 +112,12 @@ pub fn event(session: &dyn Session, id: EventId) -> String {
 /// An event's number, with the name of its node: `gateway:3`.
 pub fn id(scenario: &Scenario, id: EventId) -> String {
     format!("{}:{}", name(scenario, id.node), id.index)
+}
+
+/// A message's number, with the name of its sender: `gateway#3`.
+pub fn message_id(scenario: &Scenario, id: MsgId) -> String {
+    let plain = id.to_string();
+    name(scenario, id.node) + plain.find('#').map_or("", |place| &plain[place..])
 }
 
 /// Nodes one after another: `A, B and C`.

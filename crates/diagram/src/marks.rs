@@ -6,6 +6,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord, Instant, Trace};
 
+use crate::bands::name_of;
 use crate::fold::{Folds, Stretch};
 use crate::lanes::Lanes;
 use crate::locals;
@@ -235,8 +236,11 @@ pub(crate) fn lost_its_disk(trace: &Trace, lane: usize, index: u32) -> bool {
 /// A tooltip: what happened, when, and on the node's own clock.
 pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &EventRecord) -> String {
     let node = id.node;
+    if let Some(words) = session.words(id) {
+        let host = name_of(session.scenario(), node);
+        return format!("{host}:{}: {words}, at {}", id.index, trace.when(event.key.at));
+    }
     let what = match (event.kind, event.cause) {
-        _ if session.words(id).is_some() => format!("{node}: {}", session.words(id).unwrap_or_default()),
         (EventKind::Message, Cause::Message(message)) => {
             let told = session.message(message);
             format!("{node} got {} from {}", told.map(|told| told.label).unwrap_or_default(), message.node)

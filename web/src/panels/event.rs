@@ -189,7 +189,8 @@ fn cause(actions: &Actions, session: &dyn Session, id: EventId, event: &EventRec
     let message = match event.cause {
         Cause::Message(message) => {
             let pick = actions.picking(Some(Pick::Message(message)));
-            Button::new(Sign::Link, format!("Message {message}"), pick).text(format!("by {message}")).html()
+            let name = words::message_id(session.scenario(), message);
+            Button::new(Sign::Link, format!("Message {name}"), pick).text(format!("by {name}")).html()
         }
         _ => html! { <span /> },
     };

@@ -48,7 +48,7 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     html! {
         <div key="message" class="look-message">
             <h3>{ format!("{}  {}", words::route(scenario, id, record.to), told.as_ref().map(|told| told.label.clone()).unwrap_or_default()) }</h3>
-            <p class="clocks">{ format!("{id} · {kind} · sent at {}", words::moment(trace, record.sent.0)) }</p>
+            <p class="clocks">{ format!("{} · {kind} · sent at {}", words::message_id(&work.scenario, id), words::moment(trace, record.sent.0)) }</p>
             <p>{ told.map(|told| told.sentence).unwrap_or_default() }</p>
             <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>
             <div class="row">

@@ -18,7 +18,7 @@ pub fn banner(actions: &Actions, work: &Work, hinted: bool, narrow: bool) -> Htm
         <div class="banners">
             <div class="banner trouble" role="alert" hidden={trouble.is_none()}>
                 { icon(Sign::Alert) }
-                <span class="banner-text">{ trouble.map(|trouble| trouble.text.clone()).unwrap_or_default() }</span>
+                <span class="banner-text">{ trouble.map(|trouble| with_code(&trouble.text)).unwrap_or_default() }</span>
                 <span hidden={work.missed.is_none()}>{ Button::new(Sign::Reset, "Try again", again(actions, work)).worded().html() }</span>
                 { Button::new(Sign::Cross, "Dismiss", actions.working(WorkAction::Dismiss)).class("quiet").html() }
             </div>
@@ -50,6 +50,18 @@ pub fn banner(actions: &Actions, work: &Work, hinted: bool, narrow: bool) -> Htm
             </section>
         </div>
     }
+}
+
+/// A message in which text between backticks is set as code.
+fn with_code(text: &str) -> Html {
+    if text.matches('`').count() % 2 == 1 {
+        return text.into();
+    }
+    let part = |(place, part): (usize, &str)| match place % 2 {
+        0 => html! { <span key={place}>{ part }</span> },
+        _ => html! { <code key={place}>{ part }</code> },
+    };
+    text.split('`').enumerate().map(part).collect()
 }
 
 /// A callback that opens once more what could not be opened.

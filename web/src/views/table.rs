@@ -6,10 +6,12 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
+use lightcone_diagram::clock_words;
 use lightcone_diagram::table::{Filter, SORTS, events, is_error, sentence, sort_of};
 use lightcone_diagram::text::brief;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
@@ -335,7 +337,9 @@ impl Row {
             is_ahead.then_some("ahead"),
             is_picked.then_some("picked")
         );
-        let title = format!("{id} · {said}");
+        let moved =
+            if is_recorded(&work.scenario) { clock_words(trace, id.node, event.key) } else { String::new() };
+        let title = format!("{} · {said}", words::id(&work.scenario, id));
         let ondblclick = {
             let actions = actions.clone();
             Callback::from(move |_| actions.go(event.key))
@@ -346,7 +350,7 @@ impl Row {
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
-                <td class="what"><div><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
+                <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
                 <td class="lamport">{ last }</td>
             </tr>
         }
