@@ -64,6 +64,7 @@ test("a log is read by the expression that fits, opens as a run, and Back leads 
   assert.equal(await page.locator("svg.body .arrow").count(), 2, "the fewest messages that explain the clocks");
   const words = await page.locator("svg.body text.log-word").allTextContents();
   assert.ok(words.includes("waits") && words.some((word) => word.startsWith("looks for 90")), words.join());
+  assert.ok(await page.locator(".slowest").isHidden(), "a log without spans has no slowest request");
   await shot("log-run");
   await page.goBack();
   await ready(page);

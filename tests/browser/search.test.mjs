@@ -52,6 +52,7 @@ test("one click finds the slowest request of a trace and says what it waited for
   // The trace opens close to the failed job. The slowest request is so dense that it needs the overview.
   await openFile(page, trace(6_400));
   await page.locator(".lasted").first().waitFor({ state: "attached" });
+  assert.ok(await page.locator(".slowest .button-text").isVisible());
   await page.getByRole("button", { name: "Find the slowest request" }).click();
   const request = page.locator(".request");
   await request.waitFor();

@@ -91,6 +91,8 @@ pub enum Sign {
     Branch,
     /// A screen before an audience.
     Screen,
+    /// The slowest request.
+    Hourglass,
 }
 
 impl Sign {
@@ -116,6 +118,7 @@ impl Sign {
             Sign::Copy => ("M9 9h11v11H9zM15 9V4H4v11h5", false),
             Sign::Hold => ("M8 5v14M16 5v14", false),
             Sign::Later => ("M12 4a8 8 0 1 0 .01 0M12 8v4l3 2", false),
+            Sign::Hourglass => ("M6 4h12M6 20h12M8 4v3l8 10v3M16 4v3L8 17v3", false),
             Sign::Plus => ("M12 5v14M5 12h14", false),
             Sign::Minus => ("M5 12h14", false),
             Sign::Fit => ("M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", false),

@@ -1,5 +1,7 @@
 //! The search field.
 
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use super::{FIND, Find};
@@ -39,12 +41,23 @@ pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, 
         })
     };
     let slowest = Callback::from(move |_: MouseEvent| act(SearchAction::Slowest));
+    let is_log = is_recorded(&work.scenario);
+    let offers_slowest = !is_log || has_requests(&*work.run.session());
+    let class = if is_log { "quiet slowest worded" } else { "quiet slowest" };
     let results = Find::results(work.clone(), search.clone(), pick);
     html! {
         <span key="search" class="search" role="search">
             <input type="text" class="search-field" placeholder="Search" aria-label="Search the events" title={HOW} spellcheck="false" autocomplete="off" value={search.text.clone()} {oninput} {onkeydown} />
             if !search.text.trim().is_empty() { <Lazy part={FIND.with(results)} /> }
-            { Button::new(Sign::Later, "Find the slowest request, and what it waited for", slowest).text("Slowest").class("quiet slowest").html() }
+            <span hidden={!offers_slowest}>{ Button::new(Sign::Hourglass, "Find the slowest request, and what it waited for", slowest).text("Slowest").class(class).html() }</span>
         </span>
     }
+}
+
+/// Whether a log has clients' calls, or spans among its first events.
+fn has_requests(session: &dyn Session) -> bool {
+    const LOOKED_AT: usize = 1_000;
+    let trace = session.trace();
+    trace.ops().next().is_some()
+        || trace.order().iter().take(LOOKED_AT).any(|&id| session.lasted(id).is_some())
 }
