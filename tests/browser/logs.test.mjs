@@ -84,6 +84,24 @@ test("what happened before an event of a log is in its cone, and the table finds
   const dim = (words) => event(words).getAttribute("class").then((name) => name.includes("dim"));
   assert.deepEqual(await Promise.all(["asks for 90", "answers", "starts"].map(dim)), [false, false, true]);
   await shot("log-cone");
+  // A message is dragged, and its answer is drawn with the letters.
+  await page.getByRole("button", { name: "Draw a pattern" }).click();
+  const pad = page.getByRole("dialog", { name: "Draw a pattern" });
+  const button = (name) => pad.getByRole("button", { name, exact: true });
+  const query = (text) => page.waitForFunction((text) => document.querySelector(".search-field").value === text, text);
+  await button("Add an event on a").dragTo(button("Add an event on b"));
+  await query("pattern:a>b");
+  await button("Message from b").press("Enter");
+  await button("Message to a").press("Enter");
+  await query("pattern:a>b,b>a");
+  await page.locator(".search-found [role=status]").getByText(/^(1 of )?1$/).waitFor();
+  await button("Add an event on a").click();
+  await query("pattern:a>b,b>a,a");
+  await button("Undo").click();
+  await query("pattern:a>b,b>a");
+  await button("Clear").click();
+  await query("");
+  await button("Close").click();
   await press(page, "Home");
 });
 

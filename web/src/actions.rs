@@ -65,6 +65,8 @@ pub enum Pop {
     Help,
     /// Options of the diagram.
     Options,
+    /// The drawing pad for search patterns.
+    Pattern,
     /// Files from elsewhere, and what becomes of them.
     Files(Vec<web_sys::File>, Goes),
 }

@@ -19,6 +19,7 @@ use crate::diagram::over::{OVER, OverProps};
 use crate::diagram::pane::{Pane, Shown};
 use crate::diagram::span::SpanMenuProps;
 use crate::dom;
+use crate::find::{FIND, Find};
 use crate::hooks::address::{Books, Shelf, at_start, picked, use_address};
 use crate::hooks::computing::use_computing;
 use crate::hooks::media::{DARK, NARROW, use_hall_px, use_media};
@@ -328,6 +329,9 @@ pub fn overlay(
         Some(Pop::Files(files, goes)) => {
             let with = ImportProps { files, goes, text_px: preferences.text_px() };
             html! { <Lazy key="files" part={IMPORT.with(with)} /> }
+        }
+        Some(Pop::Pattern) => {
+            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(look.search.text.clone()))} /> }
         }
         Some(Pop::Options) => {
             let options = Options {

@@ -5,7 +5,7 @@ use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use super::{FIND, Find};
-use crate::actions::Actions;
+use crate::actions::{Actions, Pop};
 use crate::dom;
 use crate::icons::Sign;
 use crate::lazy::Lazy;
@@ -16,7 +16,7 @@ use crate::store::search::{Search, SearchAction};
 use crate::store::work::Work;
 
 /// What can be asked.
-const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
+const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
 /// The field, what came of it, and a way to the slowest request.
 pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, pick: Option<Pick>) -> Html {
@@ -49,6 +49,7 @@ pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, 
         <span key="search" class="search" role="search">
             <input type="text" class="search-field" placeholder="Search" aria-label="Search the events" title={HOW} spellcheck="false" autocomplete="off" value={search.text.clone()} {oninput} {onkeydown} />
             if !search.text.trim().is_empty() { <Lazy part={FIND.with(results)} /> }
+            <span hidden={!is_log} data-pops="" class={classes!(is_log.then_some("draw-pattern"))}>{ Button::new(Sign::Pen, "Draw a pattern to search for", actions.popping(Some(Pop::Pattern))).class("quiet").html() }</span>
             <span hidden={!offers_slowest}>{ Button::new(Sign::Hourglass, "Find the slowest request, and what it waited for", slowest).text("Slowest").class(class).html() }</span>
         </span>
     }

@@ -4,6 +4,7 @@
 
 mod field;
 mod marks;
+mod pad;
 mod request;
 mod results;
 
@@ -13,6 +14,7 @@ use lightcone_sim::session::Session;
 use yew::prelude::*;
 
 use self::marks::{Marks, MarksProps};
+use self::pad::Pad;
 use self::request::{Request, RequestProps};
 use self::results::{Results, ResultsProps};
 use crate::actions::Actions;
@@ -39,6 +41,8 @@ pub enum Find {
     Marks(MarksProps),
     /// What a request's duration consisted of.
     Request(RequestProps),
+    /// The drawing pad, for the text of the search field.
+    Pad(AttrValue),
 }
 
 impl Find {
@@ -69,6 +73,7 @@ lazy::chunk! {
             Find::Results(props) => html! { <Results ..props.clone() /> },
             Find::Marks(props) => html! { <Marks ..props.clone() /> },
             Find::Request(props) => html! { <Request ..props.clone() /> },
+            Find::Pad(query) => html! { <Pad query={query.clone()} /> },
         }
     };
 }

@@ -34,8 +34,8 @@ pub struct ResultsProps {
 /// Questions after requests: what was found is lit.
 const ASK_FOR_REQUESTS: [&str; 2] = [SLOWEST, "is:request"];
 
-/// What came of a question.
-type Outcome = Result<Found, BadQuery>;
+/// What came of a question: all events found, and the first of each match.
+type Outcome = Result<(Found, Found), BadQuery>;
 
 /// How many were found.
 #[component]
@@ -48,12 +48,12 @@ pub fn Results(props: &ResultsProps) -> Html {
     use_effect_with(outcome.clone(), {
         let look = actions.look.clone();
         move |outcome| {
-            let found = (**outcome).clone().ok();
+            let found = (**outcome).clone().ok().map(|(events, _)| events);
             look.dispatch(LookAction::Search(SearchAction::Find(found)));
         }
     });
     let found = match &*outcome {
-        Ok(found) => found.0.clone(),
+        Ok((_, starts)) => starts.0.clone(),
         Err(_) => Rc::default(),
     };
     use_steps(&actions, run, &props.search, &found, props.pick);
@@ -96,7 +96,8 @@ fn use_outcome(run: &Run, until: Key, text: &AttrValue) -> Rc<Outcome> {
     use_memo((run.clone(), until, text.clone()), move |(run, _, text)| {
         let session = run.session();
         let query = Query::read(text, &*session)?;
-        Ok(Found(Rc::new(index.find(&*session, &query))))
+        let found = index.matches(&*session, &query);
+        Ok((Found(Rc::new(found.events)), Found(Rc::new(found.starts))))
     })
 }
 

@@ -6,10 +6,21 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
+use super::motif::Motif;
+use super::occurrences::occurrences;
 use super::pattern;
 use super::query::{Query, Term, Trait, What};
 use crate::critical::requests;
 use crate::table::{SORTS, is_error, sentence};
+
+/// What a query finds, in the order of the run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Matches {
+    /// All events of all matches.
+    pub events: Vec<EventId>,
+    /// The first event of each match. Matches that begin at one event count as one.
+    pub starts: Vec<EventId>,
+}
 
 /// The text of all events of a run, in lower case, and what else a query may ask of them.
 #[derive(Debug)]
@@ -49,13 +60,40 @@ impl Index {
 
     /// The events that a query asks for, in order.
     pub fn find(&self, session: &dyn Session, query: &Query) -> Vec<EventId> {
+        self.matches(session, query).events
+    }
+
+    /// The same, and where each match begins.
+    pub fn matches(&self, session: &dyn Session, query: &Query) -> Matches {
         if query.is_empty() {
-            return self.events.clone();
+            return Matches { events: self.events.clone(), starts: self.events.clone() };
         }
-        let steps = query.steps.iter().map(|step| self.matching(session, &step.terms)).collect();
+        let steps: Vec<_> = query.steps.iter().map(|step| self.matching(session, &step.terms)).collect();
         let links: Vec<_> = query.steps.iter().skip(1).map(|step| step.link).collect();
-        let found = pattern::joined(session.trace(), &self.events, steps, &links);
-        self.events.iter().zip(found).filter(|&(_, found)| found).map(|(&event, _)| event).collect()
+        let found = match &query.motif {
+            Some(motif) => self.occurring(session.trace(), motif, &steps[0]),
+            None => pattern::joined(session.trace(), &self.events, steps, &links),
+        };
+        let among = |steps: &[Vec<bool>]| {
+            let places = (0..self.events.len()).filter(|&place| steps.iter().any(|step| step[place]));
+            places.map(|place| self.events[place]).collect()
+        };
+        Matches { events: among(&found), starts: among(&found[..1]) }
+    }
+
+    /// Of each event, whether an occurrence of a pattern begins there, and whether one has it. An occurrence needs one event
+    /// that is `wanted`.
+    fn occurring(&self, trace: &Trace, motif: &Motif, wanted: &[bool]) -> Vec<Vec<bool>> {
+        let place = |&id: &EventId| Some(trace.count_until(trace.event(id)?.key) - 1);
+        let is_wanted = |events: &[EventId]| events.iter().filter_map(place).any(|place| wanted[place]);
+        let (mut starts, mut all) = (vec![false; self.events.len()], vec![false; self.events.len()]);
+        for events in occurrences(trace, &self.events, motif, &is_wanted) {
+            let places = events.iter().filter_map(place).inspect(|&place| all[place] = true);
+            if let Some(first) = places.min() {
+                starts[first] = true;
+            }
+        }
+        vec![starts, all]
     }
 
     /// Of each event, whether it is all of this.

@@ -15,10 +15,14 @@
 //! | `-word`, `-host:a2` | without that |
 //! | `vote? -> host:b granted` | that a message joins: the first sent it, and the second heard it |
 //! | `crash => is:lost` | of which the first happened before the second: it can have caused it |
+//! | `pattern:a>b,b,b>a` | in a [`Motif`]: a host sends to another, which has a local event and answers |
 
 mod index;
+mod motif;
+mod occurrences;
 mod pattern;
 mod query;
 
-pub use self::index::Index;
-pub use self::query::{BadQuery, Query, Trait};
+pub use self::index::{Index, Matches};
+pub use self::motif::{Item, LANES, MAX_ITEMS, Motif};
+pub use self::query::{BadQuery, PATTERN_KEY, Query, Trait};

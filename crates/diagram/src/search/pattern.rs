@@ -5,14 +5,14 @@ use lightcone_sim::trace::Trace;
 
 use super::query::Link;
 
-/// The events of all chains: `steps` tells which events can stand at each place of a chain, and `links` what joins those. Events
+/// For each place of a chain, the events that stand there in some chain. `steps` tells which events can stand at each place of a chain, and `links` what joins those. Events
 /// stand in the order of the trace.
 pub(super) fn joined(
     trace: &Trace,
     events: &[EventId],
     mut steps: Vec<Vec<bool>>,
     links: &[Link],
-) -> Vec<bool> {
+) -> Vec<Vec<bool>> {
     // There: only what follows from the step before. And back: only what leads to the step after.
     for (place, link) in links.iter().enumerate() {
         let after = match link {
@@ -28,11 +28,7 @@ pub(super) fn joined(
         };
         steps[place] = before;
     }
-    let mut all = vec![false; events.len()];
-    for step in &steps {
-        all.iter_mut().zip(step).for_each(|(all, &is)| *all |= is);
-    }
-    all
+    steps
 }
 
 /// Of some events and some others those that a message joins: who sent it, and who heard it.

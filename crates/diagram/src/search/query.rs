@@ -7,6 +7,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
+use super::motif::Motif;
 use crate::bands::name_of;
 use crate::table::SORTS;
 
@@ -14,7 +15,12 @@ use crate::table::SORTS;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     pub(super) steps: Vec<Step>,
+    /// A drawn pattern. With one there is a single step, which some event of each occurrence must match.
+    pub(super) motif: Option<Motif>,
 }
+
+/// What stands before a drawn pattern in a query.
+pub const PATTERN_KEY: &str = "pattern:";
 
 /// One event of a chain: it is all of this at once.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -113,6 +119,7 @@ impl Query {
         // The arrow before which something is still to come.
         let mut arrow = 0..0;
         let mut at = 0;
+        let mut motif = None;
         let lacks = |arrow: &Range<usize>| {
             let text = "an arrow joins two events: describe one on each side".to_owned();
             BadQuery { at: arrow.clone(), text }
@@ -120,6 +127,11 @@ impl Query {
         while let Some(skipped) = text[at..].find(|c: char| !c.is_whitespace()) {
             at += skipped;
             let end = end_of(text, at)?;
+            if let Some(drawn) = text[at..end].strip_prefix(PATTERN_KEY) {
+                let read = read_motif(drawn, motif.is_some()).map_err(|text| BadQuery { at: at..end, text });
+                (motif, at) = (Some(read?), end);
+                continue;
+            }
             let link = match &text[at..end] {
                 "->" | "→" => Some(Link::Message),
                 "=>" | "⇒" => Some(Link::Before),
@@ -140,12 +152,24 @@ impl Query {
         if steps.len() > 1 && steps.last().is_some_and(|step| step.terms.is_empty()) {
             return Err(lacks(&arrow));
         }
-        Ok(Query { steps })
+        if steps.len() > 1 && motif.is_some() {
+            return Err(BadQuery { at: arrow, text: "a search has either a pattern or arrows".to_owned() });
+        }
+        Ok(Query { steps, motif })
     }
 
     /// Whether nothing is asked for.
     pub fn is_empty(&self) -> bool {
-        self.steps.iter().all(|step| step.terms.is_empty())
+        self.motif.is_none() && self.steps.iter().all(|step| step.terms.is_empty())
+    }
+}
+
+fn read_motif(text: &str, is_second: bool) -> Result<Motif, String> {
+    let motif: Motif = text.parse()?;
+    match (is_second, motif.is_connected()) {
+        (true, _) => Err("a search has only one pattern".to_owned()),
+        (_, false) => Err("join all lanes of the pattern by messages".to_owned()),
+        _ => Ok(motif),
     }
 }
 
@@ -224,8 +248,9 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<What, Bad
         }
         _ => {
             let keys = KEYS.map(|(name, _)| [name, ":"].concat()).join(", ");
-            let text =
-                format!("there is no `{key}:`. The keys are {keys}. To find it as text, put it in quotes");
+            let text = format!(
+                "there is no `{key}:`. The keys are {keys}, {PATTERN_KEY}. To find it as text, put it in quotes"
+            );
             return Err(Bad::Key(text));
         }
     })

@@ -14,6 +14,7 @@ mod locals;
 mod logs;
 mod overlay;
 mod overview;
+mod patterns;
 mod readers;
 mod recorded;
 mod search;
