@@ -6,13 +6,15 @@ use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord, Instant, Trace};
 
+use crate::bands::name_of;
 use crate::fold::{Folds, Stretch};
 use crate::lanes::Lanes;
 use crate::locals;
 use crate::moment::Moment;
-use crate::palette::hue;
+use crate::palette::{host_hue, hue};
 use crate::pen::{AGAIN, CROSS, HEART, Pen, Place, TIMER, at};
 use crate::scene::Target;
+use crate::table::is_error;
 use crate::text::grouped;
 use crate::weave::{CHUNK, Chunk, Weave};
 
@@ -158,6 +160,9 @@ pub(crate) fn chunk(
     }
 }
 
+/// A triangle, for an error in a log.
+const WARNING: &str = "m0 -8l7.5 13h-15z";
+
 /// Draws the mark of one event.
 pub(crate) fn event_mark(
     pen: &mut Pen,
@@ -169,11 +174,15 @@ pub(crate) fn event_mark(
 ) {
     let key = id.to_string();
     let status = moment.trace.status(id.node, event.key);
-    let epoch = status.and_then(|status| status.epoch).map(hue);
+    let epoch = status.and_then(|status| status.epoch).map(hue).or(host_hue(moment.session, id.node));
     let sends = !moment.trace.sends(id).is_empty();
     let client = if id.node.is_client() { " client" } else { "" };
     let class = |class: &str| format!("{class}{client}{more}");
     let shape = match event.kind {
+        _ if is_error(moment.session, id) => {
+            let way = pen.way().glyph(place, WARNING, u);
+            pen.path(key, class("event error"), way)
+        }
         EventKind::Boot => pen.circle(key, class("event boot"), place, 3.2 * u),
         EventKind::Message | EventKind::Op | EventKind::Local | EventKind::Written => {
             let (name, r) = if sends { ("event sends", 3.6) } else { ("event", 2.8) };
@@ -227,8 +236,11 @@ pub(crate) fn lost_its_disk(trace: &Trace, lane: usize, index: u32) -> bool {
 /// A tooltip: what happened, when, and on the node's own clock.
 pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &EventRecord) -> String {
     let node = id.node;
+    if let Some(words) = session.words(id) {
+        let host = name_of(session.scenario(), node);
+        return format!("{host}:{}: {words}, at {}", id.index, trace.when(event.key.at));
+    }
     let what = match (event.kind, event.cause) {
-        _ if session.words(id).is_some() => format!("{node}: {}", session.words(id).unwrap_or_default()),
         (EventKind::Message, Cause::Message(message)) => {
             let told = session.message(message);
             format!("{node} got {} from {}", told.map(|told| told.label).unwrap_or_default(), message.node)

@@ -10,6 +10,7 @@ use lightcone_diagram::{
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
@@ -41,6 +42,8 @@ use crate::views::sights::sights;
 pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes. “>” and “<” follow messages, Enter opens the menu, and “?” lists all keys.";
 /// How close lanes come where there is little room, in heights of the text.
 const TIGHT: f64 = 2.8;
+/// The same for two logs that are compared.
+const TIGHTEST: f64 = 2.0;
 /// No frame of playing passes over more than this.
 const LEAP: Ns = Ns::ms(250);
 /// How long the light cone of an edit glows, in ms.
@@ -153,9 +156,10 @@ pub fn Pane(props: &PaneProps) -> Html {
     let (flow, overview) = (view.flow, view.overview);
     let space = size.map(|size| space(size, flow, *natural * props.look.zoom));
     // Lanes that run from left to right come closer before one has to scroll to see them all.
-    let tight =
-        flow == Flow::LeftToRight || props.fixed || props.look.bare || work.branches.shown().is_some();
-    let view = if tight { View { lane_gap_px: view.text_px * TIGHT, ..view } } else { view };
+    let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
+    let tight = flow == Flow::LeftToRight || compares || props.look.bare;
+    let gap = if is_log && compares && flow == Flow::LeftToRight { TIGHTEST } else { TIGHT };
+    let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
     let stretch = use_stretch(work, &view, size, *natural);
     let view = View { stretch, ..view };
     let told = use_ghosts(view.stamps, &actions);
@@ -278,7 +282,10 @@ pub fn Pane(props: &PaneProps) -> Html {
             stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks))
         }
     };
-    let map = plan.clone().zip(size).filter(|(plan, size)| !props.fixed && is_of_use(plan, &work.run, *size));
+    let map = plan
+        .clone()
+        .zip(size)
+        .filter(|(plan, size)| !props.fixed && is_of_use(plan, &work.run, *size, is_log && !compares));
     let map = map.map(|(plan, _)| {
         let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
         let with =
@@ -293,11 +300,21 @@ pub fn Pane(props: &PaneProps) -> Html {
                 onpointerdown={drag.onpointerdown.clone()} onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
                 <div class="unseen">{ marks }</div>
                 { stage }
+                { extent(plan.as_ref().filter(|_| overview)) }
             </div>
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
-            <div class="map" hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
+            <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
     }
+}
+
+/// Gives the scrolling element the overview's length at once. The overview's chunk may come after the pane has scrolled.
+fn extent(plan: Option<&Plan>) -> Html {
+    let style = plan.map(|Plan(layout)| {
+        let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
+        format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil())
+    });
+    html! { <div class="scroll-extent" ~style={style.unwrap_or_default()} /> }
 }
 
 /// What a click opens that is folded: events in one mark, or nodes in one lane.

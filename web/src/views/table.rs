@@ -6,10 +6,12 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of};
+use lightcone_diagram::clock_words;
+use lightcone_diagram::table::{Filter, SORTS, events, is_error, sentence, sort_of};
 use lightcone_diagram::text::brief;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
@@ -112,7 +114,7 @@ pub fn Table(props: &ViewProps) -> Html {
                 <span class="small row-count" role="status">{ counted(rows.0.len()) }</span>
             </div>
             <div ref={node} class="rows" ~style={format!("--row: {height}px")}>
-                <table class={classes!("row-table", (!work.scenario.names.is_empty()).then_some("named"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
+                <table class={classes!("row-table", (!work.scenario.names.is_empty()).then_some("named"), (!session.trace().is_timed()).then_some("numbered"))} role="grid" tabindex="0" aria-label="Events of the run" aria-rowcount={(rows.0.len() + 1).to_string()}
                     aria-activedescendant={active} {onkeydown}>
                     <thead><tr aria-rowindex="1">
                         <th scope="col" class="at">{ "Time" }</th><th scope="col" class="who">{ "Node" }</th><th scope="col" class="sort">{ "Kind" }</th>
@@ -330,12 +332,14 @@ impl Row {
         let status = trace.status(id.node, event.key).and_then(|status| status.epoch);
         let class = classes!(
             "event-row",
-            epoch::class(status),
+            epoch::class(status).or(epoch::host_class(&*session, id.node)),
             is_now.then_some("now"),
             is_ahead.then_some("ahead"),
             is_picked.then_some("picked")
         );
-        let title = format!("{id} · {said}");
+        let moved =
+            if is_recorded(&work.scenario) { clock_words(trace, id.node, event.key) } else { String::new() };
+        let title = format!("{} · {said}", words::id(&work.scenario, id));
         let ondblclick = {
             let actions = actions.clone();
             Callback::from(move |_| actions.go(event.key))
@@ -346,7 +350,7 @@ impl Row {
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
-                <td class="what"><div><span class="violated" hidden={!span.failed}>{ "failed " }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
+                <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
                 <td class="lamport">{ last }</td>
             </tr>
         }
