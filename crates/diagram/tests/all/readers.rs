@@ -222,7 +222,8 @@ fn a_stale_leader_is_called_so_in_whole_words_where_lanes_are_close() {
     let session = example("raft", "A leader cut off");
     let is_stale_leader = |words: &str| ["leader 1, stale", "stale leader", "old leader"].contains(&words);
     for across_px in [220.0, 260.0, 300.0] {
-        let layout = Layout::new(&*session, &View::default(), Space { across_px, ..SPACE });
+        let view = View { lane_gap_px: 30.0, ..View::default() };
+        let layout = Layout::new(&*session, &view, Space { across_px, ..SPACE });
         let scene = layout.scene(&*session, &Frame::at(Key::end_of(Ns::ms(2_800))));
         let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
         let words = heads.filter_map(|shape| match &shape.geometry {
