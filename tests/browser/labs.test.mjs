@@ -115,7 +115,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
 
   await next(page);
   await heading(page, "Forget the vote");
-  assert.match(await predict(page, "A votes for C"), /^Right\. With its own vote and A's second one/);
+  assert.match(await predict(page, "A votes for C"), /^Right\. A has now voted twice/);
 
   // What was done stays done: what a solution did does not count.
   await page.reload();
