@@ -49,13 +49,13 @@ export async function at(sandbox, ms) {
   await sandbox.waitForFunction((now) => document.querySelector("[data-now]")?.dataset.now === now, String(Math.round(ms * 1e6)));
 }
 
-/** Every lab in the list has its picture, once it has come into sight. */
-export async function pictures(page, count) {
+/** The list has so many labs, and the first ones have their pictures once they have come into sight. */
+export async function pictures(page, count, first = 6) {
   // Before the program has come, the list stands there as text, and is replaced.
   await page.locator(".home-tools").waitFor();
   const all = page.locator(".thumbnail");
   await until(async () => (await all.count()) === count, `${count} labs`);
-  for (let place = 0; place < count; place += 1) {
+  for (let place = 0; place < first; place += 1) {
     await all.nth(place).scrollIntoViewIfNeeded();
     await all.nth(place).locator('img[src*="lightcone"]').waitFor();
   }

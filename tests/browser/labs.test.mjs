@@ -32,7 +32,7 @@ test("home lists the labs of the course, and finds by words", async (t) => {
   ]);
   assert.equal(await page.getByRole("link", { name: "Raft", exact: true }).getAttribute("href"), "../#raft");
   // Each has a picture of its own run, and the first one moves.
-  await pictures(page, COURSE.length);
+  await pictures(page, COURSE.length, COURSE.length);
   await page.locator(".thumbnail").first().scrollIntoViewIfNeeded();
   const moment = () => page.locator(".thumbnail").first().getAttribute("data-at");
   const before = await moment();
