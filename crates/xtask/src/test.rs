@@ -1,32 +1,26 @@
 //! Every check, stage by stage. A later stage runs even where an earlier one failed, so that one run shows all there is.
 
+mod browsers;
+
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
-use std::path::{Path, PathBuf};
+use std::fmt;
+use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 use std::time::{Duration, Instant};
-use std::{fmt, fs};
 
-use lightcone_site::{Prefix, Server, Site};
-
-use crate::again::Failed;
+use self::browsers::{browser_stage, firefox_stage, packages, packages_stage, wasm_stage};
 use crate::command;
 use crate::disk;
 use crate::failure::Failure;
 use crate::hosts::Artist;
-use crate::installed;
-use crate::package;
 use crate::page::{self, Quality};
 use crate::program::BUNDLER;
 use crate::project::Project;
-use crate::quarto;
 use crate::quick::Changes;
-use crate::system::{self, BrowserTools, Program};
+use crate::system::{self, BrowserTools};
 use crate::tally::Tally;
 use crate::tools;
-
-/// Where the browser tests find the page. It is never the host's root, so that every address in it must be relative.
-const UNDER: &str = "/some/where/";
 
 /// One kind of check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,12 +47,8 @@ pub enum Stage {
     WholeFirefox,
 }
 
-/// The variable that tells cargo what runs tests compiled to WebAssembly.
-const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
-
-/// The package that holds every run to its golden hash, and the program of its tests.
+/// The package that holds every run to its golden hash.
 const DETERMINISM: &str = "lightcone-determinism";
-const HASHES: &str = "hashes";
 
 /// What leaves the page out where all is compiled for this machine.
 const NO_PAGE: [&str; 6] =
@@ -349,146 +339,6 @@ fn native_tests(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
     let mut tests = command::cargo();
     tests.args(["test", "--no-fail-fast"]).args(scope);
     counted(tests.current_dir(project.root()))
-}
-
-fn wasm_stage(project: &Project) -> Outcome {
-    match wasm_tests(project) {
-        Ok(mut tests) => counted(&mut tests),
-        Err(failure) => Outcome::of_step(Err(failure)),
-    }
-}
-
-fn wasm_tests(project: &Project) -> Result<Command, Failure> {
-    let packages = project.packages_with_wasm_tests()?;
-    let runner = tools::wasm_test_runner(project)?;
-    let [_, chromedriver] = system::get([Program::Chromium, Program::Chromedriver])?;
-    let mut tests = tests_for_wasm(project, &packages);
-    tests.env(WASM_RUNNER, runner).env("CHROMEDRIVER", chromedriver);
-    // Tests that do not say where they run go where the page does.
-    tests.env("WASM_BINDGEN_USE_BROWSER", "1");
-    // On a busy machine a browser takes its time to start.
-    tests.env("WASM_BINDGEN_TEST_TIMEOUT", "300").env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
-    Ok(tests)
-}
-
-/// The tests of these packages, compiled to WebAssembly.
-fn tests_for_wasm(project: &Project, packages: &[String]) -> Command {
-    let mut tests = command::cargo();
-    tests.args(["test", "--locked", "--no-fail-fast", "--target", tools::WASM]);
-    // They run for seconds, and what goes through every protocol is long to optimise.
-    for (part, level) in [("protocols", 1), ("models", 0), ("explore", 0), ("check", 0)] {
-        tests.args(["--config", &format!("profile.dev.package.lightcone-{part}.opt-level={level}")]);
-    }
-    tests.args(packages.iter().flat_map(|package| ["-p", package])).current_dir(project.root());
-    tests
-}
-
-/// What hashes came to on this machine and in Chromium they come to in Firefox. Its driver for the runner of wasm-bindgen is
-/// no package of Debian's, so it is opened as for the browser tests.
-fn firefox_stage(project: &Project, tools: BrowserTools, wanted: impl Fn(&str) -> bool) -> Outcome {
-    let packages = project.packages_with_wasm_tests();
-    let hashes = match packages.and_then(|packages| Ok((packages, tools::wasm_test_runner(project)?))) {
-        Ok((packages, runner)) => {
-            // The same packages as for Chromium: what was compiled for that serves here, too.
-            let mut tests = tests_for_wasm(project, &packages);
-            tests.args(["--test", HASHES]);
-            // Cargo runs tests in their package's folder.
-            tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
-            counted(tools.tell(&mut tests))
-        }
-        Err(failure) => Outcome::of_step(Err(failure)),
-    };
-    hashes.and(browser_stage(project, Ok(tools), wanted))
-}
-
-/// Makes all packages, and returns the URL of the repository that others install from.
-fn packages(project: &Project) -> Result<String, Failure> {
-    let repository = installed::repository(project)?;
-    package::write(project, &installed::program(project, &repository)?)?;
-    Ok(repository)
-}
-
-/// Each package is installed in an empty folder, and a browser looks at what it does.
-fn packages_stage(project: &Project, repository: &str) -> Outcome {
-    let folder = project.browser_tests().join("packages");
-    let ready = BrowserTools::get(project).and_then(|tools| Ok((tools, test_files(&folder, |_| true)?)));
-    let quarto = quarto::called(project);
-    let on = |mut tests: Command| {
-        tests.args(TESTING).env("LIGHTCONE_REPOSITORY", repository);
-        tests.env("LIGHTCONE_PACKAGES", package::folder(project)).current_dir(project.root());
-        // No test here may use the page of this checkout.
-        tests.env("LIGHTCONE_URL", "http://127.0.0.1:9/");
-        tests.envs(quarto.as_ref().map(|quarto| ("LIGHTCONE_QUARTO", quarto)));
-        tests
-    };
-    match ready {
-        Ok((tools, files)) => browser_tests(on, &tools, &files),
-        Err(failure) => Outcome::of_step(Err(failure)),
-    }
-}
-
-/// How many files of browser tests run at once: a browser waits much.
-const AT_ONCE: &str = "--test-concurrency=2";
-/// What failed gets the machine for itself: of two such options the last one counts.
-const ONE_BY_ONE: &str = "--test-concurrency=1";
-
-/// Arguments for node. A page that hangs must not hold everything up for ever.
-const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
-
-fn browser_stage(
-    project: &Project,
-    tools: Result<BrowserTools, Failure>,
-    wanted: impl Fn(&str) -> bool,
-) -> Outcome {
-    let ready = tools.and_then(|tools| {
-        let site = Site::new(project.built_page()?, Prefix::parse(UNDER).unwrap_or_else(Prefix::root));
-        Ok((tools, test_files(&project.browser_tests(), wanted)?, Server::start(site, Some(0))?))
-    });
-    match ready {
-        Ok((tools, files, server)) => browser_tests(|node| on(project, node, &server), &tools, &files),
-        Err(failure) => Outcome::of_step(Err(failure)),
-    }
-}
-
-/// Node as it runs browser tests on a page.
-fn on(project: &Project, mut tests: Command, server: &Server) -> Command {
-    tests.args(TESTING).env("LIGHTCONE_URL", server.address()).current_dir(project.root());
-    tests
-}
-
-/// Runs files of browser tests, and once more what failed, if that is little: then in the whole browser.
-fn browser_tests(on: impl Fn(Command) -> Command, tools: &BrowserTools, files: &[PathBuf]) -> Outcome {
-    let (mut tally, mut failed) = (Tally::default(), Failed::default());
-    let result = command::run_watched(on(tools.node()).args(files), |line| {
-        tally += Tally::of_line(line);
-        failed.hear(line);
-    });
-    let first = Outcome::of_tests(tally, result);
-    let Some(again) = failed.again(first.tally.failed) else { return first };
-    println!("\nOnce more what failed, since browsers answer late on a busy machine:");
-    let second = counted(on(tools.node_with_window()).arg(ONE_BY_ONE).args(again));
-    if second.passed() && second.tally.passed == first.tally.failed {
-        let passed = first.tally.passed + second.tally.passed;
-        return Outcome { tally: Tally { passed, failed: 0 }, failures: Vec::new() };
-    }
-    first
-}
-
-fn test_files(folder: &Path, wanted: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>, Failure> {
-    let listed = fs::read_dir(folder).map_err(|source| Failure::File {
-        doing: "list",
-        path: folder.to_owned(),
-        source,
-    })?;
-    let mut files: Vec<PathBuf> = listed
-        .filter_map(|entry| entry.ok().map(|entry| entry.path()))
-        .filter(|path| {
-            let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            name.strip_suffix(".test.mjs").is_some_and(&wanted)
-        })
-        .collect();
-    files.sort();
-    Ok(files)
 }
 
 fn counted(tests: &mut Command) -> Outcome {
