@@ -7,6 +7,7 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Lesson, OFFERED, lessons};
 use lightcone_protocols::{all, chunk, find};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::{Map, Value};
@@ -126,7 +127,7 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
     (*lesson).clone().filter(|_| name.is_some())
 }
 
-/// A row with every lesson, and below it the notes of the one that is open.
+/// A row with every lesson, and below it the notes of the one that is open. The log of a real system needs that room.
 pub fn teach(
     actions: &Actions,
     put_away: bool,
@@ -141,7 +142,7 @@ pub fn teach(
             .hint("they stay in the list of examples")
     };
     html! {
-        <section class="teach" aria-label="Teach this" hidden={put_away && open.is_none()}>
+        <section class="teach" aria-label="Teach this" hidden={(put_away || is_recorded(&work.scenario)) && open.is_none()}>
             <div class="lessons">
                 <span class="teach-title">{ "Teach this" }</span>
                 { choices(actions, open) }
