@@ -10,7 +10,6 @@ use lightcone_protocols::transactions::TxnStore;
 use lightcone_protocols::two_generals::TwoGenerals;
 use lightcone_protocols::vote::Vote;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;

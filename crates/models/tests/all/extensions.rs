@@ -4,7 +4,6 @@ use lightcone_explore::{Found, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
-use lightcone_sim::run::Run;
 
 fn ask(set: &[(&str, u64)]) -> Query {
     ask_to_depth(u32::MAX, set)

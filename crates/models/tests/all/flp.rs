@@ -7,7 +7,6 @@ use lightcone_protocols::ben_or::{BenOr, Coin, Params};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::trace::FateKind;
 

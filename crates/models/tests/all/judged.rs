@@ -8,7 +8,6 @@ use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::explored::Explored;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 
 type Settings = &'static [(&'static str, u64)];
 

@@ -5,8 +5,6 @@ use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Action;
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -> Query {

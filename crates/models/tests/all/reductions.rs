@@ -9,8 +9,6 @@ use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 
 /// A system: its model, what is set, and its network if not the model's own.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);

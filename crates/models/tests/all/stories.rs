@@ -8,8 +8,6 @@ use lightcone_protocols::paxos::Paxos;
 use lightcone_protocols::raft::Raft;
 use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
 use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {

@@ -8,7 +8,6 @@ use lightcone_protocols::bank::Bank;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;

@@ -6,7 +6,6 @@ use lightcone_protocols::berkeley::{Berkeley, fault_tolerant_average};
 use lightcone_protocols::cristian::{Cristian, Params, TIME_SERVER};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;

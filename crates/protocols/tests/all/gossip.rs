@@ -5,7 +5,6 @@ use lightcone_protocols::Registered;
 use lightcone_protocols::gossip::Gossip;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;

@@ -5,7 +5,6 @@ use lightcone_protocols::Registered;
 use lightcone_protocols::mutex::Mutex;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use serde_json::json;

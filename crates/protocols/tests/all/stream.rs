@@ -155,7 +155,7 @@ fn two_who_ask_at_once_share_one_connection() {
     use lightcone_protocols::connection::Connected;
     use lightcone_protocols::two_generals::TwoGenerals;
     use lightcone_sim::run::Run;
-    use lightcone_sim::session::{Progress, Session};
+    use lightcone_sim::session::Progress;
     // Whether by one or by both, all that is sent arrives, and the generals act together.
     for seed in 1..=40 {
         let mut scenario = Scenario { seed, ..TwoGenerals::scenario(None) };

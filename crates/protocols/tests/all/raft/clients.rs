@@ -3,7 +3,6 @@
 use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 

@@ -9,7 +9,6 @@
 use lightcone_protocols::Registered;
 use lightcone_protocols::raft::Raft;
 use lightcone_sim::order::Key;
-use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
