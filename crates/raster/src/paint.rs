@@ -9,7 +9,7 @@ use resvg::usvg::{Options, Tree, fontdb::Database};
 use svg2pdf::{ConversionOptions, PageOptions};
 
 use crate::film::Film;
-use crate::reel::{Part, Reel, without_clip};
+use crate::reel::{Reel, without_clip};
 
 const REGULAR: &[u8] = include_bytes!("../fonts/DejaVuSans.ttf");
 const BOLD: &[u8] = include_bytes!("../fonts/DejaVuSans-Bold.ttf");
@@ -19,7 +19,7 @@ const MOST_PX: f32 = 32_000.0;
 /// The most px in all: with four bytes each, a quarter of a gigabyte.
 const MOST_PX_IN_ALL: f32 = 64e6;
 /// So many frames of an animation are painted before they are written.
-const FRAMES_AHEAD: usize = 8;
+const FRAMES_AHEAD: usize = 32;
 /// An SVG px is a 96th of an inch, a point of a PDF a 72nd.
 const DPI: f32 = 96.0;
 
@@ -107,38 +107,30 @@ impl Painter {
             return Err(Bad::Written("there is no picture".to_owned()));
         };
         let end = self.pixels(&without_clip(last), density)?;
-        // Half-way there are faint colours that the end has no longer.
-        let middle = self.pixels(&without_clip(&svgs[svgs.len() / 2]), density)?;
-        let samples = [end.data(), middle.data()].concat();
-        let mut film = Film::new(end.width(), end.height(), frames_per_s, &samples).map_err(written)?;
-        drop((middle, samples));
-        if svgs.len() > 1 {
-            let mut frame = self.pixels(&without_clip(first), density)?;
-            film.add(frame.data()).map_err(written)?;
-            self.changes(&svgs[..svgs.len() - 1], density, (end.width(), end.height()), |parts| {
-                parts.iter().for_each(|part| part.copy_to(&mut frame));
-                film.add(frame.data()).map_err(written)
-            })?;
-        }
-        film.finish(end.data()).map_err(written)
-    }
-
-    /// Paints what each picture changes in the one before, on a thread of its own: to write a frame takes as long as to paint it.
-    fn changes(
-        &self,
-        svgs: &[String],
-        density: f32,
-        size: (u32, u32),
-        mut take: impl FnMut(Vec<Part>) -> Result<(), Bad>,
-    ) -> Result<(), Bad> {
+        let size = (end.width(), end.height());
         let (sender, changes) = mpsc::sync_channel(FRAMES_AHEAD);
         thread::scope(|scope| {
+            // One thread paints what each picture changes, while this one chooses the colours and writes the frames.
             scope.spawn(move || {
-                let mut reel = Reel::new(self, &without_clip(&svgs[0]), density, size);
+                let mut reel = Reel::new(self, &without_clip(first), density, size);
+                let mut between = svgs[..svgs.len() - 1].iter().skip(1);
                 // Sending fails once nobody waits for frames.
-                svgs[1..].iter().try_for_each(|svg| sender.send(reel.next(&without_clip(svg))))
+                between.try_for_each(|svg| sender.send(reel.next(&without_clip(svg))))
             });
-            changes.into_iter().try_for_each(|parts| take(parts?))
+            // Half-way there are faint colours that the end lacks.
+            let middle = self.pixels(&without_clip(&svgs[svgs.len() / 2]), density)?;
+            let samples = [end.data(), middle.data()].concat();
+            let mut film = Film::new(size.0, size.1, frames_per_s, &samples).map_err(written)?;
+            drop((middle, samples));
+            if svgs.len() > 1 {
+                let mut frame = self.pixels(&without_clip(first), density)?;
+                film.add(frame.data()).map_err(written)?;
+                for parts in changes {
+                    parts?.iter().for_each(|part| part.copy_to(&mut frame));
+                    film.add(frame.data()).map_err(written)?;
+                }
+            }
+            film.finish(end.data()).map_err(written)
         })
     }
 
