@@ -9,13 +9,16 @@ use ecow::EcoString;
 use lightcone_sim::hash::PortableHasher;
 
 /// An entry of a protocol above the log. So the log is compiled once, for all of them.
+///
+/// It is one pointer, because every entry of every log is as large as the largest kind.
 #[derive(Clone)]
-pub struct Record {
-    what: Arc<dyn Any + Send + Sync>,
+pub struct Record(Arc<Contents>);
+
+struct Contents {
+    what: Box<dyn Any + Send + Sync>,
     text: EcoString,
     digest: u64,
-    /// Whose colour it has.
-    pub epoch: Option<u64>,
+    epoch: Option<u64>,
 }
 
 impl Record {
@@ -24,23 +27,28 @@ impl Record {
         let text = EcoString::from(what.to_string());
         let mut hasher = PortableHasher::default();
         what.hash(&mut hasher);
-        Record { digest: hasher.finish(), what: Arc::new(what), text, epoch }
+        Record(Arc::new(Contents { digest: hasher.finish(), what: Box::new(what), text, epoch }))
     }
 
     /// What it says, for the protocol that wrote it.
     pub fn get<T: 'static>(&self) -> Option<&T> {
-        self.what.downcast_ref()
+        self.0.what.downcast_ref()
     }
 
     /// The same number for equal entries.
     pub fn digest(&self) -> u64 {
-        self.digest
+        self.0.digest
+    }
+
+    /// The epoch whose colour it has.
+    pub fn epoch(&self) -> Option<u64> {
+        self.0.epoch
     }
 }
 
 impl Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
+        f.write_str(&self.0.text)
     }
 }
 
@@ -52,7 +60,7 @@ impl Debug for Record {
 
 impl PartialEq for Record {
     fn eq(&self, other: &Record) -> bool {
-        self.digest == other.digest && self.text == other.text
+        self.0.digest == other.0.digest && self.0.text == other.0.text
     }
 }
 
@@ -60,6 +68,6 @@ impl Eq for Record {}
 
 impl Hash for Record {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.digest.hash(state);
+        self.0.digest.hash(state);
     }
 }

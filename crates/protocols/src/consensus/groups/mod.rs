@@ -86,7 +86,7 @@ impl Groups {
     pub fn describe(&self, msg: &multi::Msg) -> MsgView {
         let epoch = match msg {
             multi::Msg::Accept { proposal, .. } => match &proposal.command {
-                Command::Record(record) => record.epoch,
+                Command::Record(record) => record.epoch(),
                 _ => None,
             },
             _ => None,
