@@ -25,7 +25,8 @@ pub fn find_lessons(words: &str) -> Vec<&'static Lesson> {
     lessons().iter().filter(is_found).collect()
 }
 
-/// The protocols that have every word in their own description, and then those that run in these labs.
+/// The protocols that have every word in their own description, then those of the lessons that the words find,
+/// then those that these labs begin with.
 pub fn find_protocols<'a>(
     words: &str,
     labs: &[&Summary],
@@ -33,9 +34,10 @@ pub fn find_protocols<'a>(
 ) -> Vec<&'a ProtocolEntry> {
     let is_found = |entry: &&ProtocolEntry| has_all(words, [entry.name, entry.title, entry.summary]);
     let mut found: Vec<&ProtocolEntry> = protocols.iter().filter(is_found).collect();
-    for lab in labs {
-        if found.iter().all(|entry| entry.name != lab.protocol) {
-            found.extend(protocols.iter().find(|entry| entry.name == lab.protocol));
+    let of_lessons = find_lessons(words).into_iter().map(Lesson::protocol);
+    for name in of_lessons.chain(labs.iter().map(|lab| lab.protocol.as_str())) {
+        if found.iter().all(|entry| entry.name != name) {
+            found.extend(protocols.iter().find(|entry| entry.name == name));
         }
     }
     found
