@@ -10,7 +10,7 @@ import { address, inFirefox, root } from "./browser.mjs";
 import "./harness.mjs";
 
 test("the benchmark of the page prints every figure", { skip: inFirefox && "it measures Chromium" }, async () => {
-  const env = { ...process.env, LIGHTCONE_URL: await address(), BENCH_REPEATS: "1" };
+  const env = { ...process.env, LIGHTCONE_URL: await address(), BENCH_REPEATS: "2" };
   const { stdout } = await promisify(execFile)("node", [join(root, "tests/browser/bench-web.mjs"), "20000"], { env });
   for (const row of [
     "first diagram",

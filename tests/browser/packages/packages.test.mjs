@@ -43,8 +43,9 @@ async function use(t, address) {
   assert.equal(await caching(address), "no-cache");
 }
 
+// Without a prefix, npm installs into any folder above that has a package.json or node_modules.
 const npm = (folder, ...words) =>
-  execFileSync("npm", [...words, "--no-audit", "--no-fund", "--offline"], {
+  execFileSync("npm", [...words, "--prefix", folder, "--no-audit", "--no-fund", "--offline"], {
     cwd: folder,
     stdio: ["ignore", "ignore", "inherit"],
     env: { ...process.env, LIGHTCONE_DIST: join(installed("."), "../../../dist") },
