@@ -197,8 +197,8 @@ test("every protocol and every example opens, plays and steps", async (t) => {
   await ready(page);
   const titles = (list) =>
     page.getByRole("combobox", { name: list, exact: true }).locator("option").allTextContents();
-  // The first entry opens the search.
-  for (const protocol of (await titles("Protocol")).slice(1)) {
+  // The last entry opens the search.
+  for (const protocol of (await titles("Protocol")).slice(0, -1)) {
     await page.getByRole("combobox", { name: "Protocol", exact: true }).selectOption({ label: protocol });
     await page.waitForFunction(
       (title) => document.querySelector("select[name=protocol]").selectedOptions[0].textContent === title,

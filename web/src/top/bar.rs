@@ -104,8 +104,9 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
         choices.insert(0, (scenario.protocol.clone().into(), title.clone()));
         groups.insert(0, "Recorded".into());
     }
-    choices.insert(0, (SEARCH.into(), "Search by topic…".into()));
-    groups.insert(0, AttrValue::default());
+    // A browser shows the first entry while it has no choice, so that must be a protocol.
+    choices.push((SEARCH.into(), "Search by topic…".into()));
+    groups.push("Search".into());
     let onpick = {
         let actions = actions.clone();
         Callback::from(move |name: String| match name.as_str() {
