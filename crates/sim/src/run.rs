@@ -5,9 +5,10 @@
 use std::any::Any;
 use std::marker::PhantomData;
 
-use crate::engine::{Adapter, Engine, Form, Playback};
+use crate::engine::{Adapter, Engine, Factory, Playback};
 use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
 use crate::order::Key;
+use crate::protocol::any::cast;
 use crate::protocol::{LogView, MsgView, Protocol, Status};
 use crate::scenario::Scenario;
 use crate::session::{Explained, NodeView, Pending, Progress, Session};
@@ -21,23 +22,23 @@ pub type Starter<P> = fn(Scenario) -> Result<Run<P>, BadScenario>;
 
 /// One run of a scenario under a protocol.
 pub struct Run<P: Protocol> {
-    pub(crate) engine: Engine,
+    pub(crate) engine: Box<Engine>,
     protocol: PhantomData<fn() -> P>,
 }
 
 impl<P: Protocol> Run<P> {
     /// A run in which nothing has happened yet, or what is wrong with the scenario.
     pub fn start(scenario: Scenario) -> Result<Run<P>, BadScenario> {
-        Engine::start(scenario, Adapter::<P>::boxed).map(Run::of)
+        Engine::start(scenario, Factory::of::<P>()).map(Run::of)
     }
 
     /// A run whose engine has a flaw.
     #[cfg(feature = "planted")]
     pub fn start_flawed(scenario: Scenario, flaw: crate::planted::Flaw) -> Result<Run<P>, BadScenario> {
-        Engine::start_flawed(scenario, flaw, Adapter::<P>::boxed).map(Run::of)
+        Engine::start_flawed(scenario, flaw, Factory::of::<P>()).map(Run::of)
     }
 
-    fn of(engine: Engine) -> Run<P> {
+    pub(crate) fn of(engine: Box<Engine>) -> Run<P> {
         Run { engine, protocol: PhantomData }
     }
 
@@ -53,12 +54,6 @@ impl<P: Protocol> Run<P> {
         self.engine.resumed_wrongly(scenario, slip).map(Run::of)
     }
 
-    /// What holds the typed values. A run is only ever made with that of its own protocol.
-    pub(crate) fn typed(&self) -> &Adapter<P> {
-        let typed = self.engine.machine.as_any().downcast_ref();
-        typed.expect("a run's machine is that of its protocol")
-    }
-
     /// The scenario.
     pub fn scenario(&self) -> &Scenario {
         &self.engine.scenario
@@ -71,27 +66,26 @@ impl<P: Protocol> Run<P> {
 
     /// The protocol with its parameters.
     pub fn protocol(&self) -> &P {
-        &self.typed().protocol
+        &cast::<Adapter<P>>(&*self.engine.machine.protocol).0
     }
 
     /// What a message, a copy of it or a forged form of it says.
     pub fn payload(&self, id: MsgId) -> Option<&P::Msg> {
         let index = self.trace().nodes().index(id.node)?;
-        self.typed().lines[index].message(Form::from(id))
+        self.engine.machine.lines[index].message(id.into()).map(cast)
     }
 
     /// What one of a client's operations asks, and what it was told if it has returned.
     pub fn asked(&self, id: OpId) -> Option<(&P::Op, Option<&P::Ret>)> {
         let index = self.trace().nodes().index(id.client)?;
-        let place = self.trace().lanes[index].ops.iter().position(|op| op.id == id)?;
-        let call = self.typed().lines[index].ops.get(place)?;
-        Some((&call.op, call.ret.as_ref()))
+        let call = self.engine.machine.lines[index].calls.iter().find(|call| call.id == id)?;
+        Some((cast(&*call.op), call.ret.as_deref().map(|ret| cast(ret))))
     }
 
     /// What a timer is for.
     pub fn timer_for(&self, id: TimerId) -> Option<&P::Timer> {
         let index = self.trace().nodes().index(id.node)?;
-        self.typed().lines[index].timers.get((id.seq as usize).checked_sub(1)?)
+        self.engine.machine.lines[index].timer(id.seq).map(cast)
     }
 
     /// Computes further, at most so many events.
@@ -124,14 +118,13 @@ impl<P: Protocol> Cursor<P> {
 
     /// A node's volatile state (`None`: down) and its disk.
     pub fn state(&self, run: &Run<P>, node: NodeId) -> Option<(Option<&P::State>, &P::Stable)> {
-        let past = self.playback.node(&run.engine, node)?;
-        let memory = Adapter::<P>::memory(&*past.memory)?;
-        Some((memory.state.as_ref(), &memory.stable))
+        let memory = &self.playback.node(&run.engine, node)?.memory;
+        Some((memory.state().map(cast), cast(memory.stable())))
     }
 
     /// Whether a node stands still.
     pub fn is_paused(&self, run: &Run<P>, node: NodeId) -> bool {
-        self.playback.node(&run.engine, node).is_some_and(|past| past.node.is_paused)
+        self.playback.node(&run.engine, node).is_some_and(|past| past.is_paused)
     }
 }
 

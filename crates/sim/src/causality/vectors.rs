@@ -91,13 +91,15 @@ impl Vectors {
 
     /// The entry-wise maximum of the first two, with one entry set. The third is a vector that the second is known not to lie
     /// below, and the fourth one that the first is not below: where neither has changed since, nothing has to be looked at.
-    #[inline]
+    #[inline(always)]
     fn merge(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
         let [mine, theirs, mine_then, theirs_then] = four;
         let greater = if theirs == mine || theirs == theirs_then {
             mine
         } else if mine == mine_then {
             theirs
+        } else if level == 0 {
+            return self.mix_leaves(mine, theirs, set);
         } else {
             return self.mix(four, level, set);
         };
@@ -106,20 +108,33 @@ impl Vectors {
 
     /// The same, where each may know something that the other does not.
     fn mix(&mut self, four: [u32; 4], level: u32, set: Option<(usize, u32)>) -> u32 {
-        let [a, b, c, d] = four.map(|node| self.tree[node as usize]);
+        let node = |place: usize| self.tree[four[place] as usize];
+        let (a, b, c, d) = (node(0), node(1), node(2), node(3));
         let mut both = a;
         for place in 0..WIDTH {
             let set = set.filter(|&(entry, _)| part(entry, level) == place);
-            both[place] = match (level.checked_sub(1), set) {
-                (Some(below), set) => self.merge([a[place], b[place], c[place], d[place]], below, set),
-                (None, Some((_, value))) => value,
-                (None, None) => a[place].max(b[place]),
-            };
+            both[place] = self.merge([a[place], b[place], c[place], d[place]], level - 1, set);
         }
-        match both {
-            _ if both == a => four[0],
-            _ if both == b => four[1],
-            _ => self.add(both),
+        self.shared(both, [(a, four[0]), (b, four[1])])
+    }
+
+    /// The same for two leaves.
+    #[inline(always)]
+    fn mix_leaves(&mut self, mine: u32, theirs: u32, set: Option<(usize, u32)>) -> u32 {
+        let (a, b) = (self.tree[mine as usize], self.tree[theirs as usize]);
+        let mut both = std::array::from_fn(|place| a[place].max(b[place]));
+        if let Some((entry, value)) = set {
+            both[part(entry, 0)] = value;
+        }
+        self.shared(both, [(a, mine), (b, theirs)])
+    }
+
+    /// The place of a node: that of a known one that is the same, or a new one.
+    #[inline(always)]
+    fn shared(&mut self, node: [u32; WIDTH], known: [([u32; WIDTH], u32); 2]) -> u32 {
+        match known {
+            [(same, place), _] | [_, (same, place)] if same == node => place,
+            _ => self.add(node),
         }
     }
 

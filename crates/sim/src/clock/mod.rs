@@ -23,6 +23,8 @@ pub const MAX_DRIFT_PPM: i64 = 999_000_000;
 pub struct Clock {
     /// By true time; the first begins at 0.
     segments: Vec<Segment>,
+    /// Whether it always shows true time, as most clocks do. Then it is read at no cost.
+    is_true: bool,
 }
 
 /// A span in which a clock runs evenly.
@@ -181,11 +183,12 @@ impl Clock {
             uncertainty_ppm: spec.uncertainty_ppm,
             entry: None,
         };
-        Clock { segments: vec![first] }
+        Clock { segments: vec![first], is_true: spec == ClockSpec::default() }
     }
 
     /// Sets the clock from `at` on. Changes must come in order of time.
     pub(crate) fn set(&mut self, at: (Ns, u32), change: Change, entry: EntryId) {
+        self.is_true = false;
         // A slew that would have ended later may do so no more.
         self.segments
             .truncate(self.segments.partition_point(|segment| (segment.from, segment.rank) <= at).max(1));
@@ -234,6 +237,14 @@ impl Clock {
     /// What the clocks show to what happens at this time and rank.
     #[inline]
     pub fn read(&self, at: Ns, rank: u32) -> Reading {
+        if self.is_true {
+            let wall = i64::try_from(at.0).unwrap_or(i64::MAX);
+            return Reading { wall, monotonic: at, uncertainty: Ns::ZERO };
+        }
+        self.read_segment(at, rank)
+    }
+
+    fn read_segment(&self, at: Ns, rank: u32) -> Reading {
         let segment = self.segment(at, rank);
         let elapsed = segment.elapsed(at);
         let monotonic = segment.monotonic.saturating_add(elapsed);
@@ -264,12 +275,15 @@ impl Clock {
 
     /// What the monotonic clock shows. A step changes the wall clock alone, so no rank is needed.
     pub fn monotonic(&self, at: Ns) -> u64 {
-        self.segment(at, u32::MAX).monotonic_at(at)
+        if self.is_true { at.0 } else { self.segment(at, u32::MAX).monotonic_at(at) }
     }
 
     /// The first true nanosecond at which the monotonic clock shows `deadline` or more; [`Ns::NEVER`] if the machine
     /// stands still by then for good.
     pub fn reaches(&self, deadline: u64) -> Ns {
+        if self.is_true {
+            return Ns(deadline);
+        }
         let after = self.segments.partition_point(|segment| segment.monotonic < deadline);
         let Some(segment) = self.segments.get(after.saturating_sub(1)) else { return Ns::NEVER };
         let Some(missing) = deadline.checked_sub(segment.monotonic) else { return segment.from };

@@ -1,24 +1,27 @@
-//! What the engine asks of a protocol, whose types it does not know.
+//! A protocol in a run, with all that its nodes hold and say.
 //!
 //! The engine names what is said by number: a message by its sender's lane, its place among what that node sent and its
-//! form; a timer by its place among those that the node set; an operation by its place among those of its client. The one
-//! implementation, [`Adapter`](super::adapter::Adapter), holds the typed values. It is compiled once a protocol, so whatever
-//! can be written here above is kept out of it.
+//! form; a timer by its place among those that the node set; an operation by its place among those of its client.
 
-use std::any::Any;
 use std::hash::Hasher;
 
-use super::node::{Around, Node};
-use crate::ids::{EventId, NodeId, OpId};
-use crate::monitor::Violation;
+use super::adapter::{AnyEvent, AnyProtocol, AnySeen, Factory};
+use super::line::{Call, Form, Line};
+use super::memory::{Handler, Memory};
+use crate::ids::{EventId, NodeId, Nodes, OpId};
+use crate::monitor::{Report, Surroundings, Violation};
 use crate::plan::Plan;
-use crate::protocol::{Effect, LogView, MsgView, Status, View};
+use crate::protocol::any::Value;
+use crate::protocol::any_ctx::{AnyCtx, Setting};
+use crate::protocol::{Effect, Status};
+use crate::scenario::Scenario;
 use crate::time::Ns;
 use crate::trace::Instant;
+use crate::validate::BadScenario;
 
 /// What sets a handler going.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Input {
+pub(super) enum Input {
     /// The node starts.
     Boot,
     /// A message arrives, sent by the node on this lane.
@@ -29,49 +32,9 @@ pub(crate) enum Input {
     Op(u32),
 }
 
-/// A message of a node by its number, and which form of it: 1 is what the node said, others are copies and forged forms.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Form {
-    pub seq: u32,
-    pub copy: u32,
-}
-
-/// One effect of an activation on the world outside its node, in the order in which it happened.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Step {
-    /// The node's next message goes to this node.
-    Send(NodeId),
-    /// The node's next timer is set.
-    SetTimer(Ns),
-    /// The operation at this place returned.
-    Reply(u32),
-}
-
-/// What an activation did.
-#[derive(Debug, Default)]
-pub(crate) struct Done {
-    pub steps: Vec<Step>,
-    /// Timers that it cancelled or replaced.
-    pub ended: Vec<u32>,
-    /// The step has come to a write to a slow disk: the rest follows when that is done.
-    pub writes: bool,
-}
-
-impl Done {
-    /// A timer is no longer set, if this is one.
-    pub fn end(&mut self, timer: Option<u32>) {
-        self.ended.extend(timer);
-    }
-
-    /// The operation at this place returned, if there is one.
-    pub fn reply(&mut self, place: Option<u32>) {
-        self.steps.extend(place.map(Step::Reply));
-    }
-}
-
 /// An event, as monitors are shown it.
 #[derive(Clone, Copy)]
-pub(crate) struct Observed<'a> {
+pub(super) struct Observed<'a> {
     pub event: EventId,
     pub now: Instant,
     /// It knows which links are cut.
@@ -81,128 +44,191 @@ pub(crate) struct Observed<'a> {
     pub is_byzantine: bool,
 }
 
-/// How much of a node's line another run takes over.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Extent {
-    pub messages: usize,
-    pub timers: usize,
-    pub ops: usize,
-    pub checkpoints: usize,
+/// An effect in words: what a message is called, what a timer is for, what an operation returned.
+pub(super) type EffectInWords = Effect<String, String, String>;
+
+/// What all nodes hold and all monitors remember at one moment.
+pub(super) struct Memories {
+    pub nodes: Vec<Memory>,
+    pub monitors: Box<dyn Value>,
 }
 
-/// An effect in words: what a message is called, what a timer is for, what an operation returned.
-pub(crate) type EffectInWords = Effect<String, String, String>;
+impl Clone for Memories {
+    fn clone(&self) -> Memories {
+        Memories { nodes: self.nodes.clone(), monitors: Value::copy(&*self.monitors) }
+    }
+}
 
-/// A protocol and all that its nodes hold and say in one run.
-pub(crate) trait Machine {
-    /// Itself, for the handle that knows the protocol's types.
-    fn as_any(&self) -> &dyn Any;
+pub(crate) struct Machine {
+    pub(super) factory: &'static Factory,
+    pub protocol: Box<dyn AnyProtocol>,
+    nodes: Nodes,
+    pub(super) memories: Memories,
+    pub lines: Vec<Line>,
+    /// The activation that ran last.
+    pub(super) ctx: AnyCtx,
+}
 
-    // The run as it goes on.
+impl Machine {
+    /// The protocol of a scenario, with nodes that have not started yet; or what is wrong with its parameters.
+    pub(super) fn new(factory: &'static Factory, scenario: &Scenario) -> Result<Machine, BadScenario> {
+        let protocol = crate::validate::any_protocol(factory, scenario)?;
+        let nodes = scenario.node_set();
+        let memories = Memories {
+            nodes: nodes.iter().map(|node| Memory::before_start(&*protocol, node)).collect(),
+            monitors: protocol.monitors(),
+        };
+        let lines = nodes.iter().map(|_| Line::new(factory)).collect();
+        Ok(Machine { factory, protocol, nodes, memories, lines, ctx: new_ctx(factory, nodes) })
+    }
 
-    /// Lets a node take one step, or go on with one that waited for its disk. Its messages and timers are kept, and `done`
-    /// says in which order they follow.
-    fn activate(&mut self, index: usize, node: &mut Node, around: &Around, input: Input, done: &mut Done);
+    /// What a node holds at the moment that the run has reached.
+    pub fn memory(&self, index: usize) -> &Memory {
+        &self.memories.nodes[index]
+    }
 
-    /// A node's memory is lost, and its disk too if `with_disk` says so.
-    fn lose(&mut self, index: usize, with_disk: bool);
+    /// Room for activations of a replay.
+    pub(super) fn new_ctx(&self) -> AnyCtx {
+        new_ctx(self.factory, self.nodes)
+    }
 
-    /// Shows an event to the monitors; returns the node's role and by how much it corrects its clock, unless it is down.
-    fn observe(
+    /// Lets a node take one step, or go on with one that waited for its disk. Its messages are added to its line, and its
+    /// effects are left in `ctx`. Returns whether the step waits for a write.
+    #[inline]
+    pub(super) fn activate(&mut self, index: usize, setting: Setting, input: Input) -> bool {
+        let Machine { protocol, memories, lines, ctx, .. } = self;
+        let memory = &mut memories.nodes[index];
+        ctx.clear();
+        ctx.setting = setting;
+        // Usually the handler writes straight into the line. It cannot while it reads from there, or if it runs twice.
+        let reads_own = matches!(input, Input::Message { sender, .. } if sender == index);
+        if !reads_own && !memory.steps_in_parts(&setting) {
+            std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
+            memory.step(&handler(&**protocol, lines, index, input), ctx);
+            std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
+            ctx.message_count = 0;
+            return false;
+        }
+        let waits = memory.step(&handler(&**protocol, lines, index, input), ctx);
+        for effect in &ctx.effects {
+            if let Effect::Send { msg, .. } = *effect {
+                lines[index].messages.push_copy(ctx.messages.at(msg));
+            }
+        }
+        waits
+    }
+
+    /// A node of the past takes a step once more, in the setting that `ctx` has.
+    #[inline]
+    pub(super) fn repeat(&self, memory: &mut Memory, index: usize, input: Input, ctx: &mut AnyCtx) {
+        ctx.clear();
+        memory.step(&handler(&*self.protocol, &self.lines, index, input), ctx);
+    }
+
+    /// Shows an event to the monitors. Returns the node's role and by how much it corrects its clock, unless it is down.
+    #[inline]
+    pub(super) fn observe(
         &mut self,
         index: usize,
-        seen: Observed<'_>,
+        observed: Observed<'_>,
         violations: &mut Vec<Violation>,
-    ) -> Option<(Status, i64)>;
+    ) -> Option<(Status, i64)> {
+        let Observed { event, now, plan, op, is_byzantine } = observed;
+        let Memories { nodes: all, monitors } = &mut self.memories;
+        let is_up = |index: usize| all[index].state().is_some();
+        let surroundings = Surroundings { nodes: self.nodes, plan, now, is_up: &is_up };
+        let asked = op.map(|place| &*self.lines[index].calls[place as usize].op as _);
+        let (state, stable) = (all[index].state(), all[index].stable());
+        let seen = AnySeen { event, at: now.0, asked, state, stable, is_byzantine };
+        let mut report = Report { event, surroundings, violations, is_unsigned: false };
+        self.protocol.observe(&mut **monitors, &seen, &mut report)
+    }
 
-    /// Keeps a node as it is, to begin from there when its past is derived again.
-    fn keep(&mut self, index: usize);
+    /// Names of the invariants that are watched.
+    pub(super) fn monitor_names(&self) -> Vec<&'static str> {
+        (0..).map_while(|place| self.protocol.monitor_name(&*self.memories.monitors, place)).collect()
+    }
 
-    /// A client is asked for an operation. Whether its text is one.
-    fn ask(&mut self, index: usize, id: OpId, op: &str, at: Option<NodeId>) -> bool;
+    /// A client is asked for an operation. Returns whether its text is one.
+    pub(super) fn ask(&mut self, index: usize, id: OpId, op: &str, at: Option<NodeId>) -> bool {
+        let call = (self.factory.parse_op)(op).map(|op| Call { id, op, at, ret: None });
+        call.map(|call| self.lines[index].calls.push(call)).is_ok()
+    }
 
     /// How many bytes a message has.
-    fn size(&self, index: usize, seq: u32) -> u32;
-
-    // Forged forms of messages.
+    pub(super) fn size(&self, index: usize, seq: u32) -> u32 {
+        self.protocol.size(self.lines[index].messages.at(seq as usize - 1))
+    }
 
     /// The numbers in a message.
-    fn facts(&self, index: usize, form: Form) -> Vec<(&'static str, i64)>;
+    pub fn facts(&self, index: usize, form: Form) -> Vec<(&'static str, i64)> {
+        self.lines[index].message(form).map_or(Vec::new(), |msg| self.protocol.facts(msg))
+    }
 
-    /// Makes a form of a message of another one by putting a number in the place of one of its facts. Whether there is such
-    /// a form, and it says something else.
-    fn rewrite(&mut self, index: usize, form: Form, to: Form, fact: &str, value: i64) -> bool;
+    /// Makes a form of a message of another one by putting a number in the place of one of its facts. Returns whether there is
+    /// such a form, and it says something else.
+    pub fn rewrite(&mut self, index: usize, form: Form, to: Form, fact: &str, value: i64) -> bool {
+        let Some(msg) = self.lines[index].message(form) else { return false };
+        let mut made = (self.factory.messages)();
+        self.protocol.with_fact(msg, fact, value, &mut *made);
+        let other = made.get(0).filter(|_| !made.is_at(0, msg));
+        other.map(|other| self.lines[index].forge(to, other)).is_some()
+    }
 
-    /// Makes a form of a message that says what another message of the node says. Whether there is that other one.
-    fn repeat_form(&mut self, index: usize, form: Form, to: Form) -> bool;
+    /// Makes a form of a message that says what another message of the node says. Returns whether there is that other one.
+    pub fn repeat_form(&mut self, index: usize, form: Form, to: Form) -> bool {
+        let Some(msg) = self.lines[index].message(form) else { return false };
+        let mut copy = (self.factory.messages)();
+        copy.push_copy(msg);
+        self.lines[index].forge(to, copy.at(0));
+        true
+    }
 
-    /// Whether a form says something else than the message.
-    fn is_forged(&self, index: usize, form: Form) -> bool;
+    /// The effects of an activation in words.
+    pub(super) fn in_words(&self, ctx: &AnyCtx) -> Vec<EffectInWords> {
+        let timer = |place| self.protocol.describe_timer(ctx.timers.at(place));
+        let in_words = ctx.effects.iter().map(|effect| match *effect {
+            Effect::Persist => Effect::Persist,
+            Effect::Send { to, msg } => {
+                Effect::Send { to, msg: self.protocol.describe(ctx.messages.at(msg)).label }
+            }
+            Effect::SetTimer { timer: place, after } => Effect::SetTimer { timer: timer(place), after },
+            Effect::Cancel(place) => Effect::Cancel(timer(place)),
+            Effect::Reply { op, ref ret } => Effect::Reply { op, ret: ret.to_string() },
+            Effect::Note(ref note) => Effect::Note(note.clone()),
+        });
+        in_words.collect()
+    }
 
-    // Nodes as they were.
+    /// What an operation asks, and its result if it has returned.
+    pub(super) fn op(&self, index: usize, place: usize) -> Option<(String, Option<String>)> {
+        let call = self.lines.get(index)?.calls.get(place)?;
+        Some((call.op.to_string(), call.ret.as_ref().map(ToString::to_string)))
+    }
 
-    /// Room for a node's past, in which it has not started yet.
-    fn past(&self, index: usize) -> Box<dyn Any>;
+    /// Adds what a message says to a hash.
+    pub(super) fn hash_message(&self, index: usize, form: Form, hasher: &mut dyn Hasher) {
+        let (column, place) = self.lines[index].find(form);
+        column.hash_at(place, hasher);
+    }
+}
 
-    /// Makes the past that of the node as it was kept for the n-th time, counted from 1; 0: before it first started.
-    fn recall(&self, past: &mut dyn Any, index: usize, kept: usize);
+fn new_ctx(factory: &Factory, nodes: Nodes) -> AnyCtx {
+    AnyCtx::new(Setting::alone(nodes.at(0), nodes, Ns::ZERO), (factory.messages)(), (factory.timers)())
+}
 
-    /// The node takes a step once more, in the past alone.
-    fn repeat(&self, past: &mut dyn Any, index: usize, node: &mut Node, around: &Around, input: Input);
-
-    /// The node's memory is lost in the past.
-    fn lose_past(&self, past: &mut dyn Any, with_disk: bool);
-
-    /// What the last step did that was taken once more.
-    fn effects(&self, past: &dyn Any) -> Vec<EffectInWords>;
-
-    /// The node's role and state, unless it is down.
-    fn look(&self, past: &dyn Any) -> Option<(Status, View)>;
-
-    /// A stretch of the node's log.
-    fn log(&self, past: &dyn Any, before: u64, count: u64) -> Option<LogView>;
-
-    // Runs that go on from another one.
-
-    /// All nodes and monitors as they are.
-    fn snapshot(&self) -> Box<dyn Any>;
-
-    /// All nodes and monitors become what they were at a snapshot.
-    fn restore(&mut self, snapshot: &dyn Any);
-
-    /// Takes over the beginning of a node's line from another run of the same protocol.
-    fn take_over(&mut self, from: &dyn Machine, index: usize, extent: Extent);
-
-    /// The operation at this place has not returned yet.
-    fn forget_answer(&mut self, index: usize, place: usize);
-
-    // What is said, for readers.
-
-    /// What a message says.
-    fn message(&self, index: usize, form: Form) -> Option<MsgView>;
-
-    /// What a timer is for.
-    fn timer(&self, index: usize, seq: u32) -> Option<String>;
-
-    /// What an operation asks, and what it was told if it has returned.
-    fn op(&self, index: usize, place: usize) -> Option<(String, Option<String>)>;
-
-    /// An epoch as the protocol's paper writes it.
-    fn epoch_name(&self, epoch: u64) -> String;
-
-    /// The name of the invariant at this place among those that are watched.
-    fn monitor(&self, place: usize) -> Option<&'static str>;
-
-    /// Adds what sets a handler going to a hash: what a message says, what a timer is for, what an operation asks.
-    fn hash_input(&self, index: usize, input: Input, hasher: &mut dyn Hasher);
-
-    // Planted flaws.
-
-    /// Numbers a copy of a message among its sender's messages.
-    #[cfg(feature = "planted")]
-    fn insert_copy(&mut self, index: usize, seq: u32);
-
-    /// The monitors forget all that they have seen.
-    #[cfg(feature = "planted")]
-    fn forget_observations(&mut self);
+#[inline]
+fn handler<'a>(protocol: &'a dyn AnyProtocol, lines: &'a [Line], index: usize, input: Input) -> Handler<'a> {
+    let event = match input {
+        Input::Boot => None,
+        Input::Message { sender, from, form } => {
+            lines[sender].message(form).map(|msg| AnyEvent::Message { from, msg })
+        }
+        Input::Timer(seq) => lines[index].timer(seq).map(AnyEvent::Timer),
+        Input::Op(place) => {
+            let Call { id, op, at, .. } = &lines[index].calls[place as usize];
+            Some(AnyEvent::Op { id: *id, op: &**op, at: *at })
+        }
+    };
+    Handler { protocol, event }
 }

@@ -5,12 +5,13 @@
 //! is ordered by when it entered the queue, and nothing couples nodes but messages: so an edit can change only its
 //! causal future.
 //!
-//! The engine knows no protocol's types, so it is compiled once: what nodes hold and say is kept by a [`Machine`], which
-//! names it by number.
+//! The engine knows no protocol's types, so it is compiled once: it calls the protocol through [`AnyProtocol`], and a
+//! [`Machine`] keeps what nodes hold and say.
 
 mod adapter;
-mod forms;
+mod line;
 mod machine;
+mod memory;
 mod node;
 mod part;
 mod queue;
@@ -21,20 +22,23 @@ mod session;
 mod snapshot;
 mod step;
 
-pub(crate) use self::adapter::Adapter;
-use self::machine::{Done, Input};
-pub(crate) use self::machine::{Form, Machine};
-use self::node::{Around, LiveNode, Node};
+pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory};
+pub(crate) use self::line::Form;
+use self::machine::Input;
+pub(crate) use self::machine::Machine;
+use self::node::LiveNode;
 use self::queue::Queue;
+use self::replay::Checkpoint;
 pub(crate) use self::replay::Playback;
 pub(crate) use self::reuse::head;
 use self::snapshot::Snapshots;
 pub(crate) use self::snapshot::is_silent;
 use crate::chance::Chance;
-use crate::ids::{EventId, MsgId, NodeId, OpSource};
+use crate::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
 use crate::network::Links;
-use crate::order::Key;
+use crate::order::{Key, TIMER};
 use crate::plan::Plan;
+use crate::protocol::any_ctx::{Detail, Setting};
 use crate::scenario::Scenario;
 use crate::session::Progress;
 use crate::time::Ns;
@@ -49,15 +53,12 @@ const CHECKPOINT_EVERY: u32 = 24;
 /// One run of a scenario, whatever its protocol.
 pub(crate) struct Engine {
     pub scenario: Scenario,
-    /// Makes the machine for a scenario of this protocol.
-    make: Make,
-    /// What knows the protocol's types.
-    pub machine: Box<dyn Machine>,
+    pub machine: Machine,
     plan: Plan,
     chance: Chance,
     pub trace: Trace,
-    /// Each node after [`CHECKPOINT_EVERY`], twice that, … of its events; the machine keeps what it held.
-    checkpoints: Vec<Vec<Node>>,
+    /// Each node after [`CHECKPOINT_EVERY`], twice that, … of its events.
+    checkpoints: Vec<Vec<Checkpoint>>,
     /// Messages under way after each [`MARK_EVERY`](crate::trace::MARK_EVERY) events.
     marks: Vec<Vec<MsgId>>,
     links: Links,
@@ -68,19 +69,14 @@ pub(crate) struct Engine {
     #[cfg(feature = "planted")]
     counter: u64,
     under_way: Vec<MsgId>,
-    /// Room for what one activation does.
-    done: Done,
     snapshots: Snapshots,
 }
 
-/// Makes the machine for a scenario, or says what is wrong with its parameters.
-pub(crate) type Make = fn(&Scenario) -> Result<Box<dyn Machine>, BadScenario>;
-
 impl Engine {
     /// A run in which nothing has happened yet, or what is wrong with the scenario.
-    pub fn start(scenario: Scenario, make: Make) -> Result<Engine, BadScenario> {
+    pub fn start(scenario: Scenario, factory: &'static Factory) -> Result<Box<Engine>, BadScenario> {
         crate::validate::check(&scenario)?;
-        let machine = make(&scenario)?;
+        let machine = Machine::new(factory, &scenario)?;
         let set = scenario.node_set();
         let plan = Plan::new(&scenario);
         let lanes = plan.clocks.iter().map(|clock| Lane::new(clock.clone()));
@@ -109,16 +105,14 @@ impl Engine {
             counter: 0,
             marks: Vec::new(),
             under_way: Vec::new(),
-            done: Done::default(),
             snapshots: Snapshots::new(set.len()),
             scenario,
-            make,
             machine,
             plan,
             trace,
         };
         engine.fill_queue();
-        Ok(engine)
+        Ok(Box::new(engine))
     }
 
     fn fill_queue(&mut self) {
@@ -172,14 +166,14 @@ impl Engine {
     pub fn start_flawed(
         mut scenario: Scenario,
         flaw: crate::planted::Flaw,
-        make: Make,
-    ) -> Result<Engine, BadScenario> {
+        factory: &'static Factory,
+    ) -> Result<Box<Engine>, BadScenario> {
         if flaw == crate::planted::Flaw::EntriesByPosition {
             for (entry, place) in scenario.script.iter_mut().zip(1..) {
                 entry.id = crate::ids::EntryId(place);
             }
         }
-        let mut engine = Engine::start(scenario, make)?;
+        let mut engine = Engine::start(scenario, factory)?;
         engine.flaw = Some(flaw);
         engine.queue.clear();
         engine.nodes.iter_mut().for_each(|live| (live.asked, live.asks_at) = (0, None));
@@ -200,8 +194,21 @@ impl Engine {
             if self.trace.order.len() >= self.snapshots.next {
                 self.take_snapshot(key);
             }
+            if self.queue.has_grown() {
+                self.forget_ended_timers();
+            }
         }
         Progress::More
+    }
+
+    /// Most timers are set again before they fire. Taking them out of the queue all at once costs less than one by one.
+    fn forget_ended_timers(&mut self) {
+        let trace = &self.trace;
+        self.queue.retain(|queued| {
+            let key = key_of(queued);
+            let lane = || trace.lane(NodeId::from_raw(key.raw_node()));
+            key.kind() != TIMER || lane().is_some_and(|lane| lane.timers[key.id()[0] as usize - 1].over == 0)
+        });
     }
 }
 
@@ -217,33 +224,38 @@ struct Activation {
 }
 
 impl Engine {
-    /// What sets a handler going, and what it needs to know: live and derived again alike.
-    #[inline]
-    fn around(&self, activation: Activation, with_notes: bool) -> (Input, Around) {
+    /// What sets a handler going, and what it needs to know: live and in a replay alike.
+    #[inline(always)]
+    fn setting(&self, activation: Activation, detail: Detail) -> (Input, Setting) {
         let Activation { index, event, key, cause, number } = activation;
         let (me, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);
-        let crash = match self.plan.crashes_inside.is_empty() {
-            true => None,
-            false => self.plan.crashes_inside.get(&EventId { node: me, index: event }).copied(),
-        };
         // A step that goes on after a write sees what it saw when it began.
         let begun = match cause {
             Cause::Write(place) => lane.events.get(lane.writes[place as usize].step as usize - 1),
             _ => None,
         };
-        let (began, cause, number) =
-            begun.map_or((key, cause, number), |step| (step.key, step.cause, step.activation));
-        let around = Around {
+        let (began, cause, number) = begun
+            .map_or((key.instant(), cause, number), |step| (step.key.instant(), step.cause, step.activation));
+        let setting = Setting {
             me,
             nodes: self.trace.nodes,
             chance: self.chance,
-            clock: lane.clock.read(began.at, began.rank),
+            clock: lane.clock.read(began.0, began.1),
             activation: number,
-            crash,
-            with_notes,
+            crash_after: self.crash_inside(me, event).map(|(after, _)| after),
             is_disk_slow: self.plan.disk(me, key.instant()).is_some(),
+            detail,
         };
-        (input(&self.trace, cause), around)
+        (input(&self.trace, cause), setting)
+    }
+
+    /// After how many effects a node crashes inside this event, and by which entry.
+    #[inline]
+    fn crash_inside(&self, node: NodeId, event: u32) -> Option<(u32, EntryId)> {
+        if self.plan.crashes_inside.is_empty() {
+            return None;
+        }
+        self.plan.crashes_inside.get(&EventId { node, index: event }).copied()
     }
 }
 
@@ -270,6 +282,7 @@ fn message_id(key: Key) -> MsgId {
 }
 
 /// What set an activation going.
+#[inline]
 fn input(trace: &Trace, cause: Cause) -> Input {
     match cause {
         Cause::Message(id) => trace.nodes.index(id.node).map_or(Input::Boot, |sender| Input::Message {

@@ -1,26 +1,8 @@
 //! Which part of a step happens at once when the disk is slow: the effects up to the next write. The rest follows when that
 //! is done.
 
-use super::node::Around;
 use crate::protocol::Effect;
-
-/// What it takes to know of an effect here.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum EffectKind {
-    Write,
-    Note,
-    Other,
-}
-
-impl EffectKind {
-    pub fn of<M, T, R>(effect: &Effect<M, T, R>) -> EffectKind {
-        match effect {
-            Effect::Persist => EffectKind::Write,
-            Effect::Note(_) => EffectKind::Note,
-            _ => EffectKind::Other,
-        }
-    }
-}
+use crate::protocol::any_ctx::Setting;
 
 /// The part of a step that happens at one event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,15 +19,16 @@ pub(super) struct Part {
 impl Part {
     /// The part after so many effects of a step, the first of which is the write that was waited for. (No crash falls behind
     /// a note, so notes do not count as effects.)
-    pub fn of(effects: &[EffectKind], done: Option<u32>, around: &Around) -> Part {
-        let counted =
-            || effects.iter().enumerate().filter(|(_, kind)| **kind != EffectKind::Note).zip(0u32..);
+    pub fn of<M, T, R>(effects: &[Effect<M, T, R>], done: Option<u32>, setting: &Setting) -> Part {
+        let counted = || {
+            effects.iter().enumerate().filter(|(_, effect)| !matches!(effect, Effect::Note(_))).zip(0u32..)
+        };
         let first = done.map_or(0, |done| done + 1);
-        let write = counted().find(|&((_, kind), number)| {
-            around.is_disk_slow && number >= first && *kind == EffectKind::Write
+        let write = counted().find(|&((_, effect), number)| {
+            setting.is_disk_slow && number >= first && matches!(effect, Effect::Persist)
         });
         let write = write.map(|((place, _), number)| (place, number));
-        let crash = around.crash.map(|(after, _)| done.unwrap_or(0).saturating_add(after));
+        let crash = setting.crash_after.map(|after| done.unwrap_or(0).saturating_add(after));
         let begin = done.and_then(|done| counted().nth(done as usize)).map_or(0, |((place, _), _)| place);
         Part {
             from: begin,
@@ -59,31 +42,21 @@ impl Part {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chance::Chance;
-    use crate::clock::Clock;
-    use crate::ids::{EntryId, NodeId, Nodes};
-    use crate::scenario::ClockSpec;
+    use crate::ids::{NodeId, Nodes};
     use crate::time::Ns;
 
-    fn around(is_disk_slow: bool, crash: Option<u32>) -> Around {
-        Around {
-            me: NodeId::server(0),
-            nodes: Nodes { servers: 1, clients: 0 },
-            chance: Chance::new(1),
-            clock: Clock::new(ClockSpec::default()).read(Ns::ZERO, 0),
-            activation: 1,
-            crash: crash.map(|after| (after, EntryId(1))),
-            with_notes: false,
-            is_disk_slow,
-        }
+    fn setting(is_disk_slow: bool, crash_after: Option<u32>) -> Setting {
+        let alone = Setting::alone(NodeId::server(0), Nodes { servers: 1, clients: 0 }, Ns::ZERO);
+        Setting { crash_after, is_disk_slow, ..alone }
     }
 
     #[test]
     fn a_step_stops_at_each_write() {
-        use EffectKind::{Note, Other, Write};
-        let step = [Note, Other, Note, Write, Other, Write, Other];
+        use Effect::{Cancel, Persist};
+        let note = || Effect::<(), (), ()>::Note(String::new());
+        let step = [note(), Cancel(()), note(), Persist, Cancel(()), Persist, Cancel(())];
         let part = |done, slow, crash| {
-            let Part { from, to, stops_after, waits_for } = Part::of(&step, done, &around(slow, crash));
+            let Part { from, to, stops_after, waits_for } = Part::of(&step, done, &setting(slow, crash));
             (from, to.min(step.len()), stops_after, waits_for)
         };
         assert_eq!(part(None, true, None), (0, 3, Some(1), Some(1)));

@@ -9,11 +9,13 @@ pub(super) struct Queue<T> {
     /// The least is last.
     planned: Vec<Reverse<T>>,
     added: BinaryHeap<Reverse<T>>,
+    /// How many items the heap had after [`Queue::retain`].
+    retained: usize,
 }
 
 impl<T: Copy + Ord> Queue<T> {
     pub fn new() -> Queue<T> {
-        Queue { planned: Vec::new(), added: BinaryHeap::new() }
+        Queue { planned: Vec::new(), added: BinaryHeap::new(), retained: 0 }
     }
 
     pub fn push(&mut self, item: T) {
@@ -37,6 +39,17 @@ impl<T: Copy + Ord> Queue<T> {
         }
         let popped = if is_planned { self.planned.pop() } else { self.added.pop() };
         popped.map(|Reverse(item)| item)
+    }
+
+    /// Whether the heap has grown enough to pay for another [`Queue::retain`].
+    pub fn has_grown(&self) -> bool {
+        self.added.len() > 2 * self.retained + 16
+    }
+
+    /// Drops the items of the heap that this does not keep.
+    pub fn retain(&mut self, keeps: impl Fn(T) -> bool) {
+        self.added.retain(|&Reverse(item)| keeps(item));
+        self.retained = self.added.len();
     }
 
     /// All items, in no order.

@@ -1,6 +1,7 @@
 //! How an event enters the trace: with its ghost clocks, under the monitors' eyes, and with states kept for later.
 
 use super::machine::Observed;
+use super::replay::{Checkpoint, Past};
 use super::{CHECKPOINT_EVERY, Engine};
 use crate::ids::EventId;
 use crate::order::Key;
@@ -12,7 +13,7 @@ impl Engine {
     pub(super) fn record(&mut self, key: Key, index: usize, kind: EventKind, cause: Cause) {
         let node = self.trace.nodes.at(index);
         let lamport = if kind.is_activation() { self.tick(index, cause) } else { 0 };
-        let live = &self.nodes[index].node;
+        let live = &self.nodes[index];
         let lane = &mut self.trace.lanes[index];
         let event = EventId { node, index: lane.events.len() as u32 + 1 };
         lane.events.push(EventRecord {
@@ -50,8 +51,9 @@ impl Engine {
             self.trace.acted.extend(notes.iter().copied());
         }
         if event.index.is_multiple_of(CHECKPOINT_EVERY) {
-            self.checkpoints[index].push(live.clone());
-            self.machine.keep(index);
+            let memory = self.machine.memories.nodes[index].clone();
+            let past = Past { is_up: live.is_up, is_paused: live.is_paused, memory };
+            self.checkpoints[index].push(Checkpoint { past, timers: live.timers.as_slice().into() });
         }
         if self.trace.order.len().is_multiple_of(MARK_EVERY) {
             self.mark(key);

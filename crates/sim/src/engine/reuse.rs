@@ -1,10 +1,10 @@
-//! After an edit: what it cannot have changed is taken over from the run before it, and the loop goes on from tline.
+//! After an edit: what it cannot have changed is taken over from the run before it, and the loop goes on from there.
 //!
 //! Nothing that is decided before an edit's first effect depends on it. That is not the time of the entry: what becomes of
 //! a message is decided when it is sent, and when a timer fires when it is set; so an edit reaches back to where the
 //! first of those was decided that it touches. The loop goes on from the last snapshot before that.
 
-use super::machine::Extent;
+use super::line::Extent;
 use super::snapshot::Snapshot;
 use super::{CHECKPOINT_EVERY, Engine, message_id};
 use crate::cone::changed_entries;
@@ -21,7 +21,7 @@ use crate::validate::BadScenario;
 impl Engine {
     /// A run of an edited scenario that takes over all that this one has decided before the edit's first effect; `None` if
     /// there is nothing to take over. What it goes on to compute is what it would compute from the beginning.
-    pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Engine>, BadScenario> {
+    pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Box<Engine>>, BadScenario> {
         #[cfg(feature = "planted")]
         if self.flaw.is_some() {
             return Ok(None);
@@ -33,7 +33,7 @@ impl Engine {
         }
         let count = self.usable(&changed);
         let Some(last) = count.checked_sub(1) else { return Ok(None) };
-        let mut run = Engine::start(scenario.clone(), self.make)?;
+        let mut run = Engine::start(scenario.clone(), self.machine.factory)?;
         run.snapshots = self.snapshots.up_to(count);
         let snapshot = &self.snapshots.taken[last];
         run.go_on_from(self, snapshot);
@@ -43,7 +43,7 @@ impl Engine {
 
     /// The same, done wrong; `None` if there is nothing to do wrong.
     #[cfg(feature = "planted")]
-    pub fn resumed_wrongly(&self, scenario: &Scenario, slip: crate::planted::Slip) -> Option<Engine> {
+    pub fn resumed_wrongly(&self, scenario: &Scenario, slip: crate::planted::Slip) -> Option<Box<Engine>> {
         use crate::planted::Slip;
         let changed = changed_entries(&self.scenario, scenario)?;
         let first = changed.iter().map(|entry| entry.at).min()?;
@@ -53,12 +53,12 @@ impl Engine {
             Slip::FatesStay | Slip::MonitorsAfresh => self.usable(&changed),
         };
         let snapshot = &self.snapshots.taken[count.checked_sub(1)?];
-        let mut run = Engine::start(scenario.clone(), self.make).ok()?;
+        let mut run = Engine::start(scenario.clone(), self.machine.factory).ok()?;
         run.snapshots = self.snapshots.up_to(count);
         run.go_on_from(self, snapshot);
         match slip {
             Slip::FatesStay => return Some(run),
-            Slip::MonitorsAfresh => run.machine.forget_observations(),
+            Slip::MonitorsAfresh => run.machine.memories.monitors = run.machine.protocol.monitors(),
             Slip::TooLate | Slip::FromTheEntry => {}
         }
         run.undo_what_came(snapshot);
@@ -157,7 +157,7 @@ impl Engine {
     /// This run, in which nothing has happened, becomes what another one was when the snapshot was taken.
     fn go_on_from(&mut self, old: &Engine, snapshot: &Snapshot) {
         self.nodes = snapshot.nodes.clone();
-        self.machine.restore(&*snapshot.memory);
+        self.machine.memories = snapshot.memories.clone();
         self.under_way = snapshot.under_way.clone();
         let script: Vec<_> =
             self.coming().filter(|&key| self.is_of_script(key) && key > snapshot.key).collect();
@@ -185,14 +185,14 @@ impl Engine {
             .map_or((0, 0, 0), |last| (last.sent as usize, last.timers as usize, last.activation as usize));
         let called = lane.ops.partition_point(|op| op.invoked <= count);
         let checkpoints = (count / CHECKPOINT_EVERY) as usize;
-        let extent = Extent { messages: sent, timers, ops: called, checkpoints };
-        self.machine.take_over(&*old.machine, index, extent);
+        let extent = Extent { messages: sent, timers, calls: called };
+        self.machine.lines[index].take_over(&old.machine.lines[index], extent);
         self.checkpoints[index] = head(&old.checkpoints[index], checkpoints);
         let mut ops = head(&lane.ops, called);
         for (place, op) in ops.iter_mut().enumerate() {
             if op.returned.is_some_and(|event| event > count) {
                 op.returned = None;
-                self.machine.forget_answer(index, place);
+                self.machine.lines[index].calls[place].ret = None;
             }
         }
         let copies: Map<_, _> =
@@ -215,7 +215,7 @@ impl Engine {
     /// What the other run says of what was still to come at the snapshot, it says no more.
     fn undo_what_came(&mut self, snapshot: &Snapshot) {
         for (index, live) in snapshot.nodes.iter().enumerate() {
-            for &seq in &live.node.timers {
+            for &seq in &live.timers {
                 let timer = &mut self.trace.lanes[index].timers[seq as usize - 1];
                 (timer.over, timer.fired) = (0, false);
             }

@@ -4,8 +4,9 @@ use std::any::Any;
 use std::hash::Hash;
 
 use super::Engine;
-use super::machine::{EffectInWords, Form, Input};
-use super::node::Node;
+use super::line::Form;
+use super::machine::EffectInWords;
+use super::replay::Past;
 use crate::hash::PortableHasher;
 use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::order::Key;
@@ -15,12 +16,6 @@ use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progr
 use crate::sorted::{sort, sort_by_key};
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
-
-impl From<MsgId> for Form {
-    fn from(id: MsgId) -> Form {
-        Form { seq: id.seq, copy: id.copy }
-    }
-}
 
 impl Session for Engine {
     fn scenario(&self) -> &Scenario {
@@ -43,16 +38,16 @@ impl Session for Engine {
         let index = self.trace.nodes.index(node)?;
         let past = self.node_after(index, self.trace.node_count_until(node, now));
         let clock = &self.trace.lanes[index].clock;
-        let condition = match past.node {
-            Node { is_up: false, .. } => Condition::Down,
-            Node { is_paused: true, .. } => Condition::Paused,
+        let condition = match past {
+            Past { is_up: false, .. } => Condition::Down,
+            Past { is_paused: true, .. } => Condition::Paused,
             _ => Condition::Up,
         };
-        let (status, view) = self.machine.look(&*past.memory).unzip();
+        let (protocol, state, stable) = (&self.machine.protocol, past.memory.state(), past.memory.stable());
         Some(NodeView {
             condition,
-            status,
-            view,
+            status: state.map(|state| protocol.status(state, stable)),
+            view: state.map(|state| protocol.view(state, stable)),
             local: clock.wall(now.at, now.rank),
             drift_ppm: clock.drift_ppm(now.at, now.rank),
         })
@@ -61,7 +56,7 @@ impl Session for Engine {
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
         let index = self.trace.nodes.index(node).filter(|_| !node.is_client())?;
         let past = self.node_after(index, self.trace.node_count_until(node, now));
-        self.machine.log(&*past.memory, before, count)
+        self.machine.protocol.log(past.memory.state(), past.memory.stable(), before, count)
     }
 
     fn pending(&self, now: Key) -> Vec<Pending> {
@@ -69,9 +64,8 @@ impl Session for Engine {
             self.messages_under_way(now).filter_map(|id| self.pending_message(id)).collect();
         for index in 0..self.trace.nodes.len() {
             let node = self.trace.nodes.at(index);
-            let past = self.node_after(index, self.trace.node_count_until(node, now));
-            let timers = past.node.timers.iter();
-            pending.extend(timers.filter_map(|&seq| self.pending_timer(TimerId { node, seq })));
+            let timers = self.timers_after(index, self.trace.node_count_until(node, now));
+            pending.extend(timers.filter_map(|seq| self.pending_timer(TimerId { node, seq })));
         }
         sort_by_key(&mut pending, |pending| (pending.due.unwrap_or(NEVER), pending.what));
         pending
@@ -82,37 +76,38 @@ impl Session for Engine {
         let (title, sentence) = self.headline(event, record.kind, record.cause);
         let named = |text| self.scenario.named(text);
         let of_all = |text| self.scenario.named_of_all(text);
-        let mut told = Explained { title: of_all(title), sentence: named(sentence), ..Explained::default() };
+        let mut explained =
+            Explained { title: of_all(title), sentence: named(sentence), ..Explained::default() };
         let mut sent = self.trace.sends(event);
         for effect in self.effects_of(event) {
             match effect {
-                Effect::Note(note) => told.notes.push(named(note)),
+                Effect::Note(note) => explained.notes.push(named(note)),
                 effect => {
                     let message = if let Effect::Send { .. } = effect { sent.next() } else { None };
-                    told.effects.push(of_all(self.tell(event.node, effect, message)));
+                    explained.effects.push(of_all(self.effect_sentence(event.node, effect, message)));
                 }
             }
         }
         let writes = self.trace.lane(event.node).map_or(&[][..], |lane| &lane.writes);
         if writes.binary_search_by_key(&event.index, |write| write.event).is_ok() {
-            told.notes.push(named(format!(
+            explained.notes.push(named(format!(
                 "Then {} writes to its disk, and waits until that is done.",
                 event.node
             )));
         }
-        told.cut_short = self.plan.crashes_inside.contains_key(&event) && record.kind.is_activation();
-        Some(told)
+        explained.cut_short = self.plan.crashes_inside.contains_key(&event) && record.kind.is_activation();
+        Some(explained)
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let told = self.named_view(id)?;
-        let (label, sentence) = (self.scenario.named(told.label), self.scenario.named(told.sentence));
-        Some(MsgView { label, sentence, ..told })
+        let view = self.named_view(id)?;
+        let (label, sentence) = (self.scenario.named(view.label), self.scenario.named(view.sentence));
+        Some(MsgView { label, sentence, ..view })
     }
 
     fn is_forged(&self, id: MsgId) -> bool {
         let index = self.trace.nodes.index(id.node);
-        index.is_some_and(|index| self.machine.is_forged(index, id.into()))
+        index.is_some_and(|index| self.machine.lines[index].is_forged(id.into()))
     }
 
     fn facts(&self, id: MsgId) -> Vec<(&'static str, i64)> {
@@ -137,11 +132,11 @@ impl Session for Engine {
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        self.machine.epoch_name(epoch)
+        self.machine.protocol.epoch_name(epoch)
     }
 
     fn monitors(&self) -> Vec<&'static str> {
-        (0..).map_while(|place| self.machine.monitor(place)).collect()
+        self.machine.monitor_names()
     }
 
     fn hash_of(&self, event: EventId) -> [u8; 32] {
@@ -206,13 +201,13 @@ impl Engine {
     /// What a message says, by the nodes' own names.
     fn named_view(&self, id: MsgId) -> Option<MsgView> {
         let index = self.trace.nodes.index(id.node)?;
-        self.machine.message(index, id.into())
+        Some(self.machine.protocol.describe(self.machine.lines[index].message(id.into())?))
     }
 
     /// What a timer is for, by the nodes' own names.
     fn set_for(&self, id: TimerId) -> Option<String> {
         let index = self.trace.nodes.index(id.node)?;
-        self.machine.timer(index, id.seq)
+        Some(self.machine.protocol.describe_timer(self.machine.lines[index].timer(id.seq)?))
     }
 
     /// Whether a message's fate stands at this very instant and has been played.
@@ -222,15 +217,15 @@ impl Engine {
 
     fn pending_message(&self, id: MsgId) -> Option<Pending> {
         let message = self.trace.message(id)?;
-        let told = self.message(id)?;
+        let view = self.message(id)?;
         let doomed = matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut);
         Some(Pending {
             what: PendingWhat::Message { id, to: message.to },
             due: due(message.fate.at),
             doomed,
-            label: told.label,
-            epoch: told.epoch,
-            routine: told.routine,
+            label: view.label,
+            epoch: view.epoch,
+            routine: view.routine,
         })
     }
 
@@ -245,7 +240,7 @@ impl Engine {
         let node = event.node;
         match (kind, cause) {
             (EventKind::Message, Cause::Message(id)) => match self.named_view(id) {
-                Some(told) => (format!("{node} got {} from {}", told.label, id.node), told.sentence),
+                Some(view) => (format!("{node} got {} from {}", view.label, id.node), view.sentence),
                 None => (format!("{node} got {id}"), String::new()),
             },
             (EventKind::Timer, Cause::Timer(seq)) => {
@@ -281,7 +276,7 @@ impl Engine {
         names.join(", ")
     }
 
-    fn tell(&self, me: NodeId, effect: EffectInWords, message: Option<u32>) -> String {
+    fn effect_sentence(&self, me: NodeId, effect: EffectInWords, message: Option<u32>) -> String {
         match effect {
             Effect::Persist => "writes to disk".to_owned(),
             Effect::Send { to, msg } => {
@@ -300,8 +295,7 @@ impl Engine {
             (id, message.fate.kind, message.fate.at, message.fate.event).hash(hasher);
             // What a message says is hashed with its sending; only a forged form says something else.
             if let Some(sender) = self.trace.nodes.index(id.node).filter(|_| self.is_forged(id)) {
-                let input = Input::Message { sender, from: id.node, form: id.into() };
-                self.machine.hash_input(sender, input, hasher);
+                self.machine.hash_message(sender, id.into(), hasher);
             }
         }
     }
@@ -315,8 +309,7 @@ impl Engine {
         for seq in self.trace.sends(event) {
             let place = seq as usize - 1;
             self.trace.lanes[index].messages[place].to.hash(hasher);
-            let input = Input::Message { sender: index, from: event.node, form: Form { seq, copy: 1 } };
-            self.machine.hash_input(index, input, hasher);
+            self.machine.hash_message(index, Form { seq, copy: 1 }, hasher);
             #[cfg(feature = "planted")]
             if self.flaw == Some(crate::planted::Flaw::FateInSend) {
                 self.trace.lanes[index].messages[place].fate.kind.hash(hasher);
@@ -325,7 +318,7 @@ impl Engine {
         for seq in self.trace.timers_set(event) {
             let place = seq as usize - 1;
             self.trace.lanes[index].timers[place].deadline.hash(hasher);
-            self.machine.hash_input(index, Input::Timer(seq), hasher);
+            self.machine.lines[index].timers.hash_at(place, hasher);
         }
     }
 }

@@ -3,10 +3,10 @@
 //! What a run leaves behind only grows, but for a few records of what was still to come: a snapshot need hold no more
 //! than what is not in the trace, and what is to be made undone in it follows from what had been due.
 
-use std::any::Any;
 use std::rc::Rc;
 
 use super::Engine;
+use super::machine::Memories;
 use super::node::LiveNode;
 use crate::ids::{EntryId, MsgId, OpSource};
 use crate::order::{ENVIRONMENT, Key, OP};
@@ -36,8 +36,7 @@ pub(super) struct Snapshot {
     pub nodes: Vec<LiveNode>,
     /// What was to come, but for what the script alone says.
     pub queue: Vec<Key>,
-    /// What nodes held and monitors remembered, as the machine keeps it.
-    pub memory: Box<dyn Any>,
+    pub memories: Memories,
     pub under_way: Vec<MsgId>,
     /// Entries that had acted, but for those that act whatever happens, and remarks.
     pub acted: Set<EntryId>,
@@ -101,7 +100,7 @@ impl Engine {
             violations: self.trace.violations.len(),
             nodes: self.nodes.clone(),
             queue: self.coming().filter(|&key| !self.is_of_script(key)).collect(),
-            memory: self.machine.snapshot(),
+            memories: self.machine.memories.clone(),
             under_way: self.under_way.clone(),
             acted: self.trace.acted.iter().copied().filter(|id| !self.plan.silent.contains(id)).collect(),
         };

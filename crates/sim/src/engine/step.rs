@@ -1,11 +1,12 @@
 //! The event loop's steps: what one key of the queue does to one node, and what that node's effects do to the world.
 
-use super::machine::Step;
 use super::{Activation, Engine, message_id};
 use crate::ids::{EntryId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::network::{Decided, Decider, Sending, share};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::plan::TouchKind;
+use crate::protocol::Effect;
+use crate::protocol::any_ctx::Detail;
 use crate::rewrite::Rewriter;
 use crate::scenario::Timing;
 use crate::time::Ns;
@@ -31,12 +32,12 @@ impl Engine {
         let entry = EntryId(key.id()[0]);
         let Some(&kind) = self.plan.environment.get(&(key.instant(), node, entry)) else { return };
         let live = &mut self.nodes[index];
-        let is_up = live.node.is_up;
+        let is_up = live.is_up;
         let applies = match kind {
             EventKind::Crash | EventKind::Amnesia => is_up,
             EventKind::Recover => !is_up,
-            EventKind::Pause => is_up && !live.node.is_paused,
-            EventKind::Resume => live.node.is_paused,
+            EventKind::Pause => is_up && !live.is_paused,
+            EventKind::Resume => live.is_paused,
             _ => true,
         };
         if !applies {
@@ -54,7 +55,7 @@ impl Engine {
             }
             EventKind::Pause => {
                 let live = &mut self.nodes[index];
-                live.node.is_paused = true;
+                live.is_paused = true;
                 live.busy = live.busy - key.at;
                 self.record(key, index, kind, Cause::of(entry));
             }
@@ -72,14 +73,19 @@ impl Engine {
     fn stop(&mut self, key: Key, index: usize, kind: EventKind, entry: EntryId) {
         let event = self.next_index(index);
         let live = &mut self.nodes[index];
-        for &seq in &live.node.timers {
+        for seq in live.timers.drain(..) {
             self.trace.lanes[index].timers[seq as usize - 1].over = event;
         }
         if let Some(write) = self.trace.lanes[index].writes.last_mut().filter(|write| write.over == 0) {
             write.over = event;
         }
-        live.node.crash();
-        self.machine.lose(index, kind == EventKind::Amnesia);
+        (live.is_up, live.is_paused) = (false, false);
+        let memory = &mut self.machine.memories.nodes[index];
+        if kind == EventKind::Amnesia {
+            memory.wipe(&*self.machine.protocol)
+        } else {
+            memory.crash()
+        }
         live.busy = Ns::ZERO;
         let backlog = std::mem::take(&mut live.backlog);
         self.record(key, index, kind, Cause::of(entry));
@@ -97,7 +103,7 @@ impl Engine {
     fn resume(&mut self, key: Key, node: NodeId, index: usize, entry: EntryId) {
         let writes = self.open_write(index).is_some();
         let live = &mut self.nodes[index];
-        live.node.is_paused = false;
+        live.is_paused = false;
         let rest = std::mem::take(&mut live.busy);
         if rest > Ns::ZERO || writes {
             self.be_busy(key, node, index, rest.max(Ns(1)));
@@ -137,7 +143,7 @@ impl Engine {
     /// the total order.)
     fn wake(&mut self, key: Key, node: NodeId, index: usize) {
         let live = &mut self.nodes[index];
-        if live.node.is_paused || live.busy != key.at {
+        if live.is_paused || live.busy != key.at {
             return;
         }
         live.busy = Ns::ZERO;
@@ -163,7 +169,7 @@ impl Engine {
     /// Whether what comes to the node must wait; then it is put behind what waits already.
     fn must_wait(&mut self, key: Key, index: usize) -> bool {
         let live = &mut self.nodes[index];
-        let must = live.node.is_paused || live.busy > Ns::ZERO;
+        let must = live.is_paused || live.busy > Ns::ZERO;
         if must {
             live.backlog.push(key);
             let message = (key.kind() == MESSAGE).then(|| self.message_mut(message_id(key))).flatten();
@@ -177,7 +183,7 @@ impl Engine {
         let live = &self.nodes[index];
         match self.scenario.network.timing {
             Timing::SemiSynchronous { c, steps, .. } if live.step == Ns::ZERO && steps > Ns::ZERO => {
-                share(self.chance.step(node, live.node.activations), c, steps)
+                share(self.chance.step(node, live.activations), c, steps)
             }
             _ => live.step,
         }
@@ -198,7 +204,7 @@ impl Engine {
         if self.must_wait(key, index) {
             return;
         }
-        let is_up = self.nodes[index].node.is_up;
+        let is_up = self.nodes[index].is_up;
         let event = if is_up { self.next_index(index) } else { 0 };
         if let Some(message) = self.message_mut(id) {
             message.fate.kind = if is_up { FateKind::Delivered } else { FateKind::ToCrashed };
@@ -211,13 +217,11 @@ impl Engine {
 
     fn fire(&mut self, key: Key, node: NodeId, index: usize) {
         let seq = key.id()[0];
-        let live = &self.nodes[index];
-        if !live.node.timers.contains(&seq) {
-            return;
-        }
+        let Some(place) = self.nodes[index].timers.iter().position(|&set| set == seq) else { return };
         if self.must_wait(key, index) {
             return;
         }
+        self.nodes[index].timers.remove(place);
         let event = self.next_index(index);
         let timer = &mut self.trace.lanes[index].timers[seq as usize - 1];
         timer.over = event;
@@ -231,7 +235,7 @@ impl Engine {
             return;
         }
         let live = &mut self.nodes[index];
-        let is_up = live.node.is_up;
+        let is_up = live.is_up;
         if let OpSource::Workload(_) = source {
             live.asks_at = None;
             if !self.scenario.workload.is_closed() {
@@ -292,30 +296,16 @@ impl Engine {
 
     fn activate(&mut self, key: Key, me: NodeId, index: usize, kind: EventKind, cause: Cause) {
         let event = self.next_index(index);
-        let number = self.nodes[index].node.activations + 1;
-        let (input, around) = self.around(Activation { index, event, key, cause, number }, false);
-        let crash = around.crash;
-        let node = &mut self.nodes[index].node;
-        node.begin(input);
-        let mut done = std::mem::take(&mut self.done);
-        self.machine.activate(index, node, &around, input, &mut done);
-        node.is_up = true;
-        for step in done.steps.drain(..) {
-            match step {
-                Step::Send(to) => self.send(key, me, index, event, to),
-                Step::SetTimer(after) => self.set_timer(key, me, index, event, after),
-                Step::Reply(place) => self.reply(index, event, place, key.at),
-            }
-        }
-        for seq in done.ended.drain(..) {
-            self.trace.lanes[index].timers[seq as usize - 1].over = event;
-        }
-        let writes = std::mem::take(&mut done.writes);
-        self.done = done;
+        self.nodes[index].activations += 1;
+        let number = self.nodes[index].activations;
+        let (input, setting) = self.setting(Activation { index, event, key, cause, number }, Detail::Effects);
+        let writes = self.machine.activate(index, setting, input);
+        self.carry_out(key, me, index, event);
+        let crash = self.crash_inside(me, event);
+        self.nodes[index].is_up = crash.is_none();
         if crash.is_some() {
             // What the handler believed of what never happened is nobody's to see.
-            self.nodes[index].node.is_up = false;
-            self.machine.lose(index, false);
+            self.machine.memories.nodes[index].crash();
         }
         self.record(key, index, kind, cause);
         if let Some((_, entry)) = crash {
@@ -328,6 +318,27 @@ impl Engine {
         let step = self.step_time(me, index);
         if step > Ns::ZERO {
             self.be_busy(key, me, index, step);
+        }
+    }
+
+    /// The effects of the handler that has just run happen, in order.
+    fn carry_out(&mut self, key: Key, me: NodeId, index: usize, event: u32) {
+        for place in 0..self.machine.ctx.effects.len() {
+            match self.machine.ctx.effects[place] {
+                Effect::Send { to, .. } => self.send(key, me, index, event, to),
+                Effect::SetTimer { timer, after } => {
+                    self.unset(index, event, timer);
+                    self.machine.lines[index].timers.push_copy(self.machine.ctx.timers.at(timer));
+                    self.set_timer(key, me, index, event, after);
+                }
+                Effect::Cancel(timer) => self.unset(index, event, timer),
+                Effect::Reply { op, ref ret } => {
+                    if let Some(call) = self.machine.lines[index].answer(op, ret.clone()) {
+                        self.reply(index, event, call, key.at);
+                    }
+                }
+                Effect::Persist | Effect::Note(_) => {}
+            }
         }
     }
 
@@ -368,7 +379,7 @@ impl Engine {
         let mut decided = Decided::default();
         let chance = self.chance_for_sending();
         let before = &self.trace.lanes[index].messages;
-        let mut rewriter = Rewriter { machine: &mut *self.machine, index, seq: id.seq, before, to };
+        let mut rewriter = Rewriter { machine: &mut self.machine, index, seq: id.seq, before, to };
         let (links, plan, servers) = (&self.links, &self.plan, self.trace.nodes.servers);
         let mut record =
             Decider { chance, links, plan, servers, rewrite: &mut rewriter }.decide(sending, &mut decided);
@@ -381,7 +392,7 @@ impl Engine {
             #[cfg(feature = "planted")]
             if self.flaw == Some(crate::planted::Flaw::CopiesConsumeIds) {
                 let before = self.trace.lanes[index].messages.len() as u32;
-                self.machine.insert_copy(index, before);
+                self.machine.lines[index].insert_copy(before as usize, self.machine.factory);
                 let id = MsgId::new(me, before + 1);
                 self.launch(id, to, &record);
                 self.trace.lanes[index].messages.push(record);
@@ -405,6 +416,7 @@ impl Engine {
         let deadline = lane.clock.monotonic(key.at).saturating_add(after.0);
         let natural = (lane.clock.reaches(deadline).max(key.at + Ns(1)), 0);
         let seq = lane.timers.len() as u32 + 1;
+        self.nodes[index].timers.push(seq);
         let due = self.due(me, seq, key.instant(), natural);
         if due != NEVER {
             self.enqueue(Key::timer(due, me, seq));
@@ -417,6 +429,15 @@ impl Engine {
             over: 0,
             fired: false,
         });
+    }
+
+    /// The timer that an effect names by this place is no longer set, if it was.
+    fn unset(&mut self, index: usize, event: u32, place: usize) {
+        let (timer, line) = (self.machine.ctx.timers.at(place), &self.machine.lines[index]);
+        let set = &mut self.nodes[index].timers;
+        if let Some(found) = set.iter().position(|&seq| line.timers.is_at(seq as usize - 1, timer)) {
+            self.trace.lanes[index].timers[set.remove(found) as usize - 1].over = event;
+        }
     }
 
     /// When a timer fires, given what the person does to it.
@@ -436,8 +457,8 @@ impl Engine {
     }
 
     /// An operation returned that had not yet.
-    fn reply(&mut self, index: usize, event: u32, place: u32, now: Ns) {
-        let op = &mut self.trace.lanes[index].ops[place as usize];
+    fn reply(&mut self, index: usize, event: u32, place: usize, now: Ns) {
+        let op = &mut self.trace.lanes[index].ops[place];
         op.returned = Some(event);
         let id = op.id;
         if let OpSource::Workload(_) = id.source {

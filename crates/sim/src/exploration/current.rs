@@ -1,9 +1,10 @@
 //! The state of the whole system at the moment that a run has reached. The explorer can start from there.
 
 use crate::engine::Engine;
-use crate::ids::{MsgId, NodeId};
+use crate::ids::{MsgId, NodeId, TimerId};
 use crate::order::Key;
 use crate::protocol::Protocol;
+use crate::protocol::any::cast;
 use crate::run::Run;
 use crate::session::{PendingWhat, Session};
 use crate::single_step::Local;
@@ -24,12 +25,11 @@ impl<P: Protocol> Run<P> {
     /// A node as it is at the moment that the run has reached.
     pub fn local(&self, node: NodeId) -> Option<Local<P>> {
         let index = self.trace().nodes().index(node)?;
-        let (memory, line) = (&self.typed().nodes[index], &self.typed().lines[index]);
-        let mut local = Local::new(self.protocol(), node);
-        local.state = memory.state.clone();
-        local.stable = memory.stable.clone();
-        for &seq in &self.engine.nodes[index].node.timers {
-            local.timers.push(line.timers[seq as usize - 1].clone());
+        let memory = self.engine.machine.memory(index);
+        let state = memory.state().map(cast::<P::State>).cloned();
+        let mut local = Local::observed(state, cast::<P::Stable>(memory.stable()).clone());
+        for &seq in &self.engine.nodes[index].timers {
+            local.timers.push(self.timer_for(TimerId { node, seq })?.clone());
         }
         Some(local)
     }
@@ -57,7 +57,7 @@ impl Engine {
     /// Schedules have no time, so no node may be paused or busy.
     fn check_idle(&self) -> Result<(), String> {
         for (live, node) in self.nodes.iter().zip(self.trace.nodes().iter()) {
-            if live.node.is_paused {
+            if live.is_paused {
                 return Err(format!("{node} is paused at this moment"));
             }
             if !live.backlog.is_empty() {

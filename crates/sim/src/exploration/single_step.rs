@@ -9,10 +9,10 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::chance::Chance;
-use crate::clock::Reading;
 use crate::ids::{NodeId, Nodes, OpId};
-use crate::protocol::{Ctx, Effect, EffectOf, Event, Own, Protocol};
+use crate::protocol::any::cast;
+use crate::protocol::any_ctx::{AnyCtx, Setting};
+use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
 use crate::time::Ns;
 
 /// Answers to what a protocol picks: those given beforehand, and 0 for all that follow.
@@ -275,8 +275,8 @@ pub fn step<P: Protocol>(
     answers: Answers,
     crash_after: Option<u32>,
 ) -> Done<P> {
-    let (mut answers, mut effects) = (answers, Vec::new());
-    answers.bounds.clear();
+    let mut any = AnyCtx::of::<P>(Setting { crash_after, ..Setting::alone(me, nodes, local.clock) });
+    any.answer_with(answers);
     let event = match trigger {
         Trigger::Boot => None,
         Trigger::Message { from, msg } => Some(Event::Message { from, msg }),
@@ -286,39 +286,28 @@ pub fn step<P: Protocol>(
         }
         Trigger::Op { id, op } => Some(Event::Op { id, op: op.clone(), at: None }),
     };
-    let wall = i64::try_from(local.clock.0).unwrap_or(i64::MAX);
-    let own = Own {
-        me,
-        nodes,
-        clock: Reading { wall, monotonic: local.clock, uncertainty: Ns::ZERO },
-        chance: Chance::new(0),
-        answers: Some(&mut answers),
-        activation: 0,
-        picks: 0,
-        crash_after,
-        done: 0,
-        with_notes: false,
-    };
-    let mut ctx = Ctx { own, stable: &mut local.stable, effects: &mut effects, lost: None, disks: None };
+    let mut ctx = Ctx { any: &mut any, stable: &mut local.stable };
     match (&mut local.state, event) {
         (Some(state), Some(event)) => protocol.on(state, event, &mut ctx),
         (state, _) => *state = Some(protocol.boot(&mut ctx)),
     }
-    let (effects_in_all, lost) = (ctx.own.done, ctx.lost.take());
-    if let Some(disk) = lost {
-        local.stable = disk;
+    if let Some(disk) = &any.disk_at_crash {
+        local.stable = cast::<P::Stable>(&**disk).clone();
     }
-    for effect in &effects {
-        match effect {
+    let mut effects = Vec::with_capacity(any.effects.len());
+    for effect in &any.effects {
+        let effect = any.typed::<P>(effect);
+        match &effect {
             Effect::SetTimer { timer, after } => local.set(timer, *after),
             Effect::Cancel(timer) => local.unset(timer),
             _ => {}
         }
+        effects.push(effect);
     }
     if crash_after.is_some() {
         local.crash();
     }
-    Done { effects, answers, effects_in_all }
+    Done { effects, answers: any.answers.take().unwrap_or_default(), effects_in_all: any.effect_count }
 }
 
 #[doc(hidden)]

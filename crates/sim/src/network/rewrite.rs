@@ -33,7 +33,7 @@ pub(crate) trait Rewrites {
 
 /// Makes forms of one message of a node.
 pub(crate) struct Rewriter<'a> {
-    pub machine: &'a mut dyn Machine,
+    pub machine: &'a mut Machine,
     /// The node's lane.
     pub index: usize,
     /// The message.

@@ -10,10 +10,13 @@ use std::fmt::Debug;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::value::Serializer as ToValue;
 use serde_json::{Map, Value};
 
 use crate::ids::NodeId;
 use crate::monitor::{Copied, Monitor, Report, Seen};
+use crate::protocol::any::cast;
+use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
 use crate::scenario::params;
 
@@ -28,25 +31,26 @@ impl<P: Protocol> Ctx<'_, P> {
         mut disk: Q::Stable,
         step: impl FnOnce(&mut Ctx<'_, Q>) -> R,
     ) -> (R, Vec<Done<Q>>) {
-        let mut effects = Vec::new();
-        let mut inner = Ctx {
-            own: self.own.inner(),
-            stable: &mut disk,
-            effects: &mut effects,
-            lost: None,
-            disks: Some(Vec::new()),
-        };
-        let result = step(&mut inner);
-        let picks = inner.own.picks;
-        let mut disks = inner.disks.unwrap_or_default().into_iter();
-        self.own.picks = picks;
-        let mut done = Vec::with_capacity(effects.len());
-        for effect in effects {
-            let disk = if matches!(effect, Effect::Persist) { disks.next() } else { None };
-            done.push((effect, disk));
-        }
-        (result, done)
+        let mut any = AnyCtx::of::<Q>(self.any.setting);
+        self.any.enter(&mut any);
+        let result = step(&mut Ctx { any: &mut any, stable: &mut disk });
+        self.any.leave(&mut any);
+        (result, done::<Q>(&any))
     }
+}
+
+#[inline(never)]
+fn done<Q: Protocol>(any: &AnyCtx) -> Vec<Done<Q>> {
+    let (mut done, mut writes) = (Vec::with_capacity(any.effects.len()), 0);
+    for effect in &any.effects {
+        let mut disk = None;
+        if let (Effect::Persist, Some(disks)) = (effect, &any.disks) {
+            disk = Some(cast::<Q::Stable>(&*disks[writes]).clone());
+            writes += 1;
+        }
+        done.push((any.typed::<Q>(effect), disk));
+    }
+    done
 }
 
 /// A protocol that carries another one, `Q`, whose disk, operations and answers are its own.
@@ -90,9 +94,11 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     fn carry_out(&self, state: &mut Self::State, done: Vec<Done<Q>>, ctx: &mut Ctx<'_, Self>) {
         for (effect, written) in done {
             match effect {
-                Effect::Persist => {
-                    ctx.persist(|disk| written.into_iter().for_each(|written| *disk = written))
-                }
+                Effect::Persist => ctx.persist(|disk| {
+                    if let Some(written) = written {
+                        *disk = written;
+                    }
+                }),
                 Effect::Send { to, msg } => self.send_for(state, to, msg, ctx),
                 // How long has been drawn already.
                 Effect::SetTimer { timer, after } => ctx.set_timer(Self::timer_of(timer), after, after),
@@ -105,8 +111,11 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
 
     /// Its invariants, watched through the layer.
     fn monitors_inside(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        let monitors = self.inside().monitors().into_iter();
-        monitors.map(|monitor| Box::new(Through(monitor)) as Box<dyn Monitor<Self>>).collect()
+        let mut monitors: Vec<Box<dyn Monitor<Self>>> = Vec::new();
+        for monitor in &self.inside().monitors() {
+            monitors.push(Box::new(Through(monitor.copied())));
+        }
+        monitors
     }
 }
 
@@ -143,19 +152,23 @@ pub struct Beside<L, Q> {
     pub inside: Q,
 }
 
-fn object<E: serde::ser::Error>(params: &impl Serialize) -> Result<Map<String, Value>, E> {
-    match serde_json::to_value(params) {
-        Ok(Value::Object(params)) => Ok(params),
-        Ok(_) => Err(E::custom("parameters are an object")),
-        Err(error) => Err(E::custom(error)),
+fn object(params: serde_json::Result<Value>) -> serde_json::Result<Map<String, Value>> {
+    match params? {
+        Value::Object(params) => Ok(params),
+        _ => Err(serde::ser::Error::custom("parameters are an object")),
     }
+}
+
+fn merged(layer: serde_json::Result<Value>, inside: serde_json::Result<Value>) -> serde_json::Result<Value> {
+    let mut all = object(layer)?;
+    all.extend(object(inside)?);
+    Ok(Value::Object(all))
 }
 
 impl<L: Serialize, Q: Serialize> Serialize for Beside<L, Q> {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let mut all = object::<S::Error>(&self.layer)?;
-        all.extend(object::<S::Error>(&self.inside)?);
-        all.serialize(to)
+        let all = merged(self.layer.serialize(ToValue), self.inside.serialize(ToValue));
+        all.map_err(serde::ser::Error::custom)?.serialize(to)
     }
 }
 
@@ -165,18 +178,27 @@ where
     Q: DeserializeOwned,
 {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        use serde::de::Error;
-        // What is absent has its default.
-        let mut layer = object::<serde_json::Error>(&L::default()).map_err(D::Error::custom)?;
-        let mut inside = Map::new();
-        for (name, value) in Map::deserialize(from)? {
-            let part = if layer.contains_key(&name) { &mut layer } else { &mut inside };
-            part.insert(name, value);
-        }
-        let layer = params::read(Value::Object(layer)).map_err(D::Error::custom)?;
-        let inside = params::read(Value::Object(inside)).map_err(D::Error::custom)?;
-        Ok(Beside { layer, inside })
+        let [layer, inside] =
+            split(L::default().serialize(ToValue), Map::deserialize(from)?).map_err(custom)?;
+        Ok(Beside {
+            layer: params::read(layer).map_err(custom)?,
+            inside: params::read(inside).map_err(custom)?,
+        })
     }
+}
+
+fn custom<E: serde::de::Error>(error: serde_json::Error) -> E {
+    E::custom(error)
+}
+
+/// The parameters of a layer, over its usual ones, and the others.
+fn split(usual: serde_json::Result<Value>, given: Map<String, Value>) -> serde_json::Result<[Value; 2]> {
+    let (mut layer, mut inside) = (object(usual)?, Map::new());
+    for (name, value) in given {
+        let part = if layer.contains_key(&name) { &mut layer } else { &mut inside };
+        part.insert(name, value);
+    }
+    Ok([layer, inside].map(Value::Object))
 }
 
 /// Two lists of parameters, one after the other, into `N` places.

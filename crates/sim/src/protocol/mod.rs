@@ -3,6 +3,9 @@
 //! A handler sees its own state, the event, its **local** clock and its own chance, and nothing else: no true time, no
 //! network, no other node. What it does is an ordered list of effects; a crash may fall between any two of them.
 
+pub(crate) mod any;
+pub(crate) mod any_ctx;
+mod ctx;
 pub mod layer;
 pub mod monitor;
 pub mod registry;
@@ -14,13 +17,11 @@ use std::str::FromStr;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::chance::Chance;
-use crate::clock::Reading;
+pub use self::ctx::Ctx;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::monitor::Monitor;
 use crate::scenario::Scenario;
-use crate::single_step::Answers;
-use crate::time::{LocalNs, Ns};
+use crate::time::Ns;
 
 /// A distributed protocol, all roles of it, its clients included. Immutable configuration lives in `&self`. All of it can be
 /// read by several threads at once: the explorer does.
@@ -209,212 +210,6 @@ pub enum Effect<M, T, R> {
 
 /// A protocol's own kind of [`Effect`].
 pub type EffectOf<P> = Effect<<P as Protocol>::Msg, <P as Protocol>::Timer, <P as Protocol>::Ret>;
-
-/// Everything that a handler may do and see beside its state.
-#[derive(Debug)]
-pub struct Ctx<'a, P: Protocol> {
-    pub(crate) own: Own<'a>,
-    pub(crate) stable: &'a mut P::Stable,
-    pub(crate) effects: &'a mut Vec<EffectOf<P>>,
-    /// The disk as it was when the node crashed inside this activation.
-    pub(crate) lost: Option<P::Stable>,
-    /// Inside a layer: the disk after each write so far.
-    pub(crate) disks: Option<Vec<P::Stable>>,
-}
-
-/// What an activation knows that has no type of its protocol, and so is compiled once.
-#[derive(Debug)]
-pub(crate) struct Own<'a> {
-    pub me: NodeId,
-    pub nodes: Nodes,
-    pub clock: Reading,
-    pub chance: Chance,
-    /// Where chance does not decide: what is answered to each pick.
-    pub answers: Option<&'a mut Answers>,
-    pub activation: u32,
-    pub picks: u32,
-    /// After how many effects the node crashes; the rest does not happen.
-    pub crash_after: Option<u32>,
-    pub done: u32,
-    pub with_notes: bool,
-}
-
-impl Own<'_> {
-    /// The same for a protocol inside this one, whose effects are the layer's to carry out.
-    pub fn inner(&mut self) -> Own<'_> {
-        Own { answers: self.answers.as_deref_mut(), crash_after: None, done: 0, ..*self }
-    }
-
-    fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        (0..self.nodes.servers).map(NodeId::server)
-    }
-
-    fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
-        let me = self.me;
-        self.servers().filter(move |&node| node != me)
-    }
-
-    /// Whether the next effect still happens, or falls behind the crash.
-    fn next_happens(&mut self) -> bool {
-        let happens = self.crash_after.is_none_or(|k| self.done < k);
-        self.done += 1;
-        happens
-    }
-
-    fn pick(&mut self, bound: u64) -> u64 {
-        if let Some(answers) = &mut self.answers {
-            return answers.next(bound);
-        }
-        self.picks += 1;
-        self.chance.pick(self.me, self.activation, self.picks, bound)
-    }
-
-    fn happens(&mut self, ppm: u32) -> bool {
-        match &mut self.answers {
-            Some(_) if ppm == 0 || ppm >= 1_000_000 => ppm > 0,
-            Some(answers) => answers.next(2) == 1,
-            None => self.pick(1_000_000) < u64::from(ppm),
-        }
-    }
-
-    /// A span drawn evenly from `[min, max]`, at least a nanosecond.
-    fn span(&mut self, min: Ns, max: Ns) -> Ns {
-        let spread = max.since(min).0;
-        let is_drawn = spread > 0 && self.answers.is_none();
-        Ns(min.0.max(1)) + Ns(if is_drawn { self.pick(spread.saturating_add(1)) } else { 0 })
-    }
-}
-
-// Effects are never inlined: protocols have thousands of calls, and each would be optimised by itself.
-impl<P: Protocol> Ctx<'_, P> {
-    /// This node.
-    pub fn me(&self) -> NodeId {
-        self.own.me
-    }
-
-    /// How many servers there are.
-    pub fn server_count(&self) -> usize {
-        usize::from(self.own.nodes.servers)
-    }
-
-    /// All servers, this one included if it is one.
-    pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        self.own.servers()
-    }
-
-    /// All servers but this one.
-    pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<P> {
-        self.own.peers()
-    }
-
-    /// The local wall clock, with its offset, steps, slews and drift.
-    pub fn now(&self) -> LocalNs {
-        self.own.clock.wall
-    }
-
-    /// The local monotonic clock, on which timers run: how long the machine has run, with its drift. It never steps, and
-    /// says nothing to another node.
-    pub fn monotonic(&self) -> Ns {
-        self.own.clock.monotonic
-    }
-
-    /// The earliest and the latest that true time can be, if the bound on the local clock's error is honest: the wall
-    /// clock less and plus its uncertainty (TrueTime's `TT.now()`).
-    pub fn interval(&self) -> (LocalNs, LocalNs) {
-        self.own.clock.interval()
-    }
-
-    /// What the disk holds, with all that this activation has persisted.
-    pub fn stable(&self) -> &P::Stable {
-        self.stable
-    }
-
-    /// Writes to disk, durably, before any later effect.
-    pub fn persist(&mut self, write: impl FnOnce(&mut P::Stable)) {
-        self.begin_write();
-        write(self.stable);
-        if self.disks.is_some() {
-            self.keep_disk();
-        }
-    }
-
-    /// Apart from [`Ctx::persist`], which is compiled for each write of a protocol.
-    #[inline(never)]
-    fn begin_write(&mut self) {
-        if self.own.next_happens() {
-            self.effects.push(Effect::Persist);
-        } else if self.lost.is_none() {
-            // The handler goes on believing in its write; the disk of the crashed node never saw it.
-            self.lost = Some(self.stable.clone());
-        }
-    }
-
-    /// Seldom, and so not in every handler that writes.
-    #[cold]
-    #[inline(never)]
-    fn keep_disk(&mut self) {
-        if let Some(disks) = &mut self.disks {
-            disks.push(self.stable.clone());
-        }
-    }
-
-    /// Sends a message. It may be lost, late, twice, or overtaken.
-    #[inline(never)]
-    pub fn send(&mut self, to: NodeId, msg: P::Msg) {
-        if self.own.next_happens() {
-            self.effects.push(Effect::Send { to, msg });
-        }
-    }
-
-    /// Sets a timer to fire after a span of local time drawn evenly from `[min, max]`, at least a nanosecond.
-    /// A timer of the same value that is already set is replaced.
-    #[inline(never)]
-    pub fn set_timer(&mut self, timer: P::Timer, min: Ns, max: Ns) {
-        let after = self.own.span(min, max);
-        if self.own.next_happens() {
-            self.effects.push(Effect::SetTimer { timer, after });
-        }
-    }
-
-    /// Cancels the timer of this value, if it is set.
-    #[inline(never)]
-    pub fn cancel(&mut self, timer: P::Timer) {
-        if self.own.next_happens() {
-            self.effects.push(Effect::Cancel(timer));
-        }
-    }
-
-    /// A number below `bound`: the only chance that a protocol has.
-    pub fn pick(&mut self, bound: u64) -> u64 {
-        self.own.pick(bound)
-    }
-
-    /// Whether something happens that has a chance of so many in a million.
-    pub fn happens(&mut self, ppm: u32) -> bool {
-        self.own.happens(ppm)
-    }
-
-    /// Completes a client's operation (clients only).
-    #[inline(never)]
-    pub fn reply(&mut self, op: OpId, ret: P::Ret) {
-        if self.own.next_happens() {
-            self.effects.push(Effect::Reply { op, ret });
-        }
-    }
-
-    /// Says why, in a teacher's words. The closure runs only when someone looks, so it costs a run nothing.
-    pub fn note(&mut self, why: impl FnOnce() -> String) {
-        if self.own.with_notes {
-            self.add_note(why());
-        }
-    }
-
-    #[cold]
-    #[inline(never)]
-    fn add_note(&mut self, note: String) {
-        self.effects.push(Effect::Note(note));
-    }
-}
 
 /// How a lane is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

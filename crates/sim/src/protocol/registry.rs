@@ -2,6 +2,7 @@
 
 use serde_json::{Map, Value};
 
+use crate::engine::{BadParams, Engine, Factory};
 use crate::ids::Nodes;
 use crate::protocol::Protocol;
 use crate::run::Run;
@@ -14,7 +15,22 @@ pub type Start = fn(Scenario) -> Result<Box<dyn Session>, BadScenario>;
 
 /// Starts a run of this protocol.
 pub fn start<P: Protocol>(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
-    Ok(Box::new(Run::<P>::start(scenario)?))
+    start_with(scenario, Factory::of::<P>(), session::<P>)
+}
+
+/// Makes an engine a [`Run`] of its protocol, which is what [`Session::as_any`] shows.
+type IntoSession = fn(Box<Engine>) -> Box<dyn Session>;
+
+fn session<P: Protocol>(engine: Box<Engine>) -> Box<dyn Session> {
+    Box::new(Run::<P>::of(engine))
+}
+
+fn start_with(
+    scenario: Scenario,
+    factory: &'static Factory,
+    session: IntoSession,
+) -> Result<Box<dyn Session>, BadScenario> {
+    Engine::start(scenario, factory).map(session)
 }
 
 /// Starts a run of an edited scenario that takes over from the run before the edit what that cannot have changed, and
@@ -26,17 +42,32 @@ pub fn resume<P: Protocol>(
     run: &dyn Session,
     scenario: &Scenario,
 ) -> Result<Option<Box<dyn Session>>, BadScenario> {
-    if scenario.protocol != P::NAME {
-        return Ok(None);
+    match run.as_any().downcast_ref::<Run<P>>() {
+        Some(run) => resume_with(&run.engine, scenario, session::<P>),
+        None => Ok(None),
     }
-    let Some(run) = run.as_any().downcast_ref::<Run<P>>() else { return Ok(None) };
-    let Some(run) = run.resumed(scenario)? else { return Ok(None) };
-    Ok(Some(Box::new(run)))
 }
 
-/// Whether this text is an operation of the protocol, and if not, why.
-pub(crate) fn check_op<P: Protocol>(text: &str) -> Result<(), String> {
-    text.parse::<P::Op>().map(drop).map_err(|error| error.to_string())
+fn resume_with(
+    engine: &Engine,
+    scenario: &Scenario,
+    session: IntoSession,
+) -> Result<Option<Box<dyn Session>>, BadScenario> {
+    if scenario.protocol != engine.scenario.protocol {
+        return Ok(None);
+    }
+    Ok(engine.resumed(scenario)?.map(session))
+}
+
+fn check_op(factory: &Factory, text: &str) -> Result<(), String> {
+    (factory.parse_op)(text).map(drop)
+}
+
+fn check_params(factory: &Factory, params: Value, nodes: Nodes) -> Result<(), String> {
+    (factory.make)(params, nodes).map(drop).map_err(|error| match error {
+        BadParams::Unreadable(error) => error.to_string(),
+        BadParams::Refused(why) => why,
+    })
 }
 
 /// The parameter that says what carries a protocol's messages: connections or datagrams. A protocol that is not about that
@@ -118,14 +149,11 @@ impl ProtocolEntry {
             ops: P::OPS,
             scenario: P::scenario,
             examples: P::examples,
-            default_params: || serde_json::to_value(P::Params::default()).unwrap_or_default(),
+            default_params: Factory::of::<P>().default_params,
             start: start::<P>,
             resume: resume::<P>,
-            check_op: check_op::<P>,
-            check_params: |params, nodes| {
-                let params = crate::scenario::params::read(params).map_err(|error| error.to_string())?;
-                P::new(params, nodes).map(drop)
-            },
+            check_op: |text| check_op(Factory::of::<P>(), text),
+            check_params: |params, nodes| check_params(Factory::of::<P>(), params, nodes),
             connected: None,
         }
     }

@@ -1,11 +1,13 @@
 //! Scenarios from outside: read, checked, and refused with one clear sentence that says what and where.
 
+use std::any::Any;
 use std::fmt;
 
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
+use crate::engine::{Adapter, AnyProtocol, BadParams, Factory};
 use crate::faults::What;
 use crate::ids::excerpt;
 use crate::protocol::Protocol;
@@ -112,19 +114,26 @@ fn check_name(scenario: &Scenario, name: &str) -> Result<(), BadScenario> {
 /// The protocol of a scenario, with its parameters; or what is wrong with these.
 #[inline(never)]
 pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
-    check_name(scenario, P::NAME)?;
-    let mut params = P::Params::default();
-    let usual = serde_json::to_value(&params).unwrap_or_default();
-    read_params(P::NAME, &scenario.params, usual, &mut |all| {
-        params = super::params::read(all)?;
-        Ok(())
-    })?;
-    check_ops(scenario, crate::registry::check_op::<P>)?;
-    P::new(params, scenario.node_set()).map_err(BadScenario)
+    let protocol: Box<dyn Any> = any_protocol(Factory::of::<P>(), scenario)?;
+    match protocol.downcast::<Adapter<P>>() {
+        Ok(adapter) => Ok(adapter.0),
+        Err(_) => unreachable!("a factory makes its own protocol"),
+    }
+}
+
+/// The same without its type.
+pub(crate) fn any_protocol(
+    factory: &Factory,
+    scenario: &Scenario,
+) -> Result<Box<dyn AnyProtocol>, BadScenario> {
+    check_name(scenario, factory.name)?;
+    let made = with_params(factory, scenario)?;
+    check_ops(scenario, factory.parse_op)?;
+    made.map_err(BadScenario)
 }
 
 /// Whether every operation that the script and the workload ask for is one.
-fn check_ops(scenario: &Scenario, check: fn(&str) -> Result<(), String>) -> Result<(), BadScenario> {
+fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Result<(), BadScenario> {
     for entry in &scenario.script {
         if let Action::Op { op, .. } = &entry.action {
             check(op).map_err(|error| {
@@ -145,30 +154,50 @@ fn check_ops(scenario: &Scenario, check: fn(&str) -> Result<(), String>) -> Resu
     Ok(())
 }
 
-/// Puts given parameters over the usual ones, and hands them to a reader one after another, so that an error names the one
-/// that does not read.
-fn read_params(
-    protocol: &str,
-    given: &serde_json::Map<String, Value>,
-    mut all: Value,
-    read: &mut dyn FnMut(Value) -> Result<(), serde_json::Error>,
-) -> Result<(), BadScenario> {
-    let Some(object) = all.as_object_mut() else { return Ok(()) };
-    for (name, value) in given {
-        if !object.contains_key(name) {
-            let known: Vec<&str> = object.keys().map(String::as_str).collect();
+/// The protocol with the scenario's parameters over the usual ones, or the sentence with which it refuses them. Parameters that
+/// do not read are an error.
+fn with_params(
+    factory: &Factory,
+    scenario: &Scenario,
+) -> Result<Result<Box<dyn AnyProtocol>, String>, BadScenario> {
+    let mut all = (factory.default_params)();
+    if let Some(all) = all.as_object_mut() {
+        if scenario.params.keys().any(|name| !all.contains_key(name)) {
+            check_each_param(factory, scenario)?;
+        }
+        all.extend(scenario.params.clone());
+    }
+    match (factory.make)(all, scenario.node_set()) {
+        Ok(protocol) => Ok(Ok(protocol)),
+        Err(BadParams::Refused(why)) => Ok(Err(why)),
+        Err(BadParams::Unreadable(error)) => {
+            check_each_param(factory, scenario)?;
+            Err(BadScenario(format!("the parameters are invalid: {}", line(&error))))
+        }
+    }
+}
+
+/// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
+fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadScenario> {
+    let Value::Object(mut all) = (factory.default_params)() else { return Ok(()) };
+    for (name, value) in &scenario.params {
+        if !all.contains_key(name) {
+            let known: Vec<&str> = all.keys().map(String::as_str).collect();
             let known = if known.is_empty() {
                 "it has none".to_owned()
             } else {
                 format!("it has {}", known.join(", "))
             };
-            return bad(format!("{protocol} has no parameter `{}`: {known}", excerpt(name)));
+            return bad(format!("{} has no parameter `{}`: {known}", factory.name, excerpt(name)));
         }
-        object.insert(name.clone(), value.clone());
-        read(Value::Object(object.clone()))
-            .map_err(|error| BadScenario(format!("parameter `{name}` is invalid: {}", line(&error))))?;
+        all.insert(name.clone(), value.clone());
+        if let Err(BadParams::Unreadable(error)) =
+            (factory.make)(Value::Object(all.clone()), scenario.node_set())
+        {
+            return bad(format!("parameter `{name}` is invalid: {}", line(&error)));
+        }
     }
-    read(all).map_err(|error| BadScenario(format!("the parameters are invalid: {}", line(&error))))
+    Ok(())
 }
 
 /// Whether a scenario's numbers make sense, whatever its protocol.

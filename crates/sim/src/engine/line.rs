@@ -1,0 +1,130 @@
+//! What a node has sent, set and called in a run. The trace says when; here is what.
+
+use std::any::Any;
+use std::rc::Rc;
+
+use super::adapter::Factory;
+use crate::ids::{MsgId, NodeId, OpId};
+use crate::protocol::any::{Column, Text};
+use crate::sorted::Map;
+
+/// A message of a node by its number, and which form of it: 1 is what the node said, others are copies and forged forms.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Form {
+    pub seq: u32,
+    pub copy: u32,
+}
+
+impl From<MsgId> for Form {
+    fn from(id: MsgId) -> Form {
+        Form { seq: id.seq, copy: id.copy }
+    }
+}
+
+/// An operation that was asked of a client, and its result if it has returned.
+#[derive(Clone)]
+pub(crate) struct Call {
+    pub id: OpId,
+    pub op: Rc<dyn Text>,
+    /// The server to ask first.
+    pub at: Option<NodeId>,
+    pub ret: Option<Rc<dyn Text>>,
+}
+
+/// How much of a node's line another run takes over.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Extent {
+    pub messages: usize,
+    pub timers: usize,
+    pub calls: usize,
+}
+
+pub(crate) struct Line {
+    pub(super) messages: Box<dyn Column>,
+    /// The forms that do not say what their message says, in the order in which they were made.
+    forged: Box<dyn Column>,
+    forged_count: usize,
+    /// Which of them stands where.
+    forms: Map<Form, usize>,
+    pub(super) timers: Box<dyn Column>,
+    pub calls: Vec<Call>,
+}
+
+impl Line {
+    pub(super) fn new(factory: &Factory) -> Line {
+        Line {
+            messages: (factory.messages)(),
+            forged: (factory.messages)(),
+            forged_count: 0,
+            forms: Map::new(),
+            timers: (factory.timers)(),
+            calls: Vec::new(),
+        }
+    }
+
+    /// The column and the place of what a form says.
+    #[inline]
+    pub(super) fn find(&self, form: Form) -> (&dyn Column, usize) {
+        match self.forged_place(form) {
+            Some(place) => (&*self.forged, place),
+            None => (&*self.messages, (form.seq as usize).wrapping_sub(1)),
+        }
+    }
+
+    #[inline]
+    fn forged_place(&self, form: Form) -> Option<usize> {
+        if form.copy == 1 { None } else { self.forms.get(&form).copied() }
+    }
+
+    /// What a message, a copy of it or a forged form of it says.
+    #[inline]
+    pub fn message(&self, form: Form) -> Option<&dyn Any> {
+        let (column, place) = self.find(form);
+        column.get(place)
+    }
+
+    /// Whether a form says something else than its message.
+    pub(super) fn is_forged(&self, form: Form) -> bool {
+        self.forged_place(form).is_some()
+    }
+
+    /// A form says this from here on.
+    pub(super) fn forge(&mut self, form: Form, says: &dyn Any) {
+        self.forms.insert(form, self.forged_count);
+        self.forged.push_copy(says);
+        self.forged_count += 1;
+    }
+
+    /// What the timer of this number is for.
+    pub fn timer(&self, seq: u32) -> Option<&dyn Any> {
+        self.timers.get((seq as usize).wrapping_sub(1))
+    }
+
+    /// An operation returns. Its place, unless it has returned before.
+    pub(super) fn answer(&mut self, op: OpId, ret: Rc<dyn Text>) -> Option<usize> {
+        let place = self.calls.iter().rposition(|call| call.id == op)?;
+        let call = Some(&mut self.calls[place]).filter(|call| call.ret.is_none())?;
+        call.ret = Some(ret);
+        Some(place)
+    }
+
+    /// This line, which is empty, becomes the beginning of another one.
+    pub(super) fn take_over(&mut self, from: &Line, extent: Extent) {
+        self.messages.extend(&*from.messages, 0..extent.messages);
+        self.timers.extend(&*from.timers, 0..extent.timers);
+        self.calls = super::head(&from.calls, extent.calls);
+        // The forms of a message are made when it is sent.
+        for (&form, &place) in from.forms.range(..=Form { seq: extent.messages as u32, copy: u32::MAX }) {
+            self.forge(form, from.forged.at(place));
+        }
+    }
+
+    /// Numbers a copy of a message among the node's messages, as a planted flaw does.
+    #[cfg(feature = "planted")]
+    pub(super) fn insert_copy(&mut self, seq: usize, factory: &Factory) {
+        let count = (seq..).find(|&place| self.messages.get(place).is_none()).unwrap_or(seq);
+        let before = std::mem::replace(&mut self.messages, (factory.messages)());
+        self.messages.extend(&*before, 0..seq);
+        self.messages.extend(&*before, seq - 1..count);
+    }
+}

@@ -1,0 +1,107 @@
+//! A protocol's values without their types, so that the code which keeps and copies them is compiled once.
+//!
+//! What is generic here is compiled for each type of each protocol. It is never inlined, so that there is one copy a type.
+
+use std::any::Any;
+use std::fmt::Display;
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+
+/// A state, a disk or a list of monitors.
+pub(crate) trait Value: Any {
+    fn copy(&self) -> Box<dyn Value>;
+}
+
+impl<T: Any + Clone> Value for T {
+    fn copy(&self) -> Box<dyn Value> {
+        Box::new(self.clone())
+    }
+}
+
+/// An operation or its result.
+pub(crate) trait Text: Any + Display {}
+
+impl<T: Any + Display> Text for T {}
+
+#[inline(never)]
+pub(crate) fn shared<T: Text>(value: T) -> Rc<dyn Text> {
+    Rc::new(value)
+}
+
+/// A list of messages or of timers. It is a plain vector, because a box for each would take a tenth more memory.
+pub(crate) trait Column: Any {
+    fn get(&self, place: usize) -> Option<&dyn Any>;
+    fn push_copy(&mut self, value: &dyn Any);
+    fn is_at(&self, place: usize, value: &dyn Any) -> bool;
+    fn hash_at(&self, place: usize, hasher: &mut dyn Hasher);
+    fn clear(&mut self);
+}
+
+impl<T: Any + Clone + Eq + Hash> Column for Vec<T> {
+    fn get(&self, place: usize) -> Option<&dyn Any> {
+        match self.as_slice().get(place) {
+            Some(value) => Some(value),
+            None => None,
+        }
+    }
+
+    fn push_copy(&mut self, value: &dyn Any) {
+        push(self, cast::<T>(value).clone());
+    }
+
+    fn is_at(&self, place: usize, value: &dyn Any) -> bool {
+        self.as_slice()[place] == *cast::<T>(value)
+    }
+
+    fn hash_at(&self, place: usize, mut hasher: &mut dyn Hasher) {
+        self.as_slice()[place].hash(&mut hasher);
+    }
+
+    fn clear(&mut self) {
+        Vec::clear(self);
+    }
+}
+
+impl dyn Column {
+    /// The value at a place that is known to be there.
+    pub fn at(&self, place: usize) -> &dyn Any {
+        self.get(place).expect("only places of values are handed out")
+    }
+
+    /// Adds copies of another column's values at these places.
+    pub fn extend(&mut self, from: &dyn Column, places: std::ops::Range<usize>) {
+        places.for_each(|place| self.push_copy(from.at(place)));
+    }
+}
+
+/// Makes an empty column of one type.
+pub(crate) type NewColumn = fn() -> Box<dyn Column>;
+
+pub(crate) fn column<T: Any + Clone + Eq + Hash>() -> Box<dyn Column> {
+    Box::new(Vec::<T>::new())
+}
+
+/// Adds a value to a column of its type.
+#[inline(never)]
+pub(crate) fn push<T: Any>(column: &mut dyn Any, value: T) {
+    let Some(column) = column.downcast_mut::<Vec<T>>() else { wrong_type() };
+    column.push(value);
+}
+
+#[inline(never)]
+pub(crate) fn cast<T: Any>(value: &dyn Any) -> &T {
+    let Some(value) = value.downcast_ref() else { wrong_type() };
+    value
+}
+
+#[inline(never)]
+pub(crate) fn cast_mut<T: Any>(value: &mut dyn Any) -> &mut T {
+    let Some(value) = value.downcast_mut() else { wrong_type() };
+    value
+}
+
+#[cold]
+#[inline(never)]
+fn wrong_type() -> ! {
+    panic!("a value was handed to another protocol than the one that made it")
+}

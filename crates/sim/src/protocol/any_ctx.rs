@@ -1,0 +1,250 @@
+//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once.
+
+use std::any::Any;
+use std::rc::Rc;
+
+use super::any::{Column, Text, Value, cast, column};
+use super::{Effect, EffectOf, Protocol};
+use crate::chance::Chance;
+use crate::clock::Reading;
+use crate::ids::{NodeId, Nodes, OpId};
+use crate::single_step::Answers;
+use crate::time::Ns;
+
+/// Where and when an activation takes place.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Setting {
+    pub me: NodeId,
+    pub nodes: Nodes,
+    pub chance: Chance,
+    pub clock: Reading,
+    /// Which of the node's activations it is.
+    pub activation: u32,
+    /// After how many effects the node crashes; the rest does not happen.
+    pub crash_after: Option<u32>,
+    /// Writes take time: the step goes no further than to the next one.
+    pub is_disk_slow: bool,
+    pub detail: Detail,
+}
+
+impl Setting {
+    /// For a node whose clocks show this, apart from any run.
+    pub fn alone(me: NodeId, nodes: Nodes, clock: Ns) -> Setting {
+        let wall = i64::try_from(clock.0).unwrap_or(i64::MAX);
+        Setting {
+            me,
+            nodes,
+            chance: Chance::new(0),
+            clock: Reading { wall, monotonic: clock, uncertainty: Ns::ZERO },
+            activation: 0,
+            crash_after: None,
+            is_disk_slow: false,
+            detail: Detail::Effects,
+        }
+    }
+}
+
+/// How much is kept of what a handler does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Detail {
+    /// Only the node's state and disk. That is enough for a replay: the trace has the rest.
+    State,
+    Effects,
+    /// Effects, and the handler's reasons.
+    Notes,
+}
+
+/// An effect whose message or timer is named by its place among those of the activation.
+pub(crate) type AnyEffect = Effect<usize, usize, Rc<dyn Text>>;
+
+/// What one activation knows and has done. It is used again for the next one, which saves allocations.
+pub(crate) struct AnyCtx {
+    pub setting: Setting,
+    /// Where chance does not decide: what is answered to each pick.
+    pub answers: Option<Answers>,
+    picks: u32,
+    /// How many effects the handler has asked for, with those that fall behind a crash.
+    pub effect_count: u32,
+    pub effects: Vec<AnyEffect>,
+    pub messages: Box<dyn Column>,
+    pub message_count: usize,
+    /// The timers that were set or cancelled.
+    pub timers: Box<dyn Column>,
+    timer_count: usize,
+    /// The disk as it was when the node crashed inside this activation.
+    pub disk_at_crash: Option<Box<dyn Value>>,
+    /// Inside a layer: the disk after each write so far.
+    pub disks: Option<Vec<Box<dyn Value>>>,
+}
+
+impl AnyCtx {
+    pub fn new(setting: Setting, messages: Box<dyn Column>, timers: Box<dyn Column>) -> AnyCtx {
+        AnyCtx {
+            setting,
+            answers: None,
+            picks: 0,
+            effect_count: 0,
+            effects: Vec::new(),
+            messages,
+            message_count: 0,
+            timers,
+            timer_count: 0,
+            disk_at_crash: None,
+            disks: None,
+        }
+    }
+
+    #[inline(never)]
+    pub fn of<P: Protocol>(setting: Setting) -> AnyCtx {
+        AnyCtx::new(setting, column::<P::Msg>(), column::<P::Timer>())
+    }
+
+    /// These answers decide in the place of chance.
+    pub fn answer_with(&mut self, answers: Answers) {
+        self.answers = Some(answers.again());
+    }
+
+    /// Forgets the last activation.
+    #[inline]
+    pub fn clear(&mut self) {
+        (self.picks, self.effect_count) = (0, 0);
+        self.effects.clear();
+        if std::mem::take(&mut self.message_count) > 0 {
+            self.messages.clear();
+        }
+        if std::mem::take(&mut self.timer_count) > 0 {
+            self.timers.clear();
+        }
+    }
+
+    /// Prepares the context of a protocol inside this one. It draws from this one's chance, and its effects are the layer's to
+    /// carry out.
+    pub fn enter(&mut self, inner: &mut AnyCtx) {
+        inner.setting.crash_after = None;
+        inner.setting.detail = self.setting.detail.max(Detail::Effects);
+        (inner.answers, inner.picks, inner.disks) = (self.answers.take(), self.picks, Some(Vec::new()));
+    }
+
+    /// Takes back what [`AnyCtx::enter`] lent.
+    pub fn leave(&mut self, inner: &mut AnyCtx) {
+        (self.answers, self.picks) = (inner.answers.take(), inner.picks);
+    }
+
+    /// An effect with its types.
+    #[inline(never)]
+    pub fn typed<P: Protocol>(&self, effect: &AnyEffect) -> EffectOf<P> {
+        let timer = |place: usize| cast::<P::Timer>(self.timers.at(place)).clone();
+        match *effect {
+            Effect::Persist => Effect::Persist,
+            Effect::Send { to, msg } => {
+                Effect::Send { to, msg: cast::<P::Msg>(self.messages.at(msg)).clone() }
+            }
+            Effect::SetTimer { timer: place, after } => Effect::SetTimer { timer: timer(place), after },
+            Effect::Cancel(place) => Effect::Cancel(timer(place)),
+            Effect::Reply { op, ref ret } => Effect::Reply { op, ret: cast::<P::Ret>(&**ret).clone() },
+            Effect::Note(ref note) => Effect::Note(note.clone()),
+        }
+    }
+
+    pub fn servers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (0..self.setting.nodes.servers).map(NodeId::server)
+    }
+
+    pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
+        let me = self.setting.me;
+        self.servers().filter(move |&node| node != me)
+    }
+
+    fn is_before_crash(&self) -> bool {
+        self.setting.crash_after.is_none_or(|after| self.effect_count < after)
+    }
+
+    /// Counts the next effect. Returns whether it is to be kept.
+    pub fn count_effect(&mut self) -> bool {
+        let is_kept = self.setting.detail > Detail::State && self.is_before_crash();
+        self.effect_count += 1;
+        is_kept
+    }
+
+    pub fn begin_write(&mut self, disk: &dyn Value) {
+        if !self.is_before_crash() && self.disk_at_crash.is_none() {
+            // The handler goes on believing in its write; the disk of the crashed node never saw it.
+            self.disk_at_crash = Some(disk.copy());
+        }
+        if self.count_effect() {
+            self.effects.push(Effect::Persist);
+        }
+    }
+
+    pub fn end_write(&mut self, disk: &dyn Value) {
+        if let Some(disks) = &mut self.disks {
+            disks.push(disk.copy());
+        }
+    }
+
+    /// Returns the column that takes the message, if it is to be kept.
+    pub fn send(&mut self, to: NodeId) -> Option<&mut dyn Any> {
+        if !self.count_effect() {
+            return None;
+        }
+        self.effects.push(Effect::Send { to, msg: self.message_count });
+        self.message_count += 1;
+        Some(&mut *self.messages)
+    }
+
+    /// Returns the column that takes the timer, if it is to be kept.
+    pub fn set_timer(&mut self, min: Ns, max: Ns) -> Option<&mut dyn Any> {
+        let spread = max.since(min).0;
+        let is_drawn = spread > 0 && self.answers.is_none();
+        if !self.count_effect() {
+            self.picks += u32::from(is_drawn);
+            return None;
+        }
+        let after = Ns(min.0.max(1)) + Ns(if is_drawn { self.pick(spread.saturating_add(1)) } else { 0 });
+        self.effects.push(Effect::SetTimer { timer: self.timer_count, after });
+        self.timer_count += 1;
+        Some(&mut *self.timers)
+    }
+
+    /// Returns the column that takes the timer, if it is to be kept.
+    pub fn cancel(&mut self) -> Option<&mut dyn Any> {
+        if !self.count_effect() {
+            return None;
+        }
+        self.effects.push(Effect::Cancel(self.timer_count));
+        self.timer_count += 1;
+        Some(&mut *self.timers)
+    }
+
+    /// Keeps a reply that has been counted.
+    pub fn reply(&mut self, op: OpId, ret: Rc<dyn Text>) {
+        self.effects.push(Effect::Reply { op, ret });
+    }
+
+    #[inline]
+    pub fn wants_notes(&self) -> bool {
+        self.setting.detail == Detail::Notes
+    }
+
+    #[cold]
+    pub fn note(&mut self, note: String) {
+        self.effects.push(Effect::Note(note));
+    }
+
+    pub fn pick(&mut self, bound: u64) -> u64 {
+        if let Some(answers) = &mut self.answers {
+            return answers.next(bound);
+        }
+        self.picks += 1;
+        let Setting { me, chance, activation, .. } = self.setting;
+        chance.pick(me, activation, self.picks, bound)
+    }
+
+    pub fn happens(&mut self, ppm: u32) -> bool {
+        match &mut self.answers {
+            Some(_) if ppm == 0 || ppm >= 1_000_000 => ppm > 0,
+            Some(answers) => answers.next(2) == 1,
+            None => self.pick(1_000_000) < u64::from(ppm),
+        }
+    }
+}
