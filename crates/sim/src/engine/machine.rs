@@ -8,29 +8,17 @@ use std::hash::Hasher;
 use super::adapter::{AnyEvent, AnyProtocol, AnySeen, Factory};
 use super::line::{Call, Form, Line};
 use super::memory::{Handler, Memory};
+use crate::chance::Chance;
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Report, Surroundings, Violation};
 use crate::plan::Plan;
 use crate::protocol::any::Value;
-use crate::protocol::any_ctx::{AnyCtx, Setting};
+use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
 use crate::protocol::{Effect, Status};
 use crate::scenario::Scenario;
 use crate::time::Ns;
-use crate::trace::Instant;
+use crate::trace::{Cause, Instant};
 use crate::validate::BadScenario;
-
-/// What sets a handler going.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Input {
-    /// The node starts.
-    Boot,
-    /// A message arrives, sent by the node on this lane.
-    Message { sender: usize, from: NodeId, form: Form },
-    /// A timer fires, by its number.
-    Timer(u32),
-    /// The node is asked for an operation, by its place.
-    Op(u32),
-}
 
 /// An event, as monitors are shown it.
 #[derive(Clone, Copy)]
@@ -79,7 +67,9 @@ impl Machine {
             monitors: protocol.monitors(),
         };
         let lines = nodes.iter().map(|_| Line::new(factory)).collect();
-        Ok(Machine { factory, protocol, nodes, memories, lines, ctx: new_ctx(factory, nodes) })
+        let setting = Setting { chance: Chance::new(scenario.seed), ..Setting::alone(nodes.at(0), nodes, Ns::ZERO) };
+        let ctx = AnyCtx::new(setting, (factory.messages)(), (factory.timers)());
+        Ok(Machine { factory, protocol, nodes, memories, lines, ctx })
     }
 
     /// What a node holds at the moment that the run has reached.
@@ -87,29 +77,29 @@ impl Machine {
         &self.memories.nodes[index]
     }
 
-    /// Room for activations of a replay.
-    pub(super) fn new_ctx(&self) -> AnyCtx {
-        new_ctx(self.factory, self.nodes)
+    /// Room for the activations of a replay.
+    pub(super) fn replay_ctx(&self) -> AnyCtx {
+        let setting = Setting { detail: Detail::State, ..self.ctx.setting };
+        AnyCtx::new(setting, (self.factory.messages)(), (self.factory.timers)())
     }
 
-    /// Lets a node take one step, or go on with one that waited for its disk. Its messages are added to its line, and its
-    /// effects are left in `ctx`. Returns whether the step waits for a write.
+    /// Lets a node take one step in the setting that `ctx` has, or go on with one that waited for its disk. Its messages are
+    /// added to its line, and its effects are left in `ctx`. Returns whether the step waits for a write.
     #[inline]
-    pub(super) fn activate(&mut self, index: usize, setting: Setting, input: Input) -> bool {
-        let Machine { protocol, memories, lines, ctx, .. } = self;
+    pub(super) fn activate(&mut self, index: usize, cause: Cause) -> bool {
+        let Machine { protocol, nodes, memories, lines, ctx, .. } = self;
         let memory = &mut memories.nodes[index];
         ctx.clear();
-        ctx.setting = setting;
         // Usually the handler writes straight into the line. It cannot while it reads from there, or if it runs twice.
-        let reads_own = matches!(input, Input::Message { sender, .. } if sender == index);
-        if !reads_own && !memory.steps_in_parts(&setting) {
+        let reads_own = matches!(cause, Cause::Message(id) if id.node == ctx.setting.me);
+        if !reads_own && !memory.steps_in_parts(&ctx.setting) {
             std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
-            memory.step(&handler(&**protocol, lines, index, input), ctx);
+            memory.step(&handler(&**protocol, lines, *nodes, index, cause), ctx);
             std::mem::swap(&mut ctx.messages, &mut lines[index].messages);
             ctx.message_count = 0;
             return false;
         }
-        let waits = memory.step(&handler(&**protocol, lines, index, input), ctx);
+        let waits = memory.step(&handler(&**protocol, lines, *nodes, index, cause), ctx);
         for effect in &ctx.effects {
             if let Effect::Send { msg, .. } = *effect {
                 lines[index].messages.push_copy(ctx.messages.at(msg));
@@ -120,9 +110,9 @@ impl Machine {
 
     /// A node of the past takes a step once more, in the setting that `ctx` has.
     #[inline]
-    pub(super) fn repeat(&self, memory: &mut Memory, index: usize, input: Input, ctx: &mut AnyCtx) {
+    pub(super) fn repeat(&self, memory: &mut Memory, index: usize, cause: Cause, ctx: &mut AnyCtx) {
         ctx.clear();
-        memory.step(&handler(&*self.protocol, &self.lines, index, input), ctx);
+        memory.step(&handler(&*self.protocol, &self.lines, self.nodes, index, cause), ctx);
     }
 
     /// Shows an event to the monitors. Returns the node's role and by how much it corrects its clock, unless it is down.
@@ -213,22 +203,20 @@ impl Machine {
     }
 }
 
-fn new_ctx(factory: &Factory, nodes: Nodes) -> AnyCtx {
-    AnyCtx::new(Setting::alone(nodes.at(0), nodes, Ns::ZERO), (factory.messages)(), (factory.timers)())
-}
-
-#[inline]
-fn handler<'a>(protocol: &'a dyn AnyProtocol, lines: &'a [Line], index: usize, input: Input) -> Handler<'a> {
-    let event = match input {
-        Input::Boot => None,
-        Input::Message { sender, from, form } => {
-            lines[sender].message(form).map(|msg| AnyEvent::Message { from, msg })
+/// The handler of a node, with what sets it going.
+#[inline(always)]
+fn handler<'a>(protocol: &'a dyn AnyProtocol, lines: &'a [Line], nodes: Nodes, index: usize, cause: Cause) -> Handler<'a> {
+    let event = match cause {
+        Cause::Message(id) => {
+            let msg = nodes.index(id.node).and_then(|sender| lines[sender].message(id.into()));
+            msg.map(|msg| AnyEvent::Message { from: id.node, msg })
         }
-        Input::Timer(seq) => lines[index].timer(seq).map(AnyEvent::Timer),
-        Input::Op(place) => {
+        Cause::Timer(seq) => lines[index].timer(seq).map(AnyEvent::Timer),
+        Cause::Op(place) => {
             let Call { id, op, at, .. } = &lines[index].calls[place as usize];
             Some(AnyEvent::Op { id: *id, op: &**op, at: *at })
         }
+        Cause::Start | Cause::Entry(_) | Cause::Chance | Cause::Local | Cause::Write(_) => None,
     };
     Handler { protocol, event }
 }

@@ -79,7 +79,7 @@ impl Memory {
 
     /// Takes a step, up to the next write to a slow disk. `ctx` is clear, and receives the effects. Returns whether the step
     /// waits for such a write.
-    #[inline]
+    #[inline(always)]
     pub(super) fn step(&mut self, handler: &Handler<'_>, ctx: &mut AnyCtx) -> bool {
         if self.steps_in_parts(&ctx.setting) {
             return self.step_to_write(handler, ctx);
@@ -88,7 +88,7 @@ impl Memory {
         false
     }
 
-    #[inline]
+    #[inline(always)]
     fn handle(&mut self, handler: &Handler<'_>, ctx: &mut AnyCtx) {
         match (&mut self.state, &handler.event) {
             (Some(state), Some(event)) => handler.protocol.on(&mut **state, &mut *self.stable, event, ctx),
@@ -117,6 +117,7 @@ impl Memory {
         if part.stops_after.is_some() {
             changed = attempt(ctx, part.stops_after);
         }
+        ctx.setting = setting;
         ctx.effects.truncate(part.to);
         ctx.effects.drain(..part.from.min(ctx.effects.len()));
         match part.waits_for {

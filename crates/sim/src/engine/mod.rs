@@ -24,7 +24,6 @@ mod step;
 
 pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory};
 pub(crate) use self::line::Form;
-use self::machine::Input;
 pub(crate) use self::machine::Machine;
 use self::node::LiveNode;
 use self::queue::Queue;
@@ -34,15 +33,15 @@ pub(crate) use self::reuse::head;
 use self::snapshot::Snapshots;
 pub(crate) use self::snapshot::is_silent;
 use crate::chance::Chance;
-use crate::ids::{EntryId, EventId, MsgId, NodeId, OpSource};
+use crate::ids::{EventId, MsgId, NodeId, OpSource};
 use crate::network::Links;
 use crate::order::{Key, TIMER};
 use crate::plan::Plan;
-use crate::protocol::any_ctx::{Detail, Setting};
+use crate::protocol::any_ctx::Setting;
 use crate::scenario::Scenario;
 use crate::session::Progress;
 use crate::time::Ns;
-use crate::trace::{Cause, Lane, Trace};
+use crate::trace::{Cause, Instant, Lane, Trace};
 use crate::validate::BadScenario;
 use crate::vectors::Vectors;
 
@@ -215,47 +214,29 @@ impl Engine {
 /// One activation of a node: which of its events it is, when and why.
 #[derive(Clone, Copy, Debug)]
 struct Activation {
-    index: usize,
-    event: u32,
-    key: Key,
+    event: EventId,
+    at: Instant,
     cause: Cause,
     /// How many activations the node has had, this one included.
     number: u32,
 }
 
-impl Engine {
-    /// What sets a handler going, and what it needs to know: live and in a replay alike.
+impl Activation {
+    /// Writes down what the handler needs to know, live and in a replay alike. Returns what sets it going.
     #[inline(always)]
-    fn setting(&self, activation: Activation, detail: Detail) -> (Input, Setting) {
-        let Activation { index, event, key, cause, number } = activation;
-        let (me, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);
+    fn prepare(mut self, plan: &Plan, lane: &Lane, setting: &mut Setting) -> Cause {
+        setting.me = self.event.node;
+        setting.crash_after = plan.crash_inside(self.event).map(|(after, _)| after);
+        setting.is_disk_slow = plan.disk(self.event.node, self.at).is_some();
         // A step that goes on after a write sees what it saw when it began.
-        let begun = match cause {
-            Cause::Write(place) => lane.events.get(lane.writes[place as usize].step as usize - 1),
-            _ => None,
-        };
-        let (began, cause, number) = begun
-            .map_or((key.instant(), cause, number), |step| (step.key.instant(), step.cause, step.activation));
-        let setting = Setting {
-            me,
-            nodes: self.trace.nodes,
-            chance: self.chance,
-            clock: lane.clock.read(began.0, began.1),
-            activation: number,
-            crash_after: self.crash_inside(me, event).map(|(after, _)| after),
-            is_disk_slow: self.plan.disk(me, key.instant()).is_some(),
-            detail,
-        };
-        (input(&self.trace, cause), setting)
-    }
-
-    /// After how many effects a node crashes inside this event, and by which entry.
-    #[inline]
-    fn crash_inside(&self, node: NodeId, event: u32) -> Option<(u32, EntryId)> {
-        if self.plan.crashes_inside.is_empty() {
-            return None;
+        if let Cause::Write(place) = self.cause
+            && let Some(step) = lane.events.get(lane.writes[place as usize].step as usize - 1)
+        {
+            (self.at, self.cause, self.number) = (step.key.instant(), step.cause, step.activation);
         }
-        self.plan.crashes_inside.get(&EventId { node, index: event }).copied()
+        setting.clock = lane.clock.read(self.at.0, self.at.1);
+        setting.activation = self.number;
+        self.cause
     }
 }
 
@@ -264,7 +245,7 @@ impl Engine {
 type Queued = Key;
 /// What the queue holds: keys, behind what a planted flaw would order them by.
 #[cfg(feature = "planted")]
-type Queued = (crate::trace::Instant, u64, Key);
+type Queued = (Instant, u64, Key);
 
 #[cfg(not(feature = "planted"))]
 fn key_of(queued: Queued) -> Key {
@@ -281,17 +262,3 @@ fn message_id(key: Key) -> MsgId {
     MsgId { node: NodeId::from_raw(node as u16), seq, copy }
 }
 
-/// What set an activation going.
-#[inline]
-fn input(trace: &Trace, cause: Cause) -> Input {
-    match cause {
-        Cause::Message(id) => trace.nodes.index(id.node).map_or(Input::Boot, |sender| Input::Message {
-            sender,
-            from: id.node,
-            form: Form { seq: id.seq, copy: id.copy },
-        }),
-        Cause::Timer(seq) => Input::Timer(seq),
-        Cause::Op(place) => Input::Op(place),
-        Cause::Start | Cause::Entry(_) | Cause::Chance | Cause::Local | Cause::Write(_) => Input::Boot,
-    }
-}

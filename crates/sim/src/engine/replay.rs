@@ -6,13 +6,13 @@
 use std::hash::Hasher;
 use std::rc::Rc;
 
-use super::machine::{EffectInWords, Input};
+use super::machine::EffectInWords;
 use super::memory::Memory;
-use super::{Activation, CHECKPOINT_EVERY, Engine, input};
+use super::{Activation, CHECKPOINT_EVERY, Engine};
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
 use crate::protocol::any_ctx::{AnyCtx, Detail};
-use crate::trace::{EventKind, EventRecord};
+use crate::trace::{Cause, EventKind, EventRecord, Trace};
 
 /// A node as it was after one of its events.
 #[derive(Clone)]
@@ -33,14 +33,12 @@ pub(super) struct Checkpoint {
 impl Engine {
     /// The node after the first `count` of its events.
     pub(super) fn node_after(&self, index: usize, count: u32) -> Past {
-        self.replay(index, count, &mut self.machine.new_ctx())
+        self.replay(index, count, &mut self.machine.replay_ctx())
     }
 
     fn replay(&self, index: usize, count: u32, ctx: &mut AnyCtx) -> Past {
         let mut past = self.recall(index, count);
-        for event in count - count % CHECKPOINT_EVERY..count {
-            self.repeat(index, event + 1, &mut past, ctx, Detail::State);
-        }
+        self.repeat(Move { index, from: count - count % CHECKPOINT_EVERY, to: count }, &mut past, ctx);
         past
     }
 
@@ -72,49 +70,53 @@ impl Engine {
             .filter(move |&seq| !(1..=count).contains(&lane.timers[seq as usize - 1].over))
     }
 
-    /// Reads what is needed to take a node from its event `from` on to `to`, to bring it into the caches.
-    fn prefetch(&self, index: usize, from: u32, to: u32, reader: &mut Reader) {
+    /// Reads what a move needs, to bring it into the caches.
+    fn prefetch(&self, Move { index, from, to }: Move, reader: &mut Reader) {
         if let Some(checkpoint) = self.checkpoint(index, from) {
             reader.write_u64(u64::from(checkpoint.past.is_up));
         }
         for event in &self.trace.lanes[index].events[from as usize..to as usize] {
-            match input(&self.trace, event.cause) {
-                Input::Message { sender, form, .. } => self.machine.hash_message(sender, form, reader),
-                Input::Op(place) => {
+            match event.cause {
+                Cause::Message(id) => {
+                    let sender = self.trace.nodes.index(id.node).unwrap_or(index);
+                    self.machine.hash_message(sender, id.into(), reader);
+                }
+                Cause::Op(place) => {
                     let call = &self.machine.lines[index].calls[place as usize];
                     reader.write_usize(Rc::strong_count(&call.op));
                 }
-                Input::Boot | Input::Timer(_) => {}
+                _ => {}
             }
         }
     }
 
-    /// Takes a node through one of its events again.
-    #[inline]
-    fn repeat(&self, index: usize, event: u32, past: &mut Past, ctx: &mut AnyCtx, detail: Detail) {
-        let record = &self.trace.lanes[index].events[event as usize - 1];
-        match record.kind {
-            kind if kind.is_activation() => {
-                let &EventRecord { key, cause, activation: number, .. } = record;
-                let (input, setting) = self.setting(Activation { index, event, key, cause, number }, detail);
-                ctx.setting = setting;
-                self.machine.repeat(&mut past.memory, index, input, ctx);
-                past.is_up = setting.crash_after.is_none();
-                if !past.is_up {
+    /// Takes a node through some of its events again.
+    fn repeat(&self, Move { index, from, to }: Move, past: &mut Past, ctx: &mut AnyCtx) {
+        let (node, lane) = (self.trace.nodes.at(index), &self.trace.lanes[index]);
+        for (record, event) in lane.events[from as usize..to as usize].iter().zip(from + 1..) {
+            match record.kind {
+                kind if kind.is_activation() => {
+                    let &EventRecord { key, cause, activation: number, .. } = record;
+                    let activation = Activation { event: EventId { node, index: event }, at: key.instant(), cause, number };
+                    let cause = activation.prepare(&self.plan, lane, &mut ctx.setting);
+                    self.machine.repeat(&mut past.memory, index, cause, ctx);
+                    past.is_up = ctx.setting.crash_after.is_none();
+                    if !past.is_up {
+                        past.memory.crash();
+                    }
+                }
+                EventKind::Crash => {
+                    (past.is_up, past.is_paused) = (false, false);
                     past.memory.crash();
                 }
+                EventKind::Amnesia => {
+                    (past.is_up, past.is_paused) = (false, false);
+                    past.memory.wipe(&*self.machine.protocol);
+                }
+                EventKind::Pause => past.is_paused = true,
+                EventKind::Resume => past.is_paused = false,
+                _ => {}
             }
-            EventKind::Crash => {
-                (past.is_up, past.is_paused) = (false, false);
-                past.memory.crash();
-            }
-            EventKind::Amnesia => {
-                (past.is_up, past.is_paused) = (false, false);
-                past.memory.wipe(&*self.machine.protocol);
-            }
-            EventKind::Pause => past.is_paused = true,
-            EventKind::Resume => past.is_paused = false,
-            _ => {}
         }
     }
 
@@ -122,9 +124,10 @@ impl Engine {
     pub(super) fn effects_of(&self, event: EventId) -> Vec<EffectInWords> {
         let activation = self.trace.event(event).filter(|record| record.kind.is_activation());
         let Some(index) = activation.and(self.trace.nodes.index(event.node)) else { return Vec::new() };
-        let mut ctx = self.machine.new_ctx();
+        let mut ctx = self.machine.replay_ctx();
         let mut past = self.replay(index, event.index - 1, &mut ctx);
-        self.repeat(index, event.index, &mut past, &mut ctx, Detail::Notes);
+        ctx.setting.detail = Detail::Notes;
+        self.repeat(Move { index, from: event.index - 1, to: event.index }, &mut past, &mut ctx);
         self.machine.in_words(&ctx)
     }
 }
@@ -150,13 +153,16 @@ impl Hasher for Reader {
 pub(crate) struct Playback {
     /// How many events each node has had, and the node after them.
     nodes: Vec<(u32, Past)>,
-    /// How many events of each node stand before the playhead.
+    /// How many events of the run stand before the playhead.
+    position: usize,
+    /// The same for each node.
     counts: Vec<u32>,
     moves: Vec<Move>,
     ctx: AnyCtx,
 }
 
-/// One node, to be taken from one of its events on to another: from where it is, or from a checkpoint.
+/// One node, to be taken on from after `from` of its events to after `to` of them.
+#[derive(Clone, Copy)]
 struct Move {
     index: usize,
     from: u32,
@@ -167,12 +173,15 @@ impl Playback {
     /// Before the first event.
     pub fn new(engine: &Engine) -> Playback {
         let nodes = (0..engine.trace.nodes.len()).map(|index| (0, engine.recall(index, 0))).collect();
-        Playback { nodes, counts: Vec::new(), moves: Vec::new(), ctx: engine.machine.new_ctx() }
+        let counts = vec![0; engine.trace.nodes.len()];
+        Playback { nodes, position: 0, counts, moves: Vec::new(), ctx: engine.machine.replay_ctx() }
     }
 
     /// Moves to where all at or before `now` has happened.
     pub fn seek(&mut self, engine: &Engine, now: Key) {
-        engine.trace.counts_until(now, &mut self.counts);
+        if !self.count_nearby(&engine.trace, now) {
+            self.position = engine.trace.counts_until(now, &mut self.counts);
+        }
         self.moves.clear();
         for (index, ((current, _), &to)) in self.nodes.iter().zip(&self.counts).enumerate() {
             if *current != to {
@@ -185,9 +194,7 @@ impl Playback {
         // that wait for each, it comes at once.
         if self.moves.len() > 1 {
             let mut reader = Reader(0);
-            for &Move { index, from, to } in &self.moves {
-                engine.prefetch(index, from, to, &mut reader);
-            }
+            self.moves.iter().for_each(|&each| engine.prefetch(each, &mut reader));
             std::hint::black_box(reader.0);
         }
         for &Move { index, from, .. } in &self.moves {
@@ -196,13 +203,33 @@ impl Playback {
                 *past = engine.recall(index, from);
             }
         }
-        for &Move { index, from, to } in &self.moves {
-            let (count, past) = &mut self.nodes[index];
-            for event in from..to {
-                engine.repeat(index, event + 1, past, &mut self.ctx, Detail::State);
-            }
-            *count = to;
+        for &each in &self.moves {
+            let (count, past) = &mut self.nodes[each.index];
+            engine.repeat(each, past, &mut self.ctx);
+            *count = each.to;
         }
+    }
+
+    /// Counts the events up to `now` without a search, if that is at most one event away. Returns whether it is.
+    fn count_nearby(&mut self, trace: &Trace, now: Key) -> bool {
+        let has_happened = |place: usize| {
+            let event = trace.order.get(place).and_then(|&event| trace.event(event));
+            event.is_some_and(|event| event.key <= now)
+        };
+        let (place, is_forward) = match self.position {
+            next if has_happened(next) => (next, true),
+            0 => return true,
+            next if has_happened(next - 1) => return true,
+            next => (next - 1, false),
+        };
+        let is_last = if is_forward { !has_happened(place + 1) } else { place == 0 || has_happened(place - 1) };
+        let moved = trace.order.get(place).filter(|_| is_last);
+        let Some((event, index)) = moved.and_then(|event| Some((event, trace.nodes.index(event.node)?))) else {
+            return false;
+        };
+        self.counts[index] = event.index - u32::from(!is_forward);
+        self.position = place + usize::from(is_forward);
+        true
     }
 
     /// A node at the playhead.

@@ -1,12 +1,11 @@
 //! The event loop's steps: what one key of the queue does to one node, and what that node's effects do to the world.
 
 use super::{Activation, Engine, message_id};
-use crate::ids::{EntryId, MsgId, NodeId, OpId, OpSource, TimerId};
+use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::network::{Decided, Decider, Sending, share};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::plan::TouchKind;
 use crate::protocol::Effect;
-use crate::protocol::any_ctx::Detail;
 use crate::rewrite::Rewriter;
 use crate::scenario::Timing;
 use crate::time::Ns;
@@ -298,10 +297,12 @@ impl Engine {
         let event = self.next_index(index);
         self.nodes[index].activations += 1;
         let number = self.nodes[index].activations;
-        let (input, setting) = self.setting(Activation { index, event, key, cause, number }, Detail::Effects);
-        let writes = self.machine.activate(index, setting, input);
+        let id = EventId { node: me, index: event };
+        let activation = Activation { event: id, at: key.instant(), cause, number };
+        let input = activation.prepare(&self.plan, &self.trace.lanes[index], &mut self.machine.ctx.setting);
+        let writes = self.machine.activate(index, input);
         self.carry_out(key, me, index, event);
-        let crash = self.crash_inside(me, event);
+        let crash = self.plan.crash_inside(id);
         self.nodes[index].is_up = crash.is_none();
         if crash.is_some() {
             // What the handler believed of what never happened is nobody's to see.

@@ -250,12 +250,19 @@ impl Plan {
     }
 
     /// How long a write to a node's disk takes that begins at this instant; `None`: no time.
+    #[inline]
     pub fn disk(&self, node: NodeId, at: Instant) -> Option<&Latency> {
         if self.disks.is_empty() {
             return None;
         }
         let changes = self.disks.get(&node)?;
         changes[..changes.partition_point(|&(from, _)| from <= at)].last()?.1.as_ref()
+    }
+
+    /// After how many effects a node crashes inside this event, and by which entry.
+    #[inline]
+    pub fn crash_inside(&self, event: EventId) -> Option<(u32, EntryId)> {
+        if self.crashes_inside.is_empty() { None } else { self.crashes_inside.get(&event).copied() }
     }
 
     /// The spans in which a node is byzantine.
@@ -266,7 +273,7 @@ impl Plan {
 
     /// Whether a node has been byzantine at any time up to this one.
     pub fn has_lied(&self, node: NodeId, by: Instant) -> bool {
-        self.lying(node).any(|lying| lying.from <= by)
+        !self.byzantine.is_empty() && self.lying(node).any(|lying| lying.from <= by)
     }
 
     /// A node whose links are cut or healed has an event of it, one for each entry and instant.

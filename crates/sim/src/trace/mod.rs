@@ -295,19 +295,20 @@ impl Trace {
         (first + events[first..last].partition_point(|event| event.key <= now)) as u32
     }
 
-    /// How many events of each node happen at or before `now`, by the nodes' places.
-    pub(crate) fn counts_until(&self, now: Key, counts: &mut Vec<u32>) {
-        let marks = self.marks_until(now);
+    /// How many events of each node happen at or before `now`, by the nodes' places. Returns their sum.
+    pub(crate) fn counts_until(&self, now: Key, counts: &mut Vec<u32>) -> usize {
+        let (marks, sum) = (self.marks_until(now), self.count_until(now));
         counts.clear();
         match marks.checked_sub(1) {
             Some(before) => counts.extend_from_slice(&self.marks[before].counts),
             None => counts.resize(self.lanes.len(), 0),
         }
-        for event in &self.order[marks * MARK_EVERY..self.count_until(now)] {
+        for event in &self.order[marks * MARK_EVERY..sum] {
             if let Some(index) = self.nodes.index(event.node) {
                 counts[index] = event.index;
             }
         }
+        sum
     }
 
     /// The last event at or before `now`.

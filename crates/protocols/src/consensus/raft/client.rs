@@ -83,7 +83,8 @@ impl ClientStep<'_, '_> {
 
     /// A server answers.
     pub(super) fn on_reply(&mut self, from: NodeId, reply: &Reply) {
-        let Some(request) = self.client.request.clone() else { return };
+        let Some(request) = &self.client.request else { return };
+        let id = request.id;
         if reply.serial != request.serial {
             self.ctx.note(|| format!("{from} answers request {}, which is long done.", reply.serial));
             return;
@@ -93,18 +94,18 @@ impl ClientStep<'_, '_> {
                 self.client.request = None;
                 self.client.calls.finish();
                 self.ctx.cancel(Timer::Retry);
-                self.ctx.reply(request.id, ret.clone());
+                self.ctx.reply(id, ret.clone());
                 self.start_next();
             }
             Answer::Outcome(Outcome::Stale { latest }) => {
-                let latest = *latest;
+                let (latest, op) = (*latest, request.op.clone());
                 self.ctx.note(|| {
                     format!(
                         "The client has lost count: {latest} requests of its were executed. It counts on."
                     )
                 });
                 self.ctx.persist(|disk| disk.serial = disk.serial.max(latest));
-                self.number_and_send(request.id, request.op.clone());
+                self.number_and_send(id, op);
             }
             // The answer of a server that is not being asked any more is of no use.
             Answer::NotLeader { hint } if from == self.client.calls.server() => self.not_leader(from, *hint),

@@ -129,6 +129,7 @@ impl Log {
         match index {
             Index(0) => Some(Term(0)),
             _ if index == self.discarded => Some(self.before.term),
+            _ if index == self.last_index() => Some(self.tip.term),
             _ => self.get(index).map(|entry| entry.term),
         }
     }
@@ -138,6 +139,7 @@ impl Log {
         match index {
             Index(0) => Some(Digest::default()),
             _ if index == self.discarded => Some(self.before.digest),
+            _ if index == self.last_index() => Some(self.tip.digest),
             _ => self.slot(index).map(|slot| slot.digest),
         }
     }
@@ -172,13 +174,6 @@ impl Log {
     pub fn entries_from(&self, index: Index, limit: u32) -> Vec<Entry> {
         let from = self.place(index).unwrap_or(0);
         self.slots.map_span(from, from.saturating_add(limit as usize), |slot| slot.entry.clone())
-    }
-
-    /// The entries from one index to another, both included.
-    pub(super) fn span(&self, first: Index, last: Index) -> Vec<&Entry> {
-        let from = self.place(first).unwrap_or(0);
-        let count = usize::try_from(last.next().0.saturating_sub(first.0)).unwrap_or(usize::MAX);
-        self.slots.map_span(from, from.saturating_add(count), |slot| &slot.entry)
     }
 
     /// The first of the entries that lead up to `index` in one and the same term, looking no further back than to
@@ -238,9 +233,7 @@ impl Digest {
     /// The text's length, then its bytes, eight at a time.
     pub(crate) fn text(self, text: &str) -> Digest {
         text.as_bytes().chunks(8).fold(self.word(text.len() as u64), |digest, chunk| {
-            let mut bytes = [0; 8];
-            bytes.iter_mut().zip(chunk).for_each(|(to, from)| *to = *from);
-            digest.word(u64::from_le_bytes(bytes))
+            digest.word(chunk.iter().rev().fold(0, |word, &byte| word << 8 | u64::from(byte)))
         })
     }
 }

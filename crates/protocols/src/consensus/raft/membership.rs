@@ -26,7 +26,7 @@ use super::messages::{Answer, Command, Index, Members, Msg, Reply, Request};
 use super::server::Step;
 use super::state::Role;
 use super::{Raft, Variant};
-use crate::consensus::quorum::{majority, reached_by};
+use crate::consensus::quorum::{Vote, majority, reached_by};
 
 impl Members {
     /// Whether the change that was asked for is made with this entry, and not with one that a leader adds by itself.
@@ -88,7 +88,7 @@ impl Step<'_, '_> {
 
 /// The leader's side.
 impl Step<'_, '_> {
-    /// The highest entry that a majority stores. A leader that is being removed "does not count itself in majorities" (§6 of
+    /// The highest entry that a majority stores, if that may be more than is committed. A leader that is being removed "does not count itself in majorities" (§6 of
     /// the paper).
     pub(super) fn stored_by_majority(&self) -> Option<Index> {
         let (me, config, last) = (self.me(), self.config(), self.log().last_index());
@@ -102,7 +102,9 @@ impl Step<'_, '_> {
             let servers = config.voters.iter().copied().chain([me]);
             return reached_by(servers.map(stored).collect(), majority(config.voters.len()));
         }
-        config.reached(stored)
+        // Most answers commit nothing. Counting shows that sooner than sorting.
+        let is_ahead = |server| Some(stored(server) > self.server.commit_index);
+        if config.vote(is_ahead) == Vote::Won { config.reached(stored) } else { None }
     }
 
     /// A leader accepts a request that has not been executed.

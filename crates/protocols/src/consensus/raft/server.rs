@@ -197,14 +197,11 @@ impl Step<'_, '_> {
         } else {
             self.server.commit_index
         };
-        let next = self.server.last_applied.next();
-        if next <= limit {
-            // A copy of the log costs less than copies of its entries.
-            let log = self.log().clone();
-            for entry in log.span(next, limit) {
-                self.server.last_applied = self.server.last_applied.next();
-                self.apply_entry(self.server.last_applied, entry);
-            }
+        while self.server.last_applied < limit {
+            let index = self.server.last_applied.next();
+            let Some(entry) = self.log().get(index).cloned() else { break };
+            self.server.last_applied = index;
+            self.apply_entry(index, &entry);
         }
         self.plan_snapshot();
     }
