@@ -23,7 +23,7 @@ impl Network {
     }
 
     /// Whether the message at a place may arrive next, and is not the same choice as one before it.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn is_next(self, list: &[u32], place: usize, tables: &Tables) -> bool {
         let Some(before) = place.checked_sub(1) else { return true };
         match self {

@@ -4,6 +4,8 @@ mod any;
 mod back;
 mod exploration;
 mod growth;
+mod level;
+mod packed;
 mod prints;
 #[cfg(not(target_family = "wasm"))]
 mod together;

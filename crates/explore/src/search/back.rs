@@ -15,9 +15,8 @@ impl Exploration {
         last: Option<usize>,
         broken: Broken,
     ) {
-        let (root, mut choices) = self.visited.path_to(state);
+        let (start, mut choices) = self.visited.path_to(state);
         choices.extend(last.map(|choice| choice as u16));
-        let start = usize::from(self.visited.choices[root as usize]);
         let mut path = Vec::new();
         // The state that is kept, and the one that this run comes to: it is alike.
         let mut real = space.initial().swap_remove(start);

@@ -3,7 +3,8 @@
 use lightcone_sim::explored::Broken;
 
 use super::back::stuck;
-use super::visited::{Level, NONE, Visited};
+use super::level::Level;
+use super::visited::{NONE, Visited};
 use super::walk::Walk;
 use super::{Found, Limits, Order, Progress, Report, Strategy};
 use crate::space::{Batch, StateSpace, TooBig};
@@ -64,9 +65,7 @@ impl Exploration {
             }
             stand_for += alike;
             sometimes |= space.sometimes(&state);
-            waiting.push((visited.parents.len() as u32, 1));
-            visited.parents.push(NONE);
-            visited.choices.push(u16::try_from(start).unwrap_or(u16::MAX));
+            waiting.push((visited.add(NONE, u16::try_from(start).unwrap_or(u16::MAX)), 1));
             now.push(&state);
         }
         let progress = match found {
@@ -136,10 +135,17 @@ impl Exploration {
     }
 
     pub(super) fn expand_breadth(&mut self, space: &mut StateSpace) -> Result<(), TooBig> {
-        let parent = self.first + self.done as u32;
-        space.look_ahead(self.now.get(self.done), &mut self.batch);
-        self.done += 1;
+        self.now.read(self.done, &mut self.state);
+        space.look_ahead(&self.state, &mut self.batch);
+        let parent = self.pass_state();
         self.expand(space, parent, self.depth)
+    }
+
+    /// The next state of this level has been read. Returns its number.
+    pub(super) fn pass_state(&mut self) -> u32 {
+        self.done += 1;
+        self.now.release(self.done);
+        self.first + self.done as u32 - 1
     }
 
     fn expand_depth(&mut self, space: &mut StateSpace) -> Result<(), TooBig> {
@@ -173,6 +179,10 @@ impl Exploration {
             None => {
                 self.visited.expect((0..self.batch.len()).filter_map(|choice| self.batch.print(choice)));
                 for choice in 0..self.batch.len() {
+                    if self.batch.is_idle(choice) {
+                        self.generated += 1;
+                        continue;
+                    }
                     moves = moves || space.moves(&self.batch, choice, &mut self.room);
                     self.visit(space, choice, parent, depth, &mut broken);
                 }
@@ -190,14 +200,14 @@ impl Exploration {
 
     /// Whether so many more states can be told apart.
     pub(super) fn has_room(&self, successors: usize) -> Result<(), TooBig> {
-        if successors > usize::from(u16::MAX) || self.visited.parents.len() + successors >= NONE as usize {
+        if successors > usize::from(u16::MAX) || self.visited.len() + successors >= NONE as usize {
             return Err(TooBig("there are too many states, or too many choices in one".to_owned()));
         }
         Ok(())
     }
 
     pub(super) fn look_at_limits(&mut self, space: &StateSpace) {
-        if self.visited.parents.len() as u64 >= self.limits.states
+        if self.visited.len() as u64 >= self.limits.states
             || (self.expanded.is_multiple_of(LOOK) && self.bytes(space) > self.limits.bytes)
         {
             self.progress = Progress::Limit;
@@ -247,16 +257,15 @@ impl Exploration {
         if !visited.is_new(print) {
             return;
         }
-        let number = visited.parents.len() as u32;
-        visited.parents.push(parent);
-        visited.choices.push(choice as u16);
+        let number = visited.add(parent, choice as u16);
         let is_deep = self.strategy.order == Order::Depth;
         self.waiting.extend(is_deep.then_some((number, depth + 1)));
-        let level = if is_deep { &mut self.now } else { &mut self.next };
-        let successor = level.push_with(|words| match self.strategy.symmetry {
-            true => words.extend_from_slice(room),
-            false => space.write_out(batch, choice, words),
-        });
+        if !self.strategy.symmetry {
+            room.clear();
+            space.write_out(batch, choice, room);
+        }
+        let (level, successor) = (if is_deep { &mut self.now } else { &mut self.next }, &room[..]);
+        level.push(successor);
         self.stand_for += alike;
         self.sometimes |= space.sometimes(successor);
         if broken.is_none() {
@@ -276,7 +285,7 @@ impl Exploration {
             Order::Random { .. } => 0,
         };
         Report {
-            distinct: self.visited.parents.len() as u64,
+            distinct: self.visited.len() as u64,
             stand_for: self.stand_for,
             generated: self.generated,
             depth: self.depth,

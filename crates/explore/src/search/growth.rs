@@ -72,8 +72,12 @@ impl Exploration {
             return None;
         }
         let mut counts: BTreeMap<u32, usize> = BTreeMap::new();
-        for place in (0..self.now.len()).step_by(self.now.len() / SAMPLE + 1) {
-            for &message in &self.now.get(place)[space.fixed()..] {
+        let waiting = (self.done..self.now.len()).map(|place| (&self.now, place));
+        let waiting = waiting.chain((0..self.next.len()).map(|place| (&self.next, place)));
+        let mut state = Vec::new();
+        for (level, place) in waiting.step_by((self.now.len() - self.done + self.next.len()) / SAMPLE + 1) {
+            level.read(place, &mut state);
+            for &message in &state[space.fixed()..] {
                 *counts.entry(message).or_default() += 1;
             }
         }

@@ -1,40 +1,41 @@
 //! A set of fingerprints that stands in order, so that one look into memory finds most of them.
 
-/// Fingerprints, each at the place that its first bits name or as near behind it as there was room, all in ascending order.
+/// Fingerprints, each at the place that its share of all 64-bit numbers names or as near behind it as there was room, all in ascending order.
 ///
-/// So a search ends at the first that is greater, and a table that has grown too small is copied from front to back. (Linear
+/// So a search ends at the first that is greater, and a table that has grown too small is spread out where it is. (Linear
 /// probing sort: Gonnet and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
 #[derive(Debug)]
 pub(super) struct Prints {
     /// 0 where there is none.
     slots: Vec<u64>,
-    /// How many bits of a fingerprint name its place.
-    bits: u32,
+    /// How many places fingerprints can name.
+    places: usize,
     /// How many there are, 0 left aside.
     count: usize,
     has_zero: bool,
 }
 
-/// A table of so many bits is the smallest.
-const LEAST_BITS: u32 = 6;
+/// The smallest table has so many places.
+const LEAST: usize = 64;
 
 /// Room behind the last place: for those that found none at theirs.
 const BEHIND: usize = 64;
 
 impl Default for Prints {
     fn default() -> Prints {
-        Prints::with_bits(LEAST_BITS)
+        Prints { slots: vec![0; LEAST + BEHIND], places: LEAST, count: 0, has_zero: false }
     }
 }
 
 impl Prints {
-    fn with_bits(bits: u32) -> Prints {
-        Prints { slots: vec![0; (1 << bits) + BEHIND], bits, count: 0, has_zero: false }
+    /// The place that a fingerprint names. (Its first 32 bits are enough, and quick to multiply in WebAssembly.)
+    fn home(&self, print: u64) -> usize {
+        (((print >> 32) * self.places.min(u32::MAX as usize) as u64) >> 32) as usize
     }
 
     /// Where a fingerprint is, or where it belongs.
     fn place_of(&self, print: u64) -> usize {
-        let mut place = (print >> (64 - self.bits)) as usize;
+        let mut place = self.home(print);
         while self.slots.get(place).is_some_and(|&other| other != 0 && other < print) {
             place += 1;
         }
@@ -43,7 +44,7 @@ impl Prints {
 
     /// What stands where a fingerprint belongs, if all had room.
     pub fn nearby(&self, print: u64) -> u64 {
-        self.slots[(print >> (64 - self.bits)) as usize]
+        self.slots[self.home(print)]
     }
 
     pub fn has(&self, print: u64) -> bool {
@@ -61,8 +62,8 @@ impl Prints {
         }
         self.put(place, print);
         self.count += 1;
-        // Seven of eight places may be taken.
-        if self.count > (7 << self.bits) / 8 {
+        // Five of six places may be taken.
+        if self.count > self.places / 6 * 5 {
             self.grow();
         }
         true
@@ -80,16 +81,25 @@ impl Prints {
         self.slots.push(moved);
     }
 
+    /// Grows by half, without a second table: all move to the end, and from there each to its place.
     fn grow(&mut self) {
-        let mut greater = Prints::with_bits(self.bits + 1);
+        let before = self.slots.len();
+        self.places += self.places / 2;
+        let added = self.places / 3 + BEHIND;
+        self.slots.reserve_exact(added);
+        self.slots.resize(before + added, 0);
+        // No fingerprint moves further than the table has grown, so none is overwritten before it is read.
+        self.slots.copy_within(..before, added);
+        self.slots[..added].fill(0);
         let mut free = 0;
-        for &print in self.slots.iter().filter(|&&print| print != 0) {
-            let place = free.max((print >> (64 - greater.bits)) as usize);
-            greater.slots.resize(greater.slots.len().max(place + 1), 0);
-            greater.slots[place] = print;
-            free = place + 1;
+        for from in added..self.slots.len() {
+            let print = std::mem::take(&mut self.slots[from]);
+            if print != 0 {
+                let place = free.max(self.home(print));
+                self.slots[place] = print;
+                free = place + 1;
+            }
         }
-        (self.slots, self.bits) = (greater.slots, greater.bits);
     }
 
     /// How many bytes they take.

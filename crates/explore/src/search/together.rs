@@ -11,8 +11,10 @@ use lightcone_sim::explored::Broken;
 
 use super::back::stuck;
 use super::exploration::Exploration;
-use super::visited::{Level, Visited};
+use super::level::Level;
+use super::visited::Visited;
 use super::{Order, Progress};
+use crate::intern::Lists;
 use crate::space::{Batch, StateSpace, TooBig};
 
 /// So many states each thread looks at before what was found is taken up.
@@ -25,7 +27,7 @@ const LEAST: u64 = 64;
 struct Looked {
     states: Vec<State>,
     /// Successors that had not been met when the thread looked, of all states one behind the other.
-    news: Level,
+    news: Lists,
     about: Vec<New>,
 }
 
@@ -112,8 +114,7 @@ impl Exploration {
                 continue;
             }
             self.has_room(state.successors)?;
-            let parent = self.first + self.done as u32;
-            self.done += 1;
+            let parent = self.pass_state();
             self.expanded += 1;
             self.generated += state.successors as u64;
             let mut broken = state.broken.clone();
@@ -122,11 +123,10 @@ impl Exploration {
                 if !self.visited.is_new(*print) {
                     continue;
                 }
-                let successor = looked.news.get(place);
+                let successor = looked.news.get(place as u32);
                 self.stand_for += 1;
                 self.sometimes |= space.sometimes(successor);
-                self.visited.parents.push(parent);
-                self.visited.choices.push(*choice);
+                self.visited.add(parent, *choice);
                 self.next.push(successor);
                 // As where one thread does it all: a step that breaks something counts before what it leads to.
                 if let Some(here) = here
@@ -150,12 +150,14 @@ impl Exploration {
 /// Looks at the states of a level from one place to another.
 fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: usize) -> Looked {
     let (mut looked, mut batch, mut room) = (Looked::default(), Batch::default(), Vec::new());
+    let mut unpacked = Vec::new();
     for place in from..to {
-        let state = now.get(place);
+        now.read(place, &mut unpacked);
+        let state = &unpacked[..];
         let is_known = space.look_up(state, &mut batch);
         let (mut moves, mut broken) = (false, None);
         visited.expect((0..batch.len()).filter_map(|choice| batch.print(choice)));
-        for choice in (0..batch.len()).filter(|_| is_known) {
+        for choice in (0..batch.len()).filter(|&choice| is_known && !batch.is_idle(choice)) {
             moves = moves || space.moves(&batch, choice, &mut room);
             if !space.stays_within(&batch, choice) {
                 continue;
@@ -167,8 +169,10 @@ fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: 
             }
             let print = space.print_of(&batch, choice);
             if !visited.has(print) {
-                let successor = looked.news.push_with(|words| space.write_out(&batch, choice, words));
-                let broken = space.broken(successor);
+                room.clear();
+                space.write_out(&batch, choice, &mut room);
+                looked.news.push(room.iter().copied());
+                let broken = space.broken(&room);
                 looked.about.push(New { choice: choice as u16, print, broken });
             }
         }

@@ -1,66 +1,25 @@
-//! States that were visited, and those of them that wait.
+//! States that were visited.
 
+use super::packed;
 use super::prints::Prints;
-
-/// States that wait to be gone on from, one behind the other.
-#[derive(Debug, Default)]
-pub(super) struct Level {
-    words: Vec<u32>,
-    ends: Vec<usize>,
-}
-
-impl Level {
-    pub fn push(&mut self, state: &[u32]) {
-        self.push_with(|words| words.extend_from_slice(state));
-    }
-
-    /// Takes in a state that is written behind the others.
-    pub fn push_with(&mut self, write: impl FnOnce(&mut Vec<u32>)) -> &[u32] {
-        let from = self.words.len();
-        write(&mut self.words);
-        self.ends.push(self.words.len());
-        &self.words[from..]
-    }
-
-    /// Takes out the last.
-    pub fn pop(&mut self, state: &mut Vec<u32>) {
-        if self.ends.pop().is_some() {
-            let from = self.ends.last().copied().unwrap_or(0);
-            state.clear();
-            state.extend(self.words.drain(from..));
-        }
-    }
-
-    pub fn len(&self) -> usize {
-        self.ends.len()
-    }
-
-    pub fn get(&self, place: usize) -> &[u32] {
-        let from = place.checked_sub(1).map_or(0, |before| self.ends[before]);
-        &self.words[from..self.ends[place]]
-    }
-
-    /// How many words a state has, in the mean.
-    pub fn mean_length(&self) -> f64 {
-        self.words.len() as f64 / self.ends.len().max(1) as f64
-    }
-
-    pub fn bytes(&self) -> u64 {
-        (self.words.capacity() * 4 + self.ends.capacity() * 8) as u64
-    }
-}
 
 /// No parent: an initial state.
 pub(super) const NONE: u32 = u32::MAX;
 
-/// Every state that was met: its fingerprint, and how it was come to.
+/// The way to a state is read from the last of every so many states before it.
+const INDEX_EVERY: usize = 256;
+
+/// Every state that was met: its fingerprint, and how it was come to. States are numbered in the order in which they came.
 #[derive(Debug, Default)]
 pub(super) struct Visited {
     prints: Prints,
-    /// The number of the state that it was first met from.
-    pub parents: Vec<u32>,
-    /// Which of that one's choices led to it.
-    pub choices: Vec<u16>,
+    len: usize,
+    /// Two packed numbers for each state: how far its parent is from that of the state before, and which of the parent's choices
+    /// led to it. Each is mostly one byte.
+    ways: Vec<u8>,
+    last_parent: u32,
+    /// For every [`INDEX_EVERY`] states: where their ways begin, and the parent of the state before.
+    index: Vec<(usize, u32)>,
 }
 
 impl Visited {
@@ -69,9 +28,27 @@ impl Visited {
         self.prints.has(print)
     }
 
-    /// Whether a state is new, which it then no longer is.
+    /// Whether a state is new, which it then no longer is. A new one is to be [added](Visited::add).
     pub fn is_new(&mut self, print: u64) -> bool {
         self.prints.insert(print)
+    }
+
+    /// Gives the next number to a state that a choice of its parent leads to.
+    pub fn add(&mut self, parent: u32, choice: u16) -> u32 {
+        if self.len.is_multiple_of(INDEX_EVERY) {
+            self.index.push((self.ways.len(), self.last_parent));
+        }
+        // The sign becomes the lowest bit, so that short ways back are small numbers, too.
+        let distance = parent.wrapping_sub(std::mem::replace(&mut self.last_parent, parent)) as i32;
+        packed::write(&mut self.ways, (distance << 1 ^ distance >> 31) as u32);
+        packed::write(&mut self.ways, u32::from(choice));
+        self.len += 1;
+        self.len as u32 - 1
+    }
+
+    /// How many states have a number.
+    pub fn len(&self) -> usize {
+        self.len
     }
 
     /// Has memory fetch at once what will be asked for next, one after the other.
@@ -80,17 +57,52 @@ impl Visited {
     }
 
     pub fn bytes(&self) -> u64 {
-        self.prints.bytes() + (self.parents.capacity() * 4 + self.choices.capacity() * 2) as u64
+        self.prints.bytes() + (self.ways.capacity() + size_of_val(&self.index[..])) as u64
     }
 
-    /// The choices that lead to a state, from the initial one, whose number comes first.
-    pub fn path_to(&self, mut state: u32) -> (u32, Vec<u16>) {
-        let mut path = Vec::new();
-        while self.parents[state as usize] != NONE {
-            path.push(self.choices[state as usize]);
-            state = self.parents[state as usize];
+    /// The parent of a state, and the choice that led from there.
+    fn way_to(&self, state: u32) -> (u32, u16) {
+        let (from, mut parent) = self.index[state as usize / INDEX_EVERY];
+        let (mut bytes, mut choice) = (&self.ways[from..], 0);
+        for _ in 0..=state as usize % INDEX_EVERY {
+            let distance = packed::read(&mut bytes).unwrap_or_default();
+            parent = parent.wrapping_add(distance >> 1 ^ (distance & 1).wrapping_neg());
+            choice = packed::read(&mut bytes).unwrap_or_default();
         }
-        path.reverse();
-        (state, path)
+        (parent, choice as u16)
+    }
+
+    /// Which initial state a state was come to from, and the choices that lead from there.
+    pub fn path_to(&self, mut state: u32) -> (usize, Vec<u16>) {
+        let mut path = Vec::new();
+        loop {
+            let (parent, choice) = self.way_to(state);
+            if parent == NONE {
+                path.reverse();
+                return (usize::from(choice), path);
+            }
+            path.push(choice);
+            state = parent;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::intern::scattered;
+
+    #[test]
+    fn every_state_has_its_way_back() {
+        let (mut visited, mut paths) = (Visited::default(), vec![Vec::new()]);
+        visited.add(NONE, 7);
+        for number in 1..2_000 {
+            let (parent, choice) = (scattered(number) % number, scattered(!number) as u16 >> (number % 16));
+            assert_eq!(visited.add(parent as u32, choice), number as u32);
+            paths.push([&paths[parent as usize][..], &[choice]].concat());
+        }
+        for (path, state) in paths.into_iter().zip(0..) {
+            assert_eq!(visited.path_to(state), (7, path));
+        }
     }
 }

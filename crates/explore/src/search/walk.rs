@@ -73,7 +73,7 @@ impl Exploration {
         self.state.extend_from_slice(successor);
         self.generated += 1;
         self.depth = self.depth.max(self.walk.path.len() as u32 + 1);
-        if self.visited.parents.len() >= NONE as usize {
+        if self.visited.len() >= NONE as usize {
             return Err(TooBig("there are too many states".to_owned()));
         }
         match between {
@@ -96,7 +96,7 @@ impl Exploration {
             self.stand_for += alike;
             self.sometimes |= space.sometimes(&self.state);
             // How it was come to stands in the walk.
-            self.visited.parents.push(NONE);
+            self.visited.add(NONE, 0);
         }
         self.room = room;
         match space.broken(&self.state) {

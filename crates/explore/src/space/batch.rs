@@ -59,6 +59,7 @@ impl Batch {
     }
 
     /// A state as what a step changes.
+    #[inline(always)]
     pub fn push_change(&mut self, change: Change, led: Move) {
         self.entries.push(Entry { led, from: 0, to: 0, change: Some(change) });
     }
@@ -104,6 +105,11 @@ impl Batch {
     /// The fingerprint of a state, where it is known already.
     pub fn print(&self, place: usize) -> Option<u64> {
         self.entries[place].change.as_ref().map(|change| change.print)
+    }
+
+    /// Whether a step is known to change nothing.
+    pub fn is_idle(&self, place: usize) -> bool {
+        self.entries[place].change.as_ref().is_some_and(|change| change.is_idle)
     }
 
     /// Writes out a state that was a change.

@@ -5,10 +5,9 @@
 //! Where more is to be decided (messages seen at once, links that are cut, queues), states are written out as before.
 
 use super::batch::{Batch, Missing};
-use super::{BITS, StateSpace};
+use super::{BITS, StateSpace, counter_print};
 use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
-use crate::intern::scattered;
 use crate::tables::{Input, Outcome};
 
 /// What sets a step going changes, too.
@@ -36,8 +35,8 @@ pub(super) struct Trigger {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Before<'a> {
     pub state: &'a [u32],
-    /// What the fingerprints of its nodes' states and messages add up to, where steps are told as changes.
-    pub marks: u64,
+    /// Its fingerprint, where steps are told as changes.
+    pub print: u64,
 }
 
 /// What a step makes of the state before it.
@@ -45,6 +44,8 @@ pub(super) struct Before<'a> {
 pub(crate) struct Change {
     /// The fingerprint of the state that comes of it.
     pub print: u64,
+    /// Whether that is the state before.
+    pub is_idle: bool,
     cause: Cause,
     place: u32,
     local: u32,
@@ -62,25 +63,19 @@ impl StateSpace {
 
     /// A state from which steps are taken.
     pub(super) fn before<'a>(&self, state: &'a [u32]) -> Before<'a> {
-        let locals = state[..self.len()].iter().map(|&local| self.tables.locals.print(local));
-        let letters = state[self.fixed()..].iter().map(|&letter| self.tables.letters.print(letter));
-        let marks = if self.changes_simply { locals.chain(letters).fold(0, u64::wrapping_add) } else { 0 };
-        Before { state, marks }
+        Before { state, print: if self.changes_simply { self.print(state) } else { 0 } }
     }
 
     /// A node takes a step, whose first outcome has this number.
+    #[inline(always)]
     pub(super) fn set_going(&self, before: Before<'_>, trigger: Trigger, first: u32, out: &mut Batch) {
-        let Trigger { place, input, deed, cause } = trigger;
         let mut number = first;
         loop {
             let outcome = self.tables.outcome(number);
             if self.changes_simply && outcome.is_plain && before.state[self.at_cut()] == 0 {
                 self.push_change(before, trigger, number, out);
             } else {
-                let mut state = out.copy(before.state);
-                self.apply(&mut state, place, cause);
-                self.come_out(&state, place, input, number, deed, out);
-                out.give_back(state);
+                self.push_state(before.state, trigger, number, out);
             }
             if outcome.is_last {
                 return;
@@ -89,43 +84,59 @@ impl StateSpace {
         }
     }
 
+    #[inline(never)]
+    fn push_state(&self, before: &[u32], trigger: Trigger, number: u32, out: &mut Batch) {
+        let Trigger { place, input, deed, cause } = trigger;
+        let mut state = out.copy(before);
+        self.apply(&mut state, place, cause);
+        self.come_out(&state, place, input, number, deed, out);
+        out.give_back(state);
+    }
+
+    #[inline(always)]
     fn push_change(&self, before: Before<'_>, trigger: Trigger, number: u32, out: &mut Batch) {
-        let Trigger { place, deed, cause, .. } = trigger;
-        let (outcome, now) = (self.tables.outcome(number), before.state[self.at_history()]);
-        let Some(history) = self.history_with(now, outcome.local) else {
-            return out.missing.push(Missing::History { history: now, local: outcome.local });
-        };
-        let marks = self.marks_after(before, trigger, number);
-        let mut print = scattered(marks).wrapping_add(self.histories.print(history));
-        print = scattered(print ^ u64::from(self.spent_by(before.state, cause)));
-        print = scattered(print ^ u64::from(before.state[self.at_cut()]));
-        for client in 0..self.tables.calls.len() {
-            let called = before.state[self.at_client(client)];
-            let change = if self.servers() + client == place { counted(cause, outcome) } else { 0 };
-            print = scattered(print ^ u64::from(called + change));
+        let (Trigger { place, deed, cause, .. }, state) = (trigger, before.state);
+        let outcome = self.tables.outcome(number);
+        let (local, mut history) = (outcome.local, state[self.at_history()]);
+        let mut print = before.print.wrapping_add(self.network_change(state, cause, number));
+        let mut replace = |was: u64, is: u64| print = print.wrapping_sub(was).wrapping_add(is);
+        if local != state[place] {
+            replace(self.tables.locals.print(state[place]), self.tables.locals.print(local));
         }
-        let change = Change { print, cause, place: place as u32, local: outcome.local, history };
+        let Some(after) = self.history_with(history, local) else {
+            return out.missing.push(Missing::History { history, local });
+        };
+        if after != history {
+            replace(self.histories.print(history), self.histories.print(after));
+            history = after;
+        }
+        let (at, spent) = (self.at_spent(), self.spent_by(state, cause));
+        if spent != state[at] {
+            replace(counter_print(at, state[at]), counter_print(at, spent));
+        }
+        if counted(cause, outcome) > 0 {
+            let at = self.at_client(place - self.servers());
+            replace(counter_print(at, state[at]), counter_print(at, state[at] + counted(cause, outcome)));
+        }
+        let change =
+            Change { print, is_idle: print == before.print, cause, place: place as u32, local, history };
         out.push_change(change, Move { deed, outcome: Some(number) });
     }
 
-    /// What the fingerprints of nodes' states and messages add up to after a step.
-    fn marks_after(&self, before: Before<'_>, trigger: Trigger, number: u32) -> u64 {
-        let (locals, letters) = (&self.tables.locals, &self.tables.letters);
-        let (was, is) = (before.state[trigger.place], self.tables.outcome(number).local);
-        let mut marks = before.marks.wrapping_sub(locals.print(was)).wrapping_add(locals.print(is));
-        let (network, taken) = (&before.state[self.fixed()..], trigger.cause.taken);
-        if let Some(taken) = taken {
-            marks = marks.wrapping_sub(letters.print(network[taken as usize]));
-        }
+    /// What a step adds to the fingerprint of the messages under way.
+    #[inline(always)]
+    fn network_change(&self, before: &[u32], cause: Cause, number: u32) -> u64 {
+        let (network, letters) = (&before[self.fixed()..], &self.tables.letters);
+        let mut change = cause.taken.map_or(0, |taken| letters.print(network[taken as usize]).wrapping_neg());
         let is_set = matches!(self.rules.network, Network::Set | Network::InboxSet);
         for &message in self.tables.sends(number) {
             // Where sets are kept, one that is under way is not sent again, unless it is the one that has come.
             let there = if is_set { network.binary_search(&message).ok() } else { None };
-            if there.is_none_or(|there| taken == Some(there as u32)) {
-                marks = marks.wrapping_add(letters.print(message));
+            if there.is_none_or(|there| cause.taken == Some(there as u32)) {
+                change = change.wrapping_add(letters.print(message));
             }
         }
-        marks
+        change
     }
 
     /// What is spent of the budgets once a step was set going.

@@ -53,6 +53,7 @@ impl StateSpace {
     }
 
     /// What has been so once, once a node is in this state; `None`: it has not been worked out.
+    #[inline(always)]
     pub(super) fn history_with(&self, history: u32, local: u32) -> Option<u32> {
         if !self.tables.about(local).has_milestones {
             return Some(history);

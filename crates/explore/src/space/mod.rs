@@ -122,6 +122,11 @@ pub(crate) struct StateSpace {
 /// Bits that one kind of budget takes in a word.
 const BITS: u32 = 4;
 
+/// The fingerprint of a word that counts, at its place in a state.
+fn counter_print(at: usize, word: u32) -> u64 {
+    scattered((at as u64) << 32 | u64::from(word))
+}
+
 /// No clock goes on more often.
 const MOST_TICKS: u8 = 100;
 
@@ -283,19 +288,16 @@ impl StateSpace {
         states
     }
 
-    /// The fingerprint of a state.
+    /// The fingerprint of a state: the sum of those of its parts, so that it follows from what a step changes.
     pub fn print(&self, state: &[u32]) -> u64 {
         let (fixed, net) = state.split_at(self.fixed());
         let mut print = self.rules.network.print(net, &self.tables);
         for &local in &fixed[..self.len()] {
             print = print.wrapping_add(self.tables.locals.print(local));
         }
-        let history = self.histories.print(fixed[self.at_history()]);
-        print = scattered(print).wrapping_add(history);
-        for &word in &fixed[self.at_spent()..] {
-            print = scattered(print ^ u64::from(word));
-        }
-        print
+        print = print.wrapping_add(self.histories.print(fixed[self.at_history()]));
+        (self.at_spent()..fixed.len())
+            .fold(print, |print, at| print.wrapping_add(counter_print(at, fixed[at])))
     }
 
     /// Whether a state lies within what is gone through.

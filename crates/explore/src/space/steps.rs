@@ -338,7 +338,7 @@ impl StateSpace {
         let drops = self.rules.network != Network::Set && !self.is_spent(now, Kind::Drop);
         let doubles = matches!(self.rules.network, Network::Multiset | Network::Fifo)
             && !self.is_spent(now, Kind::Duplicate);
-        for place in (0..now.len() - fixed).filter(|_| drops || doubles) {
+        for place in 0..if drops || doubles { now.len() - fixed } else { 0 } {
             if !self.rules.network.is_next(&now[fixed..], place, &self.tables) {
                 continue;
             }
@@ -357,8 +357,11 @@ impl StateSpace {
             out.give_back(next);
         }
         self.lies(now, out);
+        let may_crash = !self.is_spent(now, Kind::Crash) || !self.is_spent(now, Kind::Amnesia);
         for place in 0..self.servers() {
-            self.crashes(now, place, out);
+            if may_crash || !self.tables.about(now[place]).is_up {
+                self.crashes(now, place, out);
+            }
         }
         self.cuts(now, out);
     }

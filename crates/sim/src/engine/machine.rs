@@ -67,7 +67,8 @@ impl Machine {
             monitors: protocol.monitors(),
         };
         let lines = nodes.iter().map(|_| Line::new(factory)).collect();
-        let setting = Setting { chance: Chance::new(scenario.seed), ..Setting::alone(nodes.at(0), nodes, Ns::ZERO) };
+        let setting =
+            Setting { chance: Chance::new(scenario.seed), ..Setting::alone(nodes.at(0), nodes, Ns::ZERO) };
         let ctx = AnyCtx::new(setting, (factory.messages)(), (factory.timers)());
         Ok(Machine { factory, protocol, nodes, memories, lines, ctx })
     }
@@ -205,7 +206,13 @@ impl Machine {
 
 /// The handler of a node, with what sets it going.
 #[inline(always)]
-fn handler<'a>(protocol: &'a dyn AnyProtocol, lines: &'a [Line], nodes: Nodes, index: usize, cause: Cause) -> Handler<'a> {
+fn handler<'a>(
+    protocol: &'a dyn AnyProtocol,
+    lines: &'a [Line],
+    nodes: Nodes,
+    index: usize,
+    cause: Cause,
+) -> Handler<'a> {
     let event = match cause {
         Cause::Message(id) => {
             let msg = nodes.index(id.node).and_then(|sender| lines[sender].message(id.into()));

@@ -261,4 +261,3 @@ fn message_id(key: Key) -> MsgId {
     let [node, seq, copy] = key.id();
     MsgId { node: NodeId::from_raw(node as u16), seq, copy }
 }
-

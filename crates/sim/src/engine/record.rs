@@ -47,7 +47,9 @@ impl Engine {
             lane.corrections.push((event.index, correction));
         }
         self.trace.order.push(event);
-        if !self.plan.notes.is_empty() && let Some(notes) = self.plan.notes.get(&event) {
+        if !self.plan.notes.is_empty()
+            && let Some(notes) = self.plan.notes.get(&event)
+        {
             self.trace.acted.extend(notes.iter().copied());
         }
         if event.index.is_multiple_of(CHECKPOINT_EVERY) {

@@ -97,7 +97,12 @@ impl Engine {
             match record.kind {
                 kind if kind.is_activation() => {
                     let &EventRecord { key, cause, activation: number, .. } = record;
-                    let activation = Activation { event: EventId { node, index: event }, at: key.instant(), cause, number };
+                    let activation = Activation {
+                        event: EventId { node, index: event },
+                        at: key.instant(),
+                        cause,
+                        number,
+                    };
                     let cause = activation.prepare(&self.plan, lane, &mut ctx.setting);
                     self.machine.repeat(&mut past.memory, index, cause, ctx);
                     past.is_up = ctx.setting.crash_after.is_none();
@@ -222,9 +227,11 @@ impl Playback {
             next if has_happened(next - 1) => return true,
             next => (next - 1, false),
         };
-        let is_last = if is_forward { !has_happened(place + 1) } else { place == 0 || has_happened(place - 1) };
+        let is_last =
+            if is_forward { !has_happened(place + 1) } else { place == 0 || has_happened(place - 1) };
         let moved = trace.order.get(place).filter(|_| is_last);
-        let Some((event, index)) = moved.and_then(|event| Some((event, trace.nodes.index(event.node)?))) else {
+        let Some((event, index)) = moved.and_then(|event| Some((event, trace.nodes.index(event.node)?)))
+        else {
             return false;
         };
         self.counts[index] = event.index - u32::from(!is_forward);

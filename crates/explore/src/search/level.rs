@@ -1,0 +1,128 @@
+//! States that wait to be gone on from.
+
+use super::packed;
+
+/// So many states share one allocation. Memory is taken and given back in such blocks.
+const BLOCK: usize = 1_024;
+
+/// A list of states, packed.
+#[derive(Debug, Default)]
+pub(super) struct Level {
+    blocks: Vec<Block>,
+    len: usize,
+    /// How many words all states have had that were pushed.
+    words: u64,
+    /// How many bytes the full blocks take.
+    bytes: u64,
+}
+
+#[derive(Debug, Default)]
+struct Block {
+    bytes: Vec<u8>,
+    ends: Vec<u32>,
+}
+
+impl Block {
+    fn size(&self) -> u64 {
+        (self.bytes.capacity() + self.ends.capacity() * 4) as u64
+    }
+}
+
+impl Level {
+    pub fn push(&mut self, state: &[u32]) {
+        if self.len == self.blocks.len() * BLOCK {
+            if let Some(full) = self.blocks.last_mut() {
+                full.bytes.shrink_to_fit();
+                self.bytes += full.size();
+            }
+            // The next states are about as long as the last ones.
+            let room = self.blocks.last().map_or(0, |full| full.bytes.len() + full.bytes.len() / 8);
+            self.blocks.push(Block { bytes: Vec::with_capacity(room), ends: Vec::new() });
+        }
+        let block = &mut self.blocks[self.len / BLOCK];
+        packed::write_all(&mut block.bytes, state);
+        block.ends.push(block.bytes.len() as u32);
+        self.len += 1;
+        self.words += state.len() as u64;
+    }
+
+    /// Takes out the last state.
+    pub fn pop(&mut self, state: &mut Vec<u32>) {
+        let Some(last) = self.len.checked_sub(1) else { return };
+        self.read(last, state);
+        self.len = last;
+        if self.blocks.len() > last / BLOCK + 1 {
+            self.blocks.pop();
+            self.bytes -= self.blocks[last / BLOCK].size();
+        }
+        let block = &mut self.blocks[last / BLOCK];
+        block.ends.pop();
+        block.bytes.truncate(block.ends.last().map_or(0, |&end| end as usize));
+    }
+
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Unpacks the state at a place.
+    pub fn read(&self, place: usize, state: &mut Vec<u32>) {
+        let (block, place) = (&self.blocks[place / BLOCK], place % BLOCK);
+        let from = place.checked_sub(1).map_or(0, |before| block.ends[before]);
+        packed::read_all(&block.bytes[from as usize..block.ends[place] as usize], state);
+    }
+
+    /// The states before this place will not be read again. To be called for each place in turn.
+    pub fn release(&mut self, place: usize) {
+        if place.is_multiple_of(BLOCK) && place > 0 && place < self.len {
+            self.bytes -= std::mem::take(&mut self.blocks[place / BLOCK - 1]).size();
+        }
+    }
+
+    /// How many words a state has, in the mean.
+    pub fn mean_length(&self) -> f64 {
+        self.words as f64 / self.len.max(1) as f64
+    }
+
+    pub fn bytes(&self) -> u64 {
+        self.bytes + self.blocks.last().map_or(0, Block::size)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn state(number: usize) -> Vec<u32> {
+        (0..number % 9).map(|word| (u32::MAX - number as u32) >> (4 * word)).collect()
+    }
+
+    #[test]
+    fn states_come_back_as_they_went_in() {
+        let (mut level, mut read) = (Level::default(), Vec::new());
+        (0..3 * BLOCK).for_each(|number| level.push(&state(number)));
+        let whole = level.bytes();
+        for number in 0..3 * BLOCK {
+            level.release(number);
+            level.read(number, &mut read);
+            assert_eq!(read, state(number));
+        }
+        assert!(level.bytes() < whole / 2, "what was read is given back");
+    }
+
+    #[test]
+    fn it_is_a_stack_across_the_ends_of_blocks() {
+        let (mut level, mut stack, mut read) = (Level::default(), Vec::new(), Vec::new());
+        for (pushes, pops) in [(BLOCK + 1, 1), (1, 2), (2 * BLOCK, BLOCK + 3), (5, BLOCK + 1)] {
+            for _ in 0..pushes {
+                stack.push(state(stack.len() + pops));
+                level.push(&stack[stack.len() - 1]);
+            }
+            for _ in 0..pops {
+                level.pop(&mut read);
+                assert_eq!(stack.pop().as_ref(), Some(&read));
+            }
+            assert_eq!(level.len(), stack.len());
+        }
+        assert_eq!((level.len(), level.bytes), (0, 0));
+    }
+}
