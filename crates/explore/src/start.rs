@@ -1,15 +1,19 @@
 //! Beginning where a run has come to.
 
+use std::collections::BTreeSet;
+
 use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Explored, Milestone};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::{Run, Starter};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
 
 /// A moment of a run, as all schedules may go on from it.
 pub struct Start<P: Explored> {
-    pub(crate) moment: Moment,
+    pub(crate) moment: Box<Moment>,
     pub(crate) here: Here<P>,
 }
 
@@ -37,30 +41,53 @@ impl<P: Explored> Start<P> {
 
     /// The same for a protocol whose runs another crate has compiled.
     pub fn with_starter(scenario: &Scenario, at: Ns, starter: Starter<P>) -> Result<Start<P>, String> {
-        let base = up_to(scenario, at)?;
-        let mut run = starter(base.clone()).map_err(|error| error.0)?;
-        let mut milestones = Vec::new();
-        while run.run_until(at, 1) == Progress::More {
-            if let Some(last) = run.trace().order().last()
-                && let Some(local) = run.local(last.node)
-            {
-                milestones.extend(run.protocol().milestones(last.node, &local));
+        let mut run = match starter(up_to(scenario, at)?) {
+            Ok(run) => run,
+            Err(error) => return Err(error.0),
+        };
+        let milestones = all_milestones(&mut || {
+            if run.run_until(at, 1) == Progress::Done {
+                return None;
             }
-            milestones.sort_unstable();
-            milestones.dedup();
-        }
-        if let Some(violation) = run.trace().violations().first() {
-            return Err(format!("{} is already violated before this moment", violation.monitor));
-        }
+            let node = last_node(run.trace())?;
+            Some(run.protocol().milestones(node, &run.local(node)?))
+        });
+        let mut moment = Moment::of(run.scenario(), run.trace(), at, milestones)?;
         let here = run.here()?;
-        let (cut_off, asking) = (here.cut_off, here.asking.clone());
-        Ok(Start { moment: Moment { base, at, milestones, cut_off, asking }, here })
+        moment.set_waiting(here.cut_off, &here.asking);
+        Ok(Start { moment, here })
     }
 
     /// Of each client, whether it waits for an answer: its first operation is then the one that it has called.
     pub fn asking(&self) -> &[bool] {
         &self.moment.asking
     }
+}
+
+impl Moment {
+    fn of(base: &Scenario, trace: &Trace, at: Ns, milestones: Vec<Milestone>) -> Result<Box<Moment>, String> {
+        if let Some(violation) = trace.violations().first() {
+            return Err(format!("{} is already violated before this moment", violation.monitor));
+        }
+        Ok(Box::new(Moment { base: base.clone(), at, milestones, cut_off: 0, asking: Vec::new() }))
+    }
+
+    fn set_waiting(&mut self, cut_off: u32, asking: &[bool]) {
+        (self.cut_off, self.asking) = (cut_off, asking.to_vec());
+    }
+}
+
+fn last_node(trace: &Trace) -> Option<NodeId> {
+    trace.order().last().map(|event| event.node)
+}
+
+/// All that has been so once. `next` computes one more event, and returns the milestones of its node.
+fn all_milestones(next: &mut dyn FnMut() -> Option<Vec<Milestone>>) -> Vec<Milestone> {
+    let mut all = BTreeSet::new();
+    while let Some(milestones) = next() {
+        all.extend(milestones);
+    }
+    all.into_iter().collect()
 }
 
 /// A scenario with nothing in its script that is later than a moment, or why schedules cannot go on from its run.

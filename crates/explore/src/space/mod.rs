@@ -215,9 +215,9 @@ impl StateSpace {
     }
 
     /// Begins where a run has come to instead of where all nodes start.
-    pub fn begin_at(&mut self, start: Moment) {
+    pub fn begin_at(&mut self, start: Box<Moment>) {
         self.tables.first_entry = start.base.next_entry().0;
-        self.start = Some(start);
+        self.start = Some(*start);
     }
 
     /// The state where a run has come to.
