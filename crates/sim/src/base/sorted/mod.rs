@@ -1,0 +1,37 @@
+//! Sorting, and maps and sets that are sorted vectors.
+//!
+//! The standard library's sorts and trees are compiled anew for every type, and every protocol has types of its own.
+//! What stands here is small for each type: one sort works on places, whatever stands there, and a map is a vector. An
+//! insertion at the end of a map costs little; one in the midst moves all that is behind it, so what grows large out of
+//! order is better collected and sorted once.
+
+mod iter;
+mod map;
+mod order;
+mod serialize;
+mod set;
+#[cfg(test)]
+mod tests;
+
+pub use iter::Pairs;
+pub use map::Map;
+pub use order::{sort, sort_by, sort_by_key};
+pub use set::Set;
+
+/// `Vec::push`, written as the insertion that every map and set has compiled anyway.
+fn append<T>(items: &mut Vec<T>, item: T) {
+    items.insert(items.len(), item);
+}
+
+/// `to_vec`. For items that own something, a plain loop compiles to a third as much.
+fn copy<T: Clone>(mut items: &[T]) -> Vec<T> {
+    if const { !std::mem::needs_drop::<T>() } {
+        return items.to_vec();
+    }
+    let mut copies = Vec::with_capacity(items.len());
+    while let [item, rest @ ..] = items {
+        append(&mut copies, item.clone());
+        items = rest;
+    }
+    copies
+}

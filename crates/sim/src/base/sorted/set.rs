@@ -1,0 +1,174 @@
+//! A set that is a sorted vector.
+
+use std::borrow::Borrow;
+use std::cmp::Ordering;
+use std::fmt;
+use std::slice::Iter;
+
+use super::order::{Sortable, sort_unique};
+use super::{append, copy};
+
+/// A set in order.
+#[derive(PartialEq, Eq, Hash)]
+pub struct Set<T> {
+    items: Vec<T>,
+}
+
+impl<T> Set<T> {
+    /// A set with nothing in it.
+    pub const fn new() -> Set<T> {
+        Set { items: Vec::new() }
+    }
+
+    /// How many it holds.
+    pub fn len(&self) -> usize {
+        self.items.len()
+    }
+
+    /// Whether it holds none.
+    pub fn is_empty(&self) -> bool {
+        self.items.is_empty()
+    }
+
+    /// All of it, in order.
+    pub fn iter(&self) -> Iter<'_, T> {
+        self.items.iter()
+    }
+}
+
+impl<T: Ord> Set<T> {
+    /// The place of an item, or the place where it would stand; as in a map.
+    fn place<Q: Ord + ?Sized>(&self, item: &Q) -> Result<usize, usize>
+    where
+        T: Borrow<Q>,
+    {
+        let (mut from, mut to) = (0, self.items.len());
+        let mut middle = to.saturating_sub(1);
+        while from < to {
+            match self.items[middle].borrow().cmp(item) {
+                Ordering::Less => from = middle + 1,
+                Ordering::Equal => return Ok(middle),
+                Ordering::Greater => to = middle,
+            }
+            middle = (from + to) / 2;
+        }
+        Err(from)
+    }
+
+    /// Sorts what was appended, and keeps only the last of equal items.
+    #[inline(never)]
+    fn restore_order(&mut self) {
+        let count = self.items.len();
+        let unique = sort_unique(self, count);
+        self.items.truncate(unique);
+    }
+
+    /// Whether it holds this.
+    pub fn contains<Q: Ord + ?Sized>(&self, item: &Q) -> bool
+    where
+        T: Borrow<Q>,
+    {
+        self.place(item).is_ok()
+    }
+
+    /// Takes this in; whether it is new.
+    pub fn insert(&mut self, item: T) -> bool {
+        let place = self.place(&item);
+        if let Err(place) = place {
+            self.items.insert(place, item);
+        }
+        place.is_err()
+    }
+
+    /// Takes this out; whether it was there.
+    pub fn remove<Q: Ord + ?Sized>(&mut self, item: &Q) -> bool
+    where
+        T: Borrow<Q>,
+    {
+        let place = self.place(item);
+        if let Ok(place) = place {
+            self.items.remove(place);
+        }
+        place.is_ok()
+    }
+
+    /// Whether another set holds all of this one.
+    pub fn is_subset(&self, other: &Set<T>) -> bool {
+        self.items.iter().all(|item| other.contains(item))
+    }
+}
+
+impl<T: Clone> Clone for Set<T> {
+    fn clone(&self) -> Set<T> {
+        Set { items: copy(&self.items) }
+    }
+}
+
+impl<T> Default for Set<T> {
+    fn default() -> Set<T> {
+        Set::new()
+    }
+}
+
+impl<T: fmt::Debug> fmt::Debug for Set<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_set().entries(self.iter()).finish()
+    }
+}
+
+impl<T> IntoIterator for Set<T> {
+    type Item = T;
+    type IntoIter = std::vec::IntoIter<T>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.items.into_iter()
+    }
+}
+
+impl<'a, T> IntoIterator for &'a Set<T> {
+    type Item = &'a T;
+    type IntoIter = Iter<'a, T>;
+
+    fn into_iter(self) -> Self::IntoIter {
+        self.iter()
+    }
+}
+
+impl<T: Ord> Extend<T> for Set<T> {
+    /// Takes in one after another.
+    fn extend<I: IntoIterator<Item = T>>(&mut self, items: I) {
+        for item in items {
+            self.insert(item);
+        }
+    }
+}
+
+impl<T: Ord> FromIterator<T> for Set<T> {
+    /// Sorts once.
+    fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Set<T> {
+        let mut set = Set::new();
+        for item in items {
+            append(&mut set.items, item);
+        }
+        set.restore_order();
+        set
+    }
+}
+
+impl<T: Ord> Sortable for Set<T> {
+    fn less(&self, one: usize, other: usize) -> bool {
+        self.items[one] < self.items[other]
+    }
+
+    fn swap(&mut self, one: usize, other: usize) {
+        self.items.swap(one, other);
+    }
+}
+
+impl<T: Ord, const N: usize> From<[T; N]> for Set<T> {
+    fn from(items: [T; N]) -> Set<T> {
+        let mut set = Set { items: Vec::from(items) };
+        set.restore_order();
+        set
+    }
+}
