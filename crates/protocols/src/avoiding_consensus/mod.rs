@@ -13,8 +13,9 @@ pub mod swim;
 
 use lightcone_sim::ids::NodeId;
 
+use crate::lean::IterExt;
+
 /// Nodes for a reader.
 fn names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {
-    let names: Vec<String> = nodes.into_iter().map(NodeId::to_string).collect();
-    if names.is_empty() { "nobody".to_owned() } else { names.join(", ") }
+    nodes.into_iter().join_or(", ", "nobody")
 }

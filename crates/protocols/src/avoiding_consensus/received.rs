@@ -10,6 +10,7 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 
 use crate::digest::digest;
+use crate::lean::IterExt;
 
 /// Nobody takes a message twice (*integrity*).
 pub const ONCE: &str = "no message is taken twice";
@@ -73,14 +74,14 @@ pub fn milestones<P: Protocol<Stable = Received>>(me: NodeId, local: &Local<P>) 
         let text_of_it = format!("{me} took “{text}” from {}", arrival.from);
         Milestone { property: ONCE, about: digest((me, text)), is: digest(arrival), text: text_of_it }
     };
-    local.stable.messages.iter().map(taken).collect()
+    local.stable.messages.iter().map(taken).collect_vec()
 }
 
 /// Whether all servers that never went down have the same messages (*agreement*).
 pub fn all_agree<P: Protocol<Stable = Received>>(world: &World<'_, P>) -> bool {
     let is_sound = |local: &Local<P>| local.state.is_some() && local.stable.starts == 1;
     let servers = world.nodes.iter().filter(|(node, local)| !node.is_client() && is_sound(local));
-    let mut texts = servers.map(|(_, local)| local.stable.messages.keys().collect::<Vec<_>>());
+    let mut texts = servers.map(|(_, local)| local.stable.messages.keys().collect_vec());
     let first = texts.next();
     texts.all(|other| Some(&other) == first.as_ref())
 }

@@ -10,10 +10,11 @@ use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, StrExt};
 use crate::readings::{ms, signed};
 
 /// The master.
@@ -93,7 +94,7 @@ struct Round {
 /// which of them lie in it.
 pub fn fault_tolerant_average(numbers: &[i64], gamma: Ns) -> (i64, Vec<bool>) {
     let mut sorted = numbers.to_vec();
-    sorted.sort_unstable();
+    sort(&mut sorted);
     let apart = |from: usize, to: usize| i128::from(sorted[to]) - i128::from(sorted[from]);
     let reach =
         |from: usize| (from..sorted.len()).take_while(|&to| apart(from, to) <= i128::from(gamma.0)).count();
@@ -107,7 +108,7 @@ pub fn fault_tolerant_average(numbers: &[i64], gamma: Ns) -> (i64, Vec<bool>) {
     let (Some(&least), Some(&most)) = (set.first(), set.last()) else { return (0, Vec::new()) };
     let sum: i128 = set.iter().map(|&number| i128::from(number)).sum();
     let average = sum.div_euclid(set.len() as i128) as i64;
-    (average, numbers.iter().map(|number| (least..=most).contains(number)).collect())
+    (average, numbers.iter().map(|number| (least..=most).contains(number)).collect_vec())
 }
 
 impl Protocol for Berkeley {
@@ -132,13 +133,13 @@ impl Protocol for Berkeley {
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {
         let hour = Ns::s(3_600);
         if params.wait < Ns::ms(1) || params.period <= params.wait || params.period > hour {
-            return Err("`wait` must be 1 ms at least, and `period` longer, up to an hour".to_owned());
+            return Err("`wait` must be 1 ms at least, and `period` longer, up to an hour".owned());
         }
         if params.rho_ppm > 500_000 {
-            return Err("`rho_ppm` must be 500000 at most: half or double speed".to_owned());
+            return Err("`rho_ppm` must be 500000 at most: half or double speed".owned());
         }
         if nodes.servers < 2 {
-            return Err("there must be a master, A, and another node at least".to_owned());
+            return Err("there must be a master, A, and another node at least".owned());
         }
         Ok(Berkeley { params })
     }
@@ -218,8 +219,7 @@ impl Protocol for Berkeley {
             view = view.field("last corrected to", ms(clock)).field("in round", round);
         }
         if !state.counted.is_empty() {
-            let names: Vec<String> = state.counted.iter().map(NodeId::to_string).collect();
-            view = view.field("average of", names.join(", "));
+            view = view.field("average of", state.counted.iter().join(", "));
         }
         let heard = state.round.iter().flat_map(|round| &round.differences);
         heard.fold(view, |view, (node, (difference, _))| {
@@ -229,7 +229,7 @@ impl Protocol for Berkeley {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Ask(_) => ("ask", "clock?".to_owned(), "What does your clock show?".to_owned()),
+            Msg::Ask(_) => ("ask", "clock?".owned(), "What does your clock show?".owned()),
             Msg::Clock(_, clock) => ("clock", ms(*clock), format!("My clock shows {}.", ms(*clock))),
             Msg::Adjust(_, by, _) => {
                 ("adjust", signed(*by), format!("Correct your clock by {}.", signed(*by)))
@@ -243,7 +243,7 @@ impl Protocol for Berkeley {
             Timer::Period => "next round",
             Timer::Wait => "end of the round",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Berkeley>>> {
@@ -264,12 +264,15 @@ impl Berkeley {
 
     fn end(&self, state: &mut State, ctx: &mut Ctx<'_, Berkeley>) {
         let Some(round) = state.round.take() else { return };
-        let heard: Vec<(NodeId, (i64, Ns))> =
-            std::iter::once((MASTER, (0, Ns::ZERO))).chain(round.differences).collect();
-        let differences: Vec<i64> = heard.iter().map(|(_, (difference, _))| *difference).collect();
+        let heard = std::iter::once((MASTER, (0, Ns::ZERO))).chain(round.differences).collect_vec();
+        let differences = heard.iter().map(|(_, (difference, _))| *difference).collect_vec();
         let (average, counts) = fault_tolerant_average(&differences, self.params.gamma);
-        state.counted =
-            heard.iter().zip(&counts).filter(|(_, counts)| **counts).map(|(&(node, _), _)| node).collect();
+        state.counted = heard
+            .iter()
+            .zip(&counts)
+            .filter(|(_, counts)| **counts)
+            .map(|(&(node, _), _)| node)
+            .collect_vec();
         let left_out = heard.len() - state.counted.len();
         ctx.note(|| {
             let left_out = match left_out {

@@ -17,6 +17,7 @@ use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, StrExt};
 use crate::readings::{RealTime, ms};
 
 /// After how long a client asks the next replica.
@@ -60,8 +61,8 @@ impl FromStr for Op {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
             _ if text.len() > 80 => Err("it must be shorter than that"),
-            ["put", key, value] => Ok(Op::Put(key.to_owned(), value.to_owned())),
-            ["get", key] => Ok(Op::Get(key.to_owned())),
+            ["put", key, value] => Ok(Op::Put(key.owned(), value.owned())),
+            ["get", key] => Ok(Op::Get(key.owned())),
             _ => Err("it must be `put KEY VALUE` or `get KEY`"),
         }
     }
@@ -145,7 +146,7 @@ impl Protocol for LastWriteWins {
     fn new(params: Params, _: Nodes) -> Result<LastWriteWins, String> {
         match params.gossip {
             gossip if gossip < Ns::ms(1) || gossip > Ns::s(3_600) => {
-                Err("`gossip` must be from 1 ms to an hour".to_owned())
+                Err("`gossip` must be from 1 ms to an hour".owned())
             }
             _ => Ok(LastWriteWins { params }),
         }
@@ -156,8 +157,8 @@ impl Protocol for LastWriteWins {
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(300);
         scenario.workload.ops = vec![
-            WeightedOp { op: "put x {c}{n}".to_owned(), weight: 2 },
-            WeightedOp { op: "get x".to_owned(), weight: 1 },
+            WeightedOp { op: "put x {c}{n}".owned(), weight: 2 },
+            WeightedOp { op: "get x".owned(), weight: 1 },
         ];
         let node = NodeId::server(0);
         scenario.clocks.insert(node, ClockSpec { offset: 400_000_000, ..ClockSpec::default() });
@@ -205,24 +206,24 @@ impl Protocol for LastWriteWins {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
             Msg::Ok(_, stamp) => {
-                ("ok", "ok".to_owned(), format!("I have taken your write, with the stamp {}.", ms(stamp.0)))
+                ("ok", "ok".owned(), format!("I have taken your write, with the stamp {}.", ms(stamp.0)))
             }
             Msg::Value(_, value) => {
                 let value = value.as_deref().unwrap_or("nil");
-                ("value", value.to_owned(), format!("It is {value}."))
+                ("value", value.owned(), format!("It is {value}."))
             }
             Msg::Write(key, (stamp, value)) => (
                 "write",
                 format!("{key}={value}"),
                 format!("{key}={value} was written, with the stamp {}.", ms(stamp.0)),
             ),
-            Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
+            Msg::All(all) => ("all", "all".owned(), format!("These are all my registers: {}.", all.len())),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "gossip, or no answer".to_owned()
+        "gossip, or no answer".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<LastWriteWins>>> {
@@ -259,11 +260,13 @@ impl LastWriteWins {
             }
             Event::Message { msg: Msg::Write(key, stamped), .. } => keep(key, stamped, dropped, ctx),
             Event::Message { msg: Msg::All(all), .. } => {
-                all.iter().for_each(|(key, stamped)| keep(key, stamped, &mut 0, ctx));
+                for (key, stamped) in all.iter() {
+                    keep(key, stamped, &mut 0, ctx);
+                }
             }
             Event::Timer(()) => {
                 ctx.set_timer((), self.params.gossip, self.params.gossip + Ns(self.params.gossip.0 / 2));
-                let peers: Vec<NodeId> = ctx.peers().collect();
+                let peers = ctx.peers().collect_vec();
                 let all = ctx.stable().registers.clone();
                 if let Some(&peer) =
                     peers.get(ctx.pick(peers.len() as u64) as usize).filter(|_| !all.is_empty())
@@ -287,7 +290,7 @@ fn keep(key: &str, stamped: &Stamped, dropped: &mut u32, ctx: &mut Ctx<'_, LastW
         }
         Some((had, _)) if had == stamp => {}
         _ => ctx.persist(|disk| {
-            disk.registers.insert(key.to_owned(), stamped.clone());
+            disk.registers.insert(key.owned(), stamped.clone());
         }),
     }
 }
@@ -308,7 +311,7 @@ impl Client {
                     self.written.insert(key, (count + 1, *stamp, value));
                 }
                 ctx.cancel(());
-                ctx.reply(*op, "ok".to_owned());
+                ctx.reply(*op, "ok".owned());
             }
             Event::Message { msg: Msg::Value(op, value), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
@@ -316,7 +319,7 @@ impl Client {
                 }
                 self.calls.finish();
                 ctx.cancel(());
-                ctx.reply(*op, value.clone().unwrap_or_else(|| "nil".to_owned()));
+                ctx.reply(*op, value.clone().unwrap_or_else(|| "nil".owned()));
             }
             Event::Message { .. } => {}
             Event::Timer(()) => {

@@ -19,6 +19,7 @@ use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
+use crate::lean::StrExt;
 use crate::readings::ms;
 use crate::stopwatch::Measure;
 
@@ -184,21 +185,20 @@ impl Protocol for Lease {
 
     fn new(params: Params, nodes: Nodes) -> Result<Lease, String> {
         if params.lease < Ns::ms(1) || params.lease.max(params.prepare) > Ns::s(3_600) {
-            return Err("`lease` must be from 1 ms to an hour, and `prepare` an hour at most".to_owned());
+            return Err("`lease` must be from 1 ms to an hour, and `prepare` an hour at most".owned());
         }
         if nodes.servers < 2 {
-            return Err("there must be a lock service, A, and a storage, B".to_owned());
+            return Err("there must be a lock service, A, and a storage, B".owned());
         }
         Ok(Lease { params })
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.names =
-            [(LOCK_SERVICE, "locks".to_owned()), (STORAGE, "storage".to_owned())].into_iter().collect();
+        scenario.names = [(LOCK_SERVICE, "locks".owned()), (STORAGE, "storage".owned())].into();
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(400);
-        scenario.workload.ops = vec![WeightedOp { op: "write".to_owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "write".owned(), weight: 1 }];
         // The first holder pauses while it prepares a write, until its lease is long over.
         let node = NodeId::client(0);
         scenario.push(Ns::ms(80), Action::Pause { node, vm: false });
@@ -211,7 +211,7 @@ impl Protocol for Lease {
         match ctx.me() {
             LOCK_SERVICE if granted > 0 => {
                 ctx.note(|| {
-                    "I was down, and a lease that I granted may not be over: I wait for that long.".to_owned()
+                    "I was down, and a lease that I granted may not be over: I wait for that long.".owned()
                 });
                 ctx.set_timer(Timer::End, self.params.lease, self.params.lease);
                 State::LockService(Some(None))
@@ -262,14 +262,14 @@ impl Protocol for Lease {
         match state {
             State::LockService(holder) => {
                 let holder = match holder {
-                    None => "nobody".to_owned(),
-                    Some(None) => "somebody".to_owned(),
+                    None => "nobody".owned(),
+                    Some(None) => "somebody".owned(),
                     Some(Some(node)) => node.to_string(),
                 };
                 view.field("held by", holder).durable("last token", token)
             }
             State::Storage(last, taken, refused) => {
-                let last = last.map_or("none".to_owned(), |(token, from)| format!("{from}, token {token}"));
+                let last = last.map_or("none".owned(), |(token, from)| format!("{from}, token {token}"));
                 view.field("last write", last)
                     .field("written", taken)
                     .field("refused", refused)
@@ -286,7 +286,7 @@ impl Protocol for Lease {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, token) = match *msg {
-            Msg::Acquire(..) => ("acquire", "lock?".to_owned(), "I want the lock.".to_owned(), None),
+            Msg::Acquire(..) => ("acquire", "lock?".owned(), "I want the lock.".owned(), None),
             Msg::Granted(_, token, _) => {
                 let span = self.params.lease;
                 (
@@ -296,17 +296,17 @@ impl Protocol for Lease {
                     Some(token),
                 )
             }
-            Msg::Held(_) => ("held", "held".to_owned(), "Somebody else has the lock.".to_owned(), None),
+            Msg::Held(_) => ("held", "held".owned(), "Somebody else has the lock.".owned(), None),
             Msg::Release(token) => {
-                ("release", "release".to_owned(), format!("I need token {token} no longer."), Some(token))
+                ("release", "release".owned(), format!("I need token {token} no longer."), Some(token))
             }
             Msg::Write(token) => {
                 ("write", format!("write, {token}"), format!("Write this; my token is {token}."), Some(token))
             }
-            Msg::Written(token) => ("written", "ok".to_owned(), "It is written.".to_owned(), Some(token)),
+            Msg::Written(token) => ("written", "ok".owned(), "It is written.".owned(), Some(token)),
             Msg::Refused(token) => (
                 "refused",
-                "too late".to_owned(),
+                "too late".owned(),
                 format!("I have seen a greater token than {token}."),
                 Some(token),
             ),
@@ -320,7 +320,7 @@ impl Protocol for Lease {
             Timer::Ask => "ask again",
             Timer::Prepared => "write prepared",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lease>>> {
@@ -351,7 +351,7 @@ impl Lease {
                 ctx.cancel(Timer::End);
             }
             Event::Timer(Timer::End) => {
-                ctx.note(|| "The lease is over: the lock is free, whatever its holder believes.".to_owned());
+                ctx.note(|| "The lease is over: the lock is free, whatever its holder believes.".owned());
                 *holder = None;
             }
             _ => {}

@@ -1,5 +1,9 @@
 //! What several protocols share, and how protocols are loaded.
 
+// First, so that all other modules see its macros.
+#[macro_use]
+pub(crate) mod lean;
+
 pub mod chunk;
 pub mod client;
 pub mod connection;

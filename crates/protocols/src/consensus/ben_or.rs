@@ -17,8 +17,11 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
+use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
+
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -41,7 +44,7 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Params {
-        Params { inputs: "001".to_owned(), coin: Coin::Flip, rounds: 0 }
+        Params { inputs: "001".owned(), coin: Coin::Flip, rounds: 0 }
     }
 }
 
@@ -150,11 +153,11 @@ impl BenOr {
 
     /// The first half of a round is over.
     fn propose(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
-        let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
+        let count = |value: u8| process.heard.iter().count_if(|(_, other)| *other == Some(value));
         let most = [0, 1].into_iter().find(|&value| 2 * count(value) > usize::from(self.servers));
         ctx.note(|| match most {
             Some(value) => format!("More than half reported {value}: I propose it."),
-            None => "I have heard of both values: I propose nothing.".to_owned(),
+            None => "I have heard of both values: I propose nothing.".owned(),
         });
         process.phase = Phase::Propose;
         self.say(process, most, ctx);
@@ -163,7 +166,7 @@ impl BenOr {
     /// The second half of a round is over.
     fn end_round(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         let (round, had_decided) = (process.round, process.decision.is_some());
-        let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
+        let count = |value: u8| process.heard.iter().count_if(|(_, other)| *other == Some(value));
         let proposed = [0, 1].into_iter().find(|&value| count(value) > 0);
         match proposed {
             Some(value) if count(value) > self.f() => {
@@ -234,8 +237,8 @@ impl Protocol for BenOr {
         scenario.workload.clients = 0;
         if nodes.is_some_and(|nodes| nodes < 3) {
             // The usual inputs are for three.
-            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].to_owned();
-            scenario.params.insert("inputs".to_owned(), fewer.into());
+            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].owned();
+            scenario.params.insert("inputs".owned(), fewer.into());
         }
         scenario
     }
@@ -270,7 +273,7 @@ impl Protocol for BenOr {
                 ctx.note(|| format!("{from} is ahead of me. I keep that for later."));
                 if !process.early.contains(&(msg, from)) {
                     process.early.push((msg, from));
-                    process.early.sort_unstable();
+                    sort(&mut process.early);
                 }
             }
             Ordering::Equal if process.heard.iter().any(|(other, _)| *other == from) => {}
@@ -291,7 +294,7 @@ impl Protocol for BenOr {
     }
 
     fn view(&self, process: &Process, _: &bool) -> View {
-        let decision = process.decision.map_or_else(|| "not yet".to_owned(), |value| value.to_string());
+        let decision = process.decision.text_or("not yet");
         let phase = if process.phase == Phase::Report { "report" } else { "propose" };
         View::default()
             .field("round", process.round)
@@ -348,7 +351,7 @@ impl Explored for BenOr {
             is: u64::from(value),
             text: format!("{me} has decided {value}"),
         };
-        decision.map(of).into_iter().collect()
+        decision.map(of).into_iter().collect_vec()
     }
 
     fn always(&self, world: &World<'_, BenOr>) -> Result<(), Broken> {

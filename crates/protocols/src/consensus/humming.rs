@@ -35,6 +35,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::quorum::majority;
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 /// How long a client waits for an answer.
 const PATIENCE: Ns = Ns::ms(500);
@@ -84,8 +85,7 @@ pub struct Projection {
 
 impl fmt::Display for Projection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let chain: Vec<String> = self.chain.iter().map(ToString::to_string).collect();
-        f.write_str(&chain.join(" → "))
+        f.write_str(&self.chain.iter().join(" → "))
     }
 }
 
@@ -135,7 +135,7 @@ impl Humming {
     /// A server looks at what the others keep.
     fn look(&self, answers: &mut Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
         answers.insert(ctx.me(), ctx.stable().kept.clone());
-        let up: Vec<NodeId> = answers.keys().copied().collect();
+        let up = answers.keys().copied().collect_vec();
         let last = answers.values().max().cloned().unwrap_or_default();
         let has_twin = answers.values().any(|kept| kept.epoch == last.epoch && *kept != last);
         if self.params.mode == Mode::Consistent && up.len() < majority(usize::from(self.servers)) {
@@ -159,7 +159,7 @@ impl Humming {
     }
 
     fn ask(&self, ctx: &mut Ctx<'_, Humming>) {
-        for peer in ctx.peers().collect::<Vec<_>>() {
+        for peer in ctx.peers().collect_vec() {
             ctx.send(peer, Msg::Which);
         }
         ctx.set_timer(Timer::Look, self.params.every, Ns(self.params.every.0 * 3 / 2));
@@ -168,7 +168,7 @@ impl Humming {
     /// Writes a projection to all of its members that lack it.
     fn write(&self, new: &Projection, answers: &Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
         keep(new, ctx);
-        for member in new.chain.iter().filter(|member| **member != ctx.me()).copied().collect::<Vec<_>>() {
+        for member in new.chain.iter().filter(|member| **member != ctx.me()).copied().collect_vec() {
             if answers.get(&member) != Some(new) {
                 ctx.send(member, Msg::Write(new.clone()));
             }
@@ -206,7 +206,7 @@ impl Protocol for Humming {
 
     fn new(params: Params, nodes: Nodes) -> Result<Humming, String> {
         if nodes.servers == 0 {
-            return Err("there must be a server".to_owned());
+            return Err("there must be a server".owned());
         }
         if params.every < Ns::ms(1) || params.every > Ns::s(3_600) {
             return Err(format!("`every` is {}; it must be from {} to an hour", params.every, Ns::ms(1)));
@@ -217,17 +217,17 @@ impl Protocol for Humming {
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
         scenario.workload.every = Ns::ms(500);
-        scenario.workload.ops = vec![WeightedOp { op: "chain".to_owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "chain".owned(), weight: 1 }];
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut cut = Humming::scenario(None);
-        let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect();
+        let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect_vec();
         let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];
         cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::s(2)), one_way: false });
         let mut available = cut.clone();
-        available.params.insert("mode".to_owned(), "available".into());
+        available.params.insert("mode".owned(), "available".into());
         vec![("Consistent mode: a minority has no chain", cut), ("Available mode: two chains", available)]
     }
 
@@ -236,7 +236,7 @@ impl Protocol for Humming {
             return Disk::default();
         }
         Disk {
-            kept: Projection { epoch: 1, chain: (0..self.servers).map(NodeId::server).collect() },
+            kept: Projection { epoch: 1, chain: (0..self.servers).map(NodeId::server).collect_vec() },
             is_in_force: true,
         }
     }
@@ -273,11 +273,11 @@ impl Protocol for Humming {
             {
                 calls.remove(id);
                 ctx.cancel(Timer::Patience(*id));
-                ctx.reply(*id, chain.as_ref().map_or("no chain".to_owned(), ToString::to_string));
+                ctx.reply(*id, chain.as_ref().text_or("no chain"));
             }
             (State::Client(calls), Event::Timer(Timer::Patience(id))) if calls.contains(&id) => {
                 calls.remove(&id);
-                ctx.reply(id, "no answer".to_owned());
+                ctx.reply(id, "no answer".owned());
             }
             (State::Server(_), Event::Op { .. }) | (State::Client(_), _) => {}
         }
@@ -296,22 +296,20 @@ impl Protocol for Humming {
         match state {
             State::Client(calls) => View::default().field("calls", calls.len()),
             State::Server(answers) => {
-                let answers: Vec<String> =
-                    answers.iter().map(|(node, kept)| format!("{node}: {}", kept.epoch)).collect();
+                let answers =
+                    answers.iter().map(|(node, kept)| format!("{node}: {}", kept.epoch)).join_or(", ", "–");
                 View::default()
                     .durable("epoch", disk.kept.epoch)
                     .durable("chain", &disk.kept)
                     .durable("in force", if disk.is_in_force { "yes" } else { "no" })
-                    .field("answers", if answers.is_empty() { "–".to_owned() } else { answers.join(", ") })
+                    .field("answers", answers)
             }
         }
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, epoch) = match msg {
-            Msg::Which => {
-                ("Which", "projection?".to_owned(), "Which projection do you keep?".to_owned(), None)
-            }
+            Msg::Which => ("Which", "projection?".owned(), "Which projection do you keep?".owned(), None),
             Msg::Kept(kept) => (
                 "Kept",
                 kept.epoch.to_string(),
@@ -321,11 +319,11 @@ impl Protocol for Humming {
             Msg::Write(new) => {
                 ("Write", new.to_string(), format!("Keep projection {}: {new}.", new.epoch), Some(new.epoch))
             }
-            Msg::Ask(_) => ("Ask", "chain?".to_owned(), "Who belongs to your chain?".to_owned(), None),
+            Msg::Ask(_) => ("Ask", "chain?".owned(), "Who belongs to your chain?".owned(), None),
             Msg::Chain(_, Some(kept)) => {
                 ("Chain", kept.to_string(), format!("My chain is {kept}."), Some(kept.epoch))
             }
-            Msg::Chain(_, None) => ("Chain", "no chain".to_owned(), "I am in no chain.".to_owned(), None),
+            Msg::Chain(_, None) => ("Chain", "no chain".owned(), "I am in no chain.".owned(), None),
         };
         MsgView { kind, label, sentence, epoch, routine: matches!(msg, Msg::Which | Msg::Kept(_)) }
     }
@@ -335,7 +333,7 @@ impl Protocol for Humming {
             Timer::Look => "look at the answers",
             Timer::Patience(_) => "the client's patience",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Humming>>> {
@@ -356,7 +354,7 @@ impl Explored for Humming {
 
     fn always(&self, world: &World<'_, Humming>) -> Result<(), Broken> {
         let disks = world.nodes.iter().filter(|(node, _)| !node.is_client());
-        let disks: Vec<(NodeId, &Disk)> = disks.map(|(node, local)| (*node, &local.stable)).collect();
+        let disks = disks.map(|(node, local)| (*node, &local.stable)).collect_vec();
         let serves = |member: &NodeId, kept: &Projection| {
             disks.iter().any(|(node, disk)| node == member && disk.is_in_force && disk.kept == *kept)
         };
@@ -374,7 +372,7 @@ impl Explored for Humming {
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Humming>) -> Vec<&'static str> {
-        (local.stable.is_in_force && local.stable.kept.epoch > 1).then_some(CHANGED).into_iter().collect()
+        (local.stable.is_in_force && local.stable.kept.epoch > 1).then_some(CHANGED).into_iter().collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<Humming>, other: &Local<Humming>) -> bool {
@@ -398,7 +396,7 @@ impl Modelled for Humming {
         let mode = match set("mode") {
             0 => Mode::Available,
             1 => Mode::Consistent,
-            _ => return Err("there are modes 0 and 1".to_owned()),
+            _ => return Err("there are modes 0 and 1".owned()),
         };
         let params = Params { mode, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })

@@ -10,6 +10,7 @@ use lightcone_sim::protocol::{LogItem, LogView, Protocol, SharedUpTo};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::{Map, Set};
 
+use crate::lean::IterExt;
 use crate::raft::{Digest, Index, Log, Machine, command_text};
 use crate::stack::Stack;
 
@@ -122,7 +123,7 @@ pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
         let text = format!("{me} has executed {} as number {index}", command_text(&entry.command));
         Some(Milestone { property: ONE_ORDER, about: index, is: digest.0, text })
     };
-    let mut milestones: Vec<Milestone> = (1..=shown.executed.0).filter_map(executed).collect();
+    let mut milestones: Vec<Milestone> = (1..=shown.executed.0).filter_map(executed).collect_vec();
     if let Some(epoch) = shown.leads
         && let Some(last) = milestones.last()
     {
@@ -160,7 +161,7 @@ pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem
         let (epoch, text) = (Some(entry.term.0), command_text(&entry.command));
         Some(LogItem { index, epoch, text, committed: index <= executed.0 })
     };
-    (before + 1..=last).filter_map(item).collect()
+    (before + 1..=last).filter_map(item).collect_vec()
 }
 
 /// A stretch of a server's log.
@@ -174,7 +175,5 @@ pub fn view(shown: Option<Shown<'_>>, before: u64, count: u64) -> LogView {
 
 /// The first keys and values of a state machine; a dash if there are none.
 pub fn values(machine: &Machine) -> String {
-    let values: Vec<String> =
-        machine.values().take(20).map(|(key, value)| format!("{key}={value}")).collect();
-    if values.is_empty() { "–".to_owned() } else { values.join(" ") }
+    machine.values().take(20).map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
 }

@@ -15,6 +15,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, StrExt};
 use crate::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use crate::tree::TreeSet;
 
@@ -88,7 +89,7 @@ impl Protocol for Single {
 
     fn new(params: Params, nodes: Nodes) -> Result<Single, String> {
         match nodes.servers {
-            0 => Err("somebody must keep the copy: there is no server".to_owned()),
+            0 => Err("somebody must keep the copy: there is no server".owned()),
             _ => Ok(Single { params }),
         }
     }
@@ -99,7 +100,7 @@ impl Protocol for Single {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut cut = Self::scenario(None);
-        let others = (1..cut.nodes).map(NodeId::server).collect();
+        let others = (1..cut.nodes).map(NodeId::server).collect_vec();
         let groups = vec![vec![COPY], others];
         cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
         let mut crash = Self::scenario(None);
@@ -125,7 +126,7 @@ impl Protocol for Single {
             (State::Copy, Event::Message { msg: Msg::Ask(id, op), .. }) => serve(*id, op, ctx),
             (State::Other, Event::Message { msg: msg @ Msg::Ask(id, _), .. }) => {
                 if self.params.forward {
-                    ctx.note(|| "I have no copy: I pass it on.".to_owned());
+                    ctx.note(|| "I have no copy: I pass it on.".owned());
                     return ctx.send(COPY, msg.clone());
                 }
                 let ret = Ret::Refused(format!("ask {COPY}").into());
@@ -166,7 +167,7 @@ impl Protocol for Single {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        register::DESCRIBE_PATIENCE.to_owned()
+        register::DESCRIBE_PATIENCE.owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Single>>> {
@@ -200,7 +201,7 @@ fn serve(id: OpId, op: &Op, ctx: &mut Ctx<'_, Single>) {
             (Ret::Value(value), version)
         }
         Op::Put(..) if ctx.stable().made.contains(&id) => {
-            return ctx.note(|| "This has come before: it is written, and I have said so.".to_owned());
+            return ctx.note(|| "This has come before: it is written, and I have said so.".owned());
         }
         Op::Put(key, value) => {
             let number = ctx.stable().made.len() as u64 + 1;

@@ -12,6 +12,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use crate::lean::StrExt;
 use crate::tree::TreeSet;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -120,7 +121,7 @@ impl Counter {
             return ctx.send(COUNTS, Msg::Ask(id, op));
         }
         if !server.handled.insert(id) && self.params.remembers {
-            return ctx.note(|| "I have handled this call: this is a copy, and changes nothing.".to_owned());
+            return ctx.note(|| "I have handled this call: this is a copy, and changes nothing.".owned());
         }
         let before = server.value;
         server.value += u64::from(number);
@@ -161,14 +162,14 @@ impl Protocol for Counter {
         scenario.workload.clients = 2;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(150);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
         scenario.workload.ops = vec![op("add {n}", 3), op("get", 1)];
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, 1) };
-        scenario.params.insert("remembers".to_owned(), false.into());
+        scenario.params.insert("remembers".owned(), false.into());
         let client = NodeId::client(0);
         scenario.push(Ns::ms(100), Action::Op { client, op: Op::Add(3).to_string(), node: Some(COUNTS) });
         scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(client, 1) });
@@ -229,7 +230,7 @@ impl Protocol for Counter {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match *msg {
             Msg::Ask(_, Op::Add(number)) => ("ask", format!("add {number}"), format!("Please add {number}.")),
-            Msg::Ask(_, Op::Get) => ("ask", "get".to_owned(), "What is the count?".to_owned()),
+            Msg::Ask(_, Op::Get) => ("ask", "get".owned(), "What is the count?".owned()),
             Msg::Answer(_, value) => ("answer", value.to_string(), format!("The count is {value}.")),
             Msg::Value(additions, value) => (
                 "value",

@@ -14,6 +14,8 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{OptionExt, StrExt};
+
 /// The protocol.
 #[derive(Debug)]
 pub struct FloodMin {
@@ -94,8 +96,8 @@ impl Protocol for FloodMin {
 
     fn new(params: Params, nodes: Nodes) -> Result<FloodMin, String> {
         match params {
-            Params { rounds: 0, .. } => Err("`rounds` must be at least 1".to_owned()),
-            Params { round: Ns::ZERO, .. } => Err("`round` must be longer than nothing".to_owned()),
+            Params { rounds: 0, .. } => Err("`rounds` must be at least 1".owned()),
+            Params { round: Ns::ZERO, .. } => Err("`round` must be longer than nothing".owned()),
             _ => Ok(FloodMin { params, servers: nodes.servers }),
         }
     }
@@ -117,7 +119,7 @@ impl Protocol for FloodMin {
             return process;
         }
         if is_out {
-            ctx.note(|| "I have crashed. In this model whoever crashes stays out.".to_owned());
+            ctx.note(|| "I have crashed. In this model whoever crashes stays out.".owned());
             return process;
         }
         ctx.persist(|started| *started = true);
@@ -166,7 +168,7 @@ impl Protocol for FloodMin {
     }
 
     fn view(&self, process: &Process, _: &bool) -> View {
-        let decision = process.decision.map_or_else(|| "not yet".to_owned(), |value| value.to_string());
+        let decision = process.decision.text_or("not yet");
         View::default().field("round", process.round).field("min", process.min).field("decision", decision)
     }
 
@@ -181,7 +183,7 @@ impl Protocol for FloodMin {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "end of round".to_owned()
+        "end of round".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<FloodMin>>> {

@@ -20,6 +20,8 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, OptionExt, StrExt};
+
 /// The protocol.
 #[derive(Debug)]
 pub struct Oral {
@@ -124,7 +126,7 @@ impl Oral {
             && !path.contains(&ctx.me())
             && (1..path.len()).all(|place| !path[..place].contains(&path[place]));
         if !is_fit || general.decision.is_some() || general.heard.contains_key(path) {
-            return ctx.note(|| "That comes too late, twice, or from nobody who should say it.".to_owned());
+            return ctx.note(|| "That comes too late, twice, or from nobody who should say it.".owned());
         }
         general.heard.insert(path.clone(), *value);
         if path.len() > usize::from(self.params.m) {
@@ -153,7 +155,7 @@ impl Oral {
 
 /// How often a general was told to attack, and to retreat.
 fn orders(general: &General) -> (usize, usize) {
-    let attack = general.heard.values().filter(|&&value| value == Order::Attack).count();
+    let attack = general.heard.values().count_if(|&&value| value == Order::Attack);
     (attack, general.heard.len() - attack)
 }
 
@@ -177,9 +179,9 @@ impl Protocol for Oral {
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {
         match (nodes.servers, params.m) {
-            (_, 3..) => Err("m is 0, 1 or 2".to_owned()),
+            (_, 3..) => Err("m is 0, 1 or 2".owned()),
             (2..=10, _) if params.step <= Ns::s(60) => Ok(Oral { params }),
-            (2..=10, _) => Err("a step takes at most 60 s".to_owned()),
+            (2..=10, _) => Err("a step takes at most 60 s".owned()),
             (servers, _) => Err(format!("there are 2 to 10 generals, not {servers}")),
         }
     }
@@ -232,13 +234,12 @@ impl Protocol for Oral {
 
     fn view(&self, general: &General, (): &()) -> View {
         let order = general.heard.get(&vec![COMMANDER]);
-        let order = order.map_or_else(|| "none yet".to_owned(), Order::to_string);
+        let order = order.text_or("none yet");
         let told = general.heard.iter().filter(|(path, _)| path.len() > 1);
-        let told: Vec<String> =
-            told.map(|(path, value)| format!("{}: {value}", mouths(&path[1..]))).collect();
-        let decision = general.decision.map_or_else(|| "not yet".to_owned(), |order| order.to_string());
+        let told = told.map(|(path, value)| format!("{}: {value}", mouths(&path[1..]))).join(", ");
+        let decision = general.decision.text_or("not yet");
         let view = View::default().field("order heard", order);
-        view.field("others say it was", told.join(", ")).field("decision", decision)
+        view.field("others say it was", told).field("decision", decision)
     }
 
     fn describe(&self, word: &Word) -> MsgView {
@@ -277,7 +278,7 @@ impl Protocol for Oral {
             Timer::Order => "order",
             Timer::Decide => "decide",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Oral>>> {
@@ -287,8 +288,7 @@ impl Protocol for Oral {
 
 /// The last first, as one tells it: `C: B: A` is what C says that B says that A said.
 fn mouths(path: &[NodeId]) -> String {
-    let names: Vec<String> = path.iter().rev().map(ToString::to_string).collect();
-    names.join(" says ")
+    path.iter().rev().join(" says ")
 }
 
 /// What a loyal lieutenant has just decided, if he has. One who has ever been byzantine is a traitor, and one who has been

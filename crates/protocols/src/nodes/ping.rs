@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::lean::StrExt;
 use crate::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
@@ -124,9 +125,9 @@ impl Protocol for Ping {
 
     fn new(params: Params, _: Nodes) -> Result<Ping, String> {
         match params {
-            Params { every: Ns(..1_000), .. } => Err("`every` must be at least 1 µs".to_owned()),
+            Params { every: Ns(..1_000), .. } => Err("`every` must be at least 1 µs".owned()),
             Params { burst: 1..=1_000, .. } => Ok(Ping { params }),
-            _ => Err("`burst` must be from 1 to 1000".to_owned()),
+            _ => Err("`burst` must be from 1 to 1000".owned()),
         }
     }
 
@@ -153,7 +154,11 @@ impl Protocol for Ping {
             return Measured::new();
         }
         ctx.set_timer(1, self.params.every, self.params.every);
-        ctx.peers().map(|peer| (peer, Probe::default())).collect()
+        let mut measured = Measured::new();
+        for peer in ctx.peers() {
+            measured.insert(peer, Probe::default());
+        }
+        measured
     }
 
     fn on(&self, measured: &mut Measured, event: Event<'_, Ping>, ctx: &mut Ctx<'_, Ping>) {
@@ -211,7 +216,7 @@ impl Protocol for Ping {
             Msg::Echo(stamp) => ("echo", stamp.number, "I am here, and this is what you sent."),
         };
         let label = format!("{kind} {number}");
-        MsgView { kind, label, sentence: sentence.to_owned(), epoch: None, routine: false }
+        MsgView { kind, label, sentence: sentence.owned(), epoch: None, routine: false }
     }
 
     fn size(&self, _: &Msg) -> u32 {
@@ -219,6 +224,6 @@ impl Protocol for Ping {
     }
 
     fn describe_timer(&self, _: &u32) -> String {
-        "next ping".to_owned()
+        "next ping".owned()
     }
 }

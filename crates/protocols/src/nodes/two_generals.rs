@@ -21,6 +21,8 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, StrExt};
+
 /// The protocol.
 #[derive(Debug)]
 pub struct TwoGenerals {
@@ -71,10 +73,7 @@ impl fmt::Display for Rule {
         match self {
             Rule::All => f.write_str("all"),
             Rule::After(counts) if counts.is_empty() => f.write_str("never"),
-            Rule::After(counts) => {
-                let counts: Vec<String> = counts.iter().map(u32::to_string).collect();
-                f.write_str(&counts.join(", "))
-            }
+            Rule::After(counts) => f.write_str(&counts.iter().join(", ")),
         }
     }
 }
@@ -186,7 +185,7 @@ impl Protocol for TwoGenerals {
     fn new(params: Params, nodes: Nodes) -> Result<TwoGenerals, String> {
         match (nodes.servers, params.messengers) {
             (2, 0..=1_000) => Ok(TwoGenerals { params }),
-            (2, _) => Err("at most 1000 messengers can be sent".to_owned()),
+            (2, _) => Err("at most 1000 messengers can be sent".owned()),
             (servers, _) => Err(format!("there are two generals, not {servers}")),
         }
     }
@@ -204,7 +203,7 @@ impl Protocol for TwoGenerals {
         let general = General { missing, heard: 0, decision: None };
         if number == 0 && self.params.messengers > 0 && self.params.plan {
             ctx.note(|| {
-                "I propose to attack at dawn. Without an answer I cannot know that B has heard.".to_owned()
+                "I propose to attack at dawn. Without an answer I cannot know that B has heard.".owned()
             });
             ctx.send(NodeId::server(1), 1);
         }
@@ -228,9 +227,9 @@ impl Protocol for TwoGenerals {
                 let decision = self.decide(ctx.me(), general.missing);
                 let missing = general.missing;
                 ctx.note(|| match (missing, decision) {
-                    (0, Decision::Attack) => "Everything came that I was to receive: I attack.".to_owned(),
+                    (0, Decision::Attack) => "Everything came that I was to receive: I attack.".owned(),
                     (0, Decision::Stay) => {
-                        "Everything came that I was to receive. I stay, as is my rule.".to_owned()
+                        "Everything came that I was to receive. I stay, as is my rule.".owned()
                     }
                     (missing, Decision::Attack) => {
                         format!("{missing} messengers have not come. I attack, as is my rule.")
@@ -258,11 +257,11 @@ impl Protocol for TwoGenerals {
 
     fn describe(&self, &number: &u32) -> MsgView {
         let (kind, label, sentence) = match number {
-            1 => ("plan", "attack at dawn".to_owned(), "Let us attack at dawn.".to_owned()),
+            1 => ("plan", "attack at dawn".owned(), "Let us attack at dawn.".owned()),
             2 => (
                 "confirmation",
-                "I have heard".to_owned(),
-                "I have your plan, and will attack if you know that.".to_owned(),
+                "I have heard".owned(),
+                "I have your plan, and will attack if you know that.".owned(),
             ),
             _ => {
                 let label = format!("confirmed, {}", number - 2);
@@ -277,7 +276,7 @@ impl Protocol for TwoGenerals {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "dawn".to_owned()
+        "dawn".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoGenerals>>> {
@@ -349,7 +348,7 @@ impl Explored for TwoGenerals {
             is: decision as u64,
             text: format!("{me} {}", decision.word()),
         };
-        decision.map(of).into_iter().collect()
+        decision.map(of).into_iter().collect_vec()
     }
 
     fn always(&self, world: &World<'_, TwoGenerals>) -> Result<(), Broken> {

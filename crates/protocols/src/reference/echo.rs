@@ -9,6 +9,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
 use super::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
+use crate::lean::{IterExt, StrExt};
 
 /// The specification. A is the initiator.
 #[derive(Debug)]
@@ -127,8 +128,10 @@ impl Protocol for Echo {
             (Event::Timer(()), At::N0) => {
                 state.at = At::N1;
                 if ctx.me() == ROOT {
-                    ctx.note(|| "I begin: a wave goes out to all.".to_owned());
-                    ctx.peers().for_each(|peer| ctx.send(peer, Kind::M));
+                    ctx.note(|| "I begin: a wave goes out to all.".owned());
+                    for peer in ctx.peers() {
+                        ctx.send(peer, Kind::M);
+                    }
                 }
                 for (from, kind) in std::mem::take(&mut state.waiting) {
                     self.receive(state, from, kind, ctx);
@@ -138,7 +141,7 @@ impl Protocol for Echo {
             (Event::Timer(()), _) => {
                 state.at = At::Done;
                 if let Some(parent) = state.parent {
-                    ctx.note(|| "I have heard from everybody, and tell my parent.".to_owned());
+                    ctx.note(|| "I have heard from everybody, and tell my parent.".owned());
                     ctx.send(parent, Kind::C);
                 }
             }
@@ -169,11 +172,11 @@ impl Protocol for Echo {
             Kind::M => ("m", "wave", "The wave: pass it on."),
             Kind::C => ("c", "child", "You are my parent, and all behind me have heard."),
         };
-        MsgView { kind, label: label.to_owned(), sentence: sentence.to_owned(), epoch: None, routine: false }
+        MsgView { kind, label: label.owned(), sentence: sentence.owned(), epoch: None, routine: false }
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "takes its next step".to_owned()
+        "takes its next step".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {
@@ -237,7 +240,7 @@ impl Explored for Echo {
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        Ok(vec![(1..nodes.servers).map(NodeId::server).collect()])
+        Ok(vec![(1..nodes.servers).map(NodeId::server).collect_vec()])
     }
 
     fn renamed(&self, local: &Local<Echo>, names: &Names<'_>) -> Local<Echo> {
@@ -245,7 +248,9 @@ impl Explored for Echo {
         if let Some(state) = &mut renamed.state {
             state.parent = state.parent.map(names);
             state.children = permuted_bits(state.children, 0, names);
-            state.waiting.iter_mut().for_each(|(from, _)| *from = names(*from));
+            for (from, _) in state.waiting.iter_mut() {
+                *from = names(*from);
+            }
         }
         renamed
     }

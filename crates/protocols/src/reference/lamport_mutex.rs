@@ -13,6 +13,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::{AT_ONCE, Rules, SOON, bits, enable, names, quiet, set};
+use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -118,19 +119,21 @@ impl LamportMutex {
                 ctx.note(|| format!("I want to enter: my request has time {clock}."));
                 process.ask(clock);
                 process.ack = 1 << process.me;
-                ctx.peers().for_each(|peer| ctx.send(peer, Msg::Req(clock)));
+                for peer in ctx.peers() {
+                    ctx.send(peer, Msg::Req(clock));
+                }
             }
             Rule::Enter => {
-                ctx.note(|| {
-                    "All have acknowledged, and I know of no request before mine: I enter.".to_owned()
-                });
+                ctx.note(|| "All have acknowledged, and I know of no request before mine: I enter.".owned());
                 process.crit = true;
             }
             Rule::Exit => {
-                ctx.note(|| "I leave, and take my request back everywhere.".to_owned());
+                ctx.note(|| "I leave, and take my request back everywhere.".owned());
                 process.ask(0);
                 (process.crit, process.ack) = (false, 0);
-                ctx.peers().for_each(|peer| ctx.send(peer, Msg::Rel));
+                for peer in ctx.peers() {
+                    ctx.send(peer, Msg::Rel);
+                }
             }
         }
     }
@@ -200,11 +203,11 @@ impl Protocol for LamportMutex {
 
     fn view(&self, process: &Process, (): &()) -> View {
         let asked = process.requests().filter(|&(_, time)| time > 0);
-        let asked: Vec<String> =
-            asked.map(|(node, time)| format!("{} at {time}", NodeId::server(node))).collect();
+        let asked =
+            asked.map(|(node, time)| format!("{} at {time}", NodeId::server(node))).join_or(", ", "nobody");
         View::default()
             .field("clock", process.clock)
-            .field("req", if asked.is_empty() { "nobody".to_owned() } else { asked.join(", ") })
+            .field("req", asked)
             .field("ack", names(bits(process.ack)))
     }
 
@@ -213,8 +216,8 @@ impl Protocol for LamportMutex {
             Msg::Req(clock) => {
                 ("req", format!("req {clock}"), format!("I want to enter: my request has time {clock}."))
             }
-            Msg::Ack => ("ack", "ack".to_owned(), "I have your request.".to_owned()),
-            Msg::Rel => ("rel", "rel".to_owned(), "I have left: take my request out.".to_owned()),
+            Msg::Ack => ("ack", "ack".owned(), "I have your request.".owned()),
+            Msg::Rel => ("rel", "rel".owned(), "I have left: take my request out.".owned()),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
@@ -225,7 +228,7 @@ impl Protocol for LamportMutex {
             Rule::Enter => "enters",
             Rule::Exit => "leaves",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<LamportMutex>>> {

@@ -20,6 +20,8 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
+use crate::lean::IterExt;
+
 /// Nothing can be set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -52,12 +54,15 @@ fn set<P: Protocol>(mut enabled: Rules<P>, event: &Event<'_, P>) -> Rules<P> {
 
 /// Sets a timer for each rule that has become enabled, and cancels those of rules that no longer are.
 fn enable<P: Protocol>(ctx: &mut Ctx<'_, P>, was: &Rules<P>, is: Rules<P>) {
-    for (rule, _) in was.iter().filter(|(rule, _)| is.iter().all(|(other, _)| other != rule)) {
-        ctx.cancel(rule.clone());
+    let has = |rules: &Rules<P>, rule: &P::Timer| rules.iter().any(|(other, _)| other == rule);
+    for (rule, _) in was {
+        if !has(&is, rule) {
+            ctx.cancel(rule.clone());
+        }
     }
-    for (rule, (least, most)) in is {
-        if was.iter().all(|(other, _)| *other != rule) {
-            ctx.set_timer(rule, least, most);
+    for (rule, (least, most)) in &is {
+        if !has(was, rule) {
+            ctx.set_timer(rule.clone(), *least, *most);
         }
     }
 }
@@ -71,8 +76,7 @@ fn quiet<P: Protocol>(servers: u16) -> Scenario {
 
 /// Nodes by number, in words.
 fn names(nodes: impl Iterator<Item = u16>) -> String {
-    let names: Vec<String> = nodes.map(|node| NodeId::server(node).to_string()).collect();
-    if names.is_empty() { "nobody".to_owned() } else { names.join(", ") }
+    nodes.map(NodeId::server).join_or(", ", "nobody")
 }
 
 /// The numbers of the bits that are set.
@@ -146,7 +150,7 @@ trait Managed: Protocol {
 /// The explorer's milestone for a resource manager's decision.
 fn decided<P: Managed>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let manager = local.state.as_ref().and_then(P::manager);
-    manager.and_then(|state| state.milestone(me)).into_iter().collect()
+    manager.and_then(|state| state.milestone(me)).into_iter().collect_vec()
 }
 
 /// Watches that no resource manager commits where another aborts.

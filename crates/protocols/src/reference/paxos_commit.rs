@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     CONSISTENCY, Consistent, LATER, Managed, RmState, Rules, SOON, decided, enable, insert, quiet, set,
 };
+use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -146,10 +147,9 @@ impl PaxosCommit {
 
     /// Whether some majority of those who have promised makes this the value of a ballot.
     fn may_send(&self, val: Value, bal: u16, instance: &Instance) -> bool {
-        let promises: Vec<_> = instance.promises.iter().filter(|(mbal, ..)| *mbal == bal).collect();
+        let promises = instance.promises.iter().filter(|(mbal, ..)| *mbal == bal).collect_vec();
         let with = |latest: Option<u16>| {
-            promises.iter().filter(|(_, _, vote)| vote.map(|(bal, _)| bal) <= latest).count()
-                >= self.majority()
+            promises.iter().count_if(|(_, _, vote)| vote.map(|(bal, _)| bal) <= latest) >= self.majority()
         };
         match val {
             Value::Aborted if with(None) => true,
@@ -168,7 +168,7 @@ impl PaxosCommit {
     /// Whether an instance has chosen a value.
     fn has_chosen(&self, val: Value, instance: &Instance) -> bool {
         (0..self.params.ballots).any(|ballot| {
-            instance.votes.iter().filter(|(bal, voted, _)| (*bal, *voted) == (ballot, val)).count()
+            instance.votes.iter().count_if(|(bal, voted, _)| (*bal, *voted) == (ballot, val))
                 >= self.majority()
         })
     }
@@ -244,23 +244,33 @@ impl PaxosCommit {
                 };
                 *state = next;
                 let ins = ctx.me().number();
-                self.acceptors().for_each(|acceptor| ctx.send(acceptor, Msg::Phase2a { ins, bal: 0, val }));
+                for acceptor in self.acceptors() {
+                    ctx.send(acceptor, Msg::Phase2a { ins, bal: 0, val });
+                }
             }
             (Rule::Phase1a { ins, bal }, State::Leader { instances, .. }) => {
                 instances[usize::from(ins)].begun |= 1 << bal;
-                self.acceptors().for_each(|acceptor| ctx.send(acceptor, Msg::Phase1a { ins, bal }));
+                for acceptor in self.acceptors() {
+                    ctx.send(acceptor, Msg::Phase1a { ins, bal });
+                }
             }
             (Rule::Phase2a { ins, bal, val }, State::Leader { instances, .. }) => {
                 instances[usize::from(ins)].sent |= 1 << bal;
-                self.acceptors().for_each(|acceptor| ctx.send(acceptor, Msg::Phase2a { ins, bal, val }));
+                for acceptor in self.acceptors() {
+                    ctx.send(acceptor, Msg::Phase2a { ins, bal, val });
+                }
             }
             (Rule::DecideCommit, State::Leader { commit, .. }) => {
                 *commit = true;
-                self.rms().for_each(|rm| ctx.send(rm, Msg::Commit));
+                for rm in self.rms() {
+                    ctx.send(rm, Msg::Commit);
+                }
             }
             (Rule::DecideAbort, State::Leader { abort, .. }) => {
                 *abort = true;
-                self.rms().for_each(|rm| ctx.send(rm, Msg::Abort));
+                for rm in self.rms() {
+                    ctx.send(rm, Msg::Abort);
+                }
             }
             _ => {}
         }
@@ -270,10 +280,8 @@ impl PaxosCommit {
 /// Why a rule may be followed, in words.
 fn why(rule: Rule) -> String {
     match rule {
-        Rule::Prepare => "I can commit, and tell the acceptors of my own instance, in ballot 0.".to_owned(),
-        Rule::ChooseToAbort => {
-            "I have promised nothing yet, so I may abort, and say so in ballot 0.".to_owned()
-        }
+        Rule::Prepare => "I can commit, and tell the acceptors of my own instance, in ballot 0.".owned(),
+        Rule::ChooseToAbort => "I have promised nothing yet, so I may abort, and say so in ballot 0.".owned(),
         Rule::Phase1a { ins, bal } => {
             format!("I begin ballot {bal} of {}'s instance: perhaps nothing came of it.", NodeId::server(ins))
         }
@@ -282,8 +290,8 @@ fn why(rule: Rule) -> String {
             val.word(),
             NodeId::server(ins)
         ),
-        Rule::DecideCommit => "Of every resource manager it is chosen that it is prepared.".to_owned(),
-        Rule::DecideAbort => "Of one it is chosen that it has aborted.".to_owned(),
+        Rule::DecideCommit => "Of every resource manager it is chosen that it is prepared.".owned(),
+        Rule::DecideAbort => "Of one it is chosen that it has aborted.".owned(),
     }
 }
 
@@ -306,8 +314,8 @@ impl Protocol for PaxosCommit {
         let acceptors = nodes.servers.checked_sub(params.rms.saturating_add(1)).filter(|&count| count > 0);
         match (acceptors, params.rms, params.ballots) {
             (Some(acceptors), 1.., 1..=32) => Ok(PaxosCommit { params, acceptors }),
-            (Some(_), ..) => Err("there are 1 to 32 ballots and at least one resource manager".to_owned()),
-            (None, ..) => Err("there must be the resource managers, an acceptor and a leader".to_owned()),
+            (Some(_), ..) => Err("there are 1 to 32 ballots and at least one resource manager".owned()),
+            (None, ..) => Err("there must be the resource managers, an acceptor and a leader".owned()),
         }
     }
 
@@ -316,7 +324,7 @@ impl Protocol for PaxosCommit {
         let mut scenario = quiet::<PaxosCommit>(nodes);
         if nodes < 6 {
             // Rather fewer resource managers than fewer than three acceptors.
-            scenario.params.insert("rms".to_owned(), 1.into());
+            scenario.params.insert("rms".owned(), 1.into());
         }
         scenario
     }
@@ -365,7 +373,7 @@ impl Protocol for PaxosCommit {
         match state {
             State::Rm(state) => View::default().field("rmState", state.word()),
             State::Acceptor(parts) => (0..).zip(parts).fold(View::default(), |view, (ins, part)| {
-                let vote = part.vote.map_or("no vote".to_owned(), |(bal, val)| {
+                let vote = part.vote.map_or("no vote".owned(), |(bal, val)| {
                     format!("voted “{}” in ballot {bal}", val.word())
                 });
                 view.field("instance", format!("{}: mbal {}, {vote}", NodeId::server(ins), part.mbal))
@@ -392,7 +400,7 @@ impl Protocol for PaxosCommit {
                 Some(bal),
             ),
             Msg::Phase1b { ins, mbal, vote } => {
-                let voted = vote.map_or("I have not voted".to_owned(), |(bal, val)| {
+                let voted = vote.map_or("I have not voted".owned(), |(bal, val)| {
                     format!("my last vote was “{}”, in ballot {bal}", val.word())
                 });
                 let sentence =
@@ -411,22 +419,22 @@ impl Protocol for PaxosCommit {
                 format!("I have voted in ballot {bal} that {} is {}.", rm(ins), val.word()),
                 Some(bal),
             ),
-            Msg::Commit => ("Commit", "Commit".to_owned(), "All are prepared. Commit.".to_owned(), None),
-            Msg::Abort => ("Abort", "Abort".to_owned(), "One has aborted. Abort.".to_owned(), None),
+            Msg::Commit => ("Commit", "Commit".owned(), "All are prepared. Commit.".owned(), None),
+            Msg::Abort => ("Abort", "Abort".owned(), "One has aborted. Abort.".owned(), None),
         };
         MsgView { kind, label, sentence, epoch: epoch.map(u64::from), routine: false }
     }
 
     fn describe_timer(&self, rule: &Rule) -> String {
         match rule {
-            Rule::Prepare => "prepares".to_owned(),
-            Rule::ChooseToAbort => "aborts by itself".to_owned(),
+            Rule::Prepare => "prepares".owned(),
+            Rule::ChooseToAbort => "aborts by itself".owned(),
             Rule::Phase1a { ins, bal } => format!("begins ballot {bal} for {}", NodeId::server(*ins)),
             Rule::Phase2a { ins, bal, val } => {
                 format!("proposes “{}” for {} in ballot {bal}", val.word(), NodeId::server(*ins))
             }
-            Rule::DecideCommit => "commits".to_owned(),
-            Rule::DecideAbort => "aborts".to_owned(),
+            Rule::DecideCommit => "commits".owned(),
+            Rule::DecideAbort => "aborts".owned(),
         }
     }
 
@@ -453,7 +461,7 @@ impl Explored for PaxosCommit {
     }
 
     fn interchangeable(&self, _: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        Ok(vec![self.rms().collect(), self.acceptors().collect()])
+        Ok(vec![self.rms().collect_vec(), self.acceptors().collect_vec()])
     }
 
     fn renamed(&self, local: &Local<PaxosCommit>, names: &Names<'_>) -> Local<PaxosCommit> {
@@ -462,9 +470,13 @@ impl Explored for PaxosCommit {
             Some(State::Acceptor(parts)) => *parts = permuted(parts, 0, names),
             Some(State::Leader { instances, .. }) => {
                 for Instance { promises, votes, .. } in instances.iter_mut() {
-                    promises.iter_mut().for_each(|(_, who, _)| *who = names(*who));
+                    for (_, who, _) in promises.iter_mut() {
+                        *who = names(*who);
+                    }
                     sort(promises);
-                    votes.iter_mut().for_each(|(_, _, who)| *who = names(*who));
+                    for (_, _, who) in votes.iter_mut() {
+                        *who = names(*who);
+                    }
                     sort(votes);
                 }
                 *instances = permuted(instances, 0, names);

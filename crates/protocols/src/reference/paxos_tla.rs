@@ -14,6 +14,7 @@ use lightcone_sim::sorted::sort;
 use serde::{Deserialize, Serialize};
 
 use super::{Rules, SOON, enable, insert, quiet, set};
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -108,7 +109,7 @@ impl PaxosTla {
     /// Whether some quorum of those who have promised leaves the value free to be proposed: none of it has voted, or the
     /// latest vote in it was for that value.
     fn may_propose(&self, value: u8, promises: &[(NodeId, Option<Vote>)]) -> bool {
-        let free = promises.iter().filter(|(_, vote)| vote.is_none()).count();
+        let free = promises.iter().count_if(|(_, vote)| vote.is_none());
         if free >= self.quorum() {
             return true;
         }
@@ -126,7 +127,7 @@ impl PaxosTla {
             State::Proposer { promises, proposed: None, .. } => (0..self.params.values)
                 .filter(|&value| self.may_propose(value, promises))
                 .map(|value| (Rule::Propose(value), SOON))
-                .collect(),
+                .collect_vec(),
             _ => Vec::new(),
         }
     }
@@ -188,11 +189,11 @@ impl Protocol for PaxosTla {
     fn new(params: Params, nodes: Nodes) -> Result<PaxosTla, String> {
         let Some(acceptors) = nodes.servers.checked_sub(params.ballots).filter(|&acceptors| acceptors > 0)
         else {
-            return Err("there must be a server for each ballot and at least one acceptor".to_owned());
+            return Err("there must be a server for each ballot and at least one acceptor".owned());
         };
         if params.ballots == 0 || params.values == 0 || params.quorum > acceptors {
             return Err(
-                "ballots and values are at least 1, and a quorum is no more than the acceptors".to_owned()
+                "ballots and values are at least 1, and a quorum is no more than the acceptors".owned()
             );
         }
         Ok(PaxosTla { params, acceptors })
@@ -225,13 +226,17 @@ impl Protocol for PaxosTla {
                 *has_begun = true;
                 let ballot = self.ballot(ctx.me());
                 ctx.note(|| format!("Ballot {ballot} begins: what have you voted for?"));
-                self.acceptors().for_each(|acceptor| ctx.send(acceptor, Msg::Prepare(ballot)));
+                for acceptor in self.acceptors() {
+                    ctx.send(acceptor, Msg::Prepare(ballot));
+                }
             }
             (Event::Timer(Rule::Propose(value)), State::Proposer { proposed, .. }) => {
                 *proposed = Some(value);
                 ctx.note(|| format!("What a quorum has promised leaves v{value} free, so I propose it."));
                 let vote = (self.ballot(ctx.me()), value);
-                self.acceptors().for_each(|acceptor| ctx.send(acceptor, Msg::Accept(vote)));
+                for acceptor in self.acceptors() {
+                    ctx.send(acceptor, Msg::Accept(vote));
+                }
             }
             (Event::Timer(_), _) => {}
             (Event::Op { id, .. }, _) => return ctx.reply(id, "nobody asks"),
@@ -257,12 +262,12 @@ impl Protocol for PaxosTla {
 
     fn view(&self, state: &State, (): &()) -> View {
         let said = |vote: &Option<Vote>| {
-            vote.map_or("none".to_owned(), |(ballot, value)| format!("v{value} in {ballot}"))
+            vote.map_or("none".owned(), |(ballot, value)| format!("v{value} in {ballot}"))
         };
         match state {
-            State::Acceptor { max_bal, vote } => View::default()
-                .field("maxBal", max_bal.map_or("-1".to_owned(), |ballot| ballot.to_string()))
-                .field("last vote", said(vote)),
+            State::Acceptor { max_bal, vote } => {
+                View::default().field("maxBal", max_bal.text_or("-1")).field("last vote", said(vote))
+            }
             State::Proposer { promises, proposed, accepted, .. } => View::default()
                 .field("promises", promises.len())
                 .field("proposed", proposed.map(|value| format!("v{value}")).unwrap_or_default())
@@ -298,7 +303,7 @@ impl Protocol for PaxosTla {
 
     fn describe_timer(&self, rule: &Rule) -> String {
         match rule {
-            Rule::Begin => "begins its ballot".to_owned(),
+            Rule::Begin => "begins its ballot".owned(),
             Rule::Propose(value) => format!("proposes v{value}"),
         }
     }
@@ -311,9 +316,7 @@ impl Protocol for PaxosTla {
 /// What an acceptor says that promises to vote in no lower ballot.
 fn promised(vote: Option<Vote>) -> MsgView {
     let (label, sentence) = match vote {
-        None => {
-            ("1b no vote".to_owned(), "I shall vote in no lower ballot, and have not voted yet.".to_owned())
-        }
+        None => ("1b no vote".owned(), "I shall vote in no lower ballot, and have not voted yet.".owned()),
         Some((ballot, value)) => (
             format!("1b v{value} in {ballot}"),
             format!("I shall vote in no lower ballot. My last vote was for v{value}, in ballot {ballot}."),
@@ -384,15 +387,19 @@ impl Explored for PaxosTla {
     }
 
     fn interchangeable(&self, _: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        Ok(vec![self.acceptors().collect()])
+        Ok(vec![self.acceptors().collect_vec()])
     }
 
     fn renamed(&self, local: &Local<PaxosTla>, names: &Names<'_>) -> Local<PaxosTla> {
         let mut renamed = local.clone();
         if let Some(State::Proposer { promises, accepted, .. }) = &mut renamed.state {
-            promises.iter_mut().for_each(|(who, _)| *who = names(*who));
+            for (who, _) in promises.iter_mut() {
+                *who = names(*who);
+            }
             sort(promises);
-            accepted.iter_mut().for_each(|who| *who = names(*who));
+            for who in accepted.iter_mut() {
+                *who = names(*who);
+            }
             sort(accepted);
         }
         renamed

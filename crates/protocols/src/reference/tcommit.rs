@@ -16,6 +16,7 @@ use lightcone_sim::time::Ns;
 use super::{
     CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,
 };
+use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -67,7 +68,7 @@ impl Manager {
                 matches!(mine, Some(RmState::Working | RmState::Prepared)) && self.not_committed(),
             ),
         ];
-        rules.into_iter().filter(|(.., may)| *may).map(|(rule, pace, _)| (rule, pace)).collect()
+        rules.into_iter().filter(|(.., may)| *may).map(|(rule, pace, _)| (rule, pace)).collect_vec()
     }
 }
 
@@ -82,7 +83,9 @@ impl TCommit {
         if let Some(mine) = state.rm_state.get_mut(usize::from(state.me)) {
             *mine = next;
         }
-        ctx.peers().for_each(|peer| ctx.send(peer, next));
+        for peer in ctx.peers() {
+            ctx.send(peer, next);
+        }
     }
 }
 
@@ -111,7 +114,7 @@ impl Protocol for TCommit {
                                    so they are too weak when messages take time";
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TCommit, String> {
-        if nodes.servers == 0 { Err("there must be a resource manager".to_owned()) } else { Ok(TCommit) }
+        if nodes.servers == 0 { Err("there must be a resource manager".owned()) } else { Ok(TCommit) }
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
@@ -148,16 +151,15 @@ impl Protocol for TCommit {
 
     fn view(&self, state: &Manager, (): &()) -> View {
         let all = (0..).zip(&state.rm_state);
-        let words: Vec<String> =
-            all.map(|(node, other)| format!("{} {}", NodeId::server(node), other.word())).collect();
+        let words = all.map(|(node, other)| format!("{} {}", NodeId::server(node), other.word())).join(", ");
         View::default()
-            .field("rmState, as known here", words.join(", "))
+            .field("rmState, as known here", words)
             .field("canCommit", state.can_commit())
             .field("notCommitted", state.not_committed())
     }
 
     fn describe(&self, msg: &RmState) -> MsgView {
-        let label = msg.word().to_owned();
+        let label = msg.word().owned();
         let sentence = match msg {
             RmState::Prepared | RmState::Working => format!("I am {label}."),
             RmState::Committed | RmState::Aborted => format!("I have {label}."),
@@ -171,7 +173,7 @@ impl Protocol for TCommit {
             Rule::Commit => "commits",
             Rule::Abort => "aborts",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TCommit>>> {
@@ -193,7 +195,7 @@ impl Explored for TCommit {
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        Ok(vec![(0..nodes.servers).map(NodeId::server).collect()])
+        Ok(vec![(0..nodes.servers).map(NodeId::server).collect_vec()])
     }
 
     fn renamed(&self, local: &Local<TCommit>, names: &Names<'_>) -> Local<TCommit> {

@@ -14,6 +14,7 @@ use super::{
     CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, bits, decided, enable, names,
     quiet, set,
 };
+use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -79,22 +80,20 @@ impl TwoPhase {
     fn follow(&self, rule: Rule, state: &mut State, ctx: &mut Ctx<'_, TwoPhase>) {
         match rule {
             Rule::TmCommit => {
-                ctx.note(|| "All have said that they are prepared, so I may commit.".to_owned());
+                ctx.note(|| "All have said that they are prepared, so I may commit.".owned());
                 self.decide(RmState::Committed, state, ctx);
             }
             Rule::TmAbort => {
-                ctx.note(|| "I have told nobody to commit, so I may abort at any moment.".to_owned());
+                ctx.note(|| "I have told nobody to commit, so I may abort at any moment.".owned());
                 self.decide(RmState::Aborted, state, ctx);
             }
             Rule::RmPrepare => {
-                ctx.note(|| {
-                    "I can commit. From now on the transaction manager decides, and not I.".to_owned()
-                });
+                ctx.note(|| "I can commit. From now on the transaction manager decides, and not I.".owned());
                 *state = State::Rm(RmState::Prepared);
                 ctx.send(TM, Msg::Prepared);
             }
             Rule::RmChooseToAbort => {
-                ctx.note(|| "I have promised nothing yet, so I may abort by myself.".to_owned());
+                ctx.note(|| "I have promised nothing yet, so I may abort by myself.".owned());
                 *state = State::Rm(RmState::Aborted);
             }
         }
@@ -105,7 +104,9 @@ impl TwoPhase {
             *state = decision;
         }
         let msg = if decision == RmState::Committed { Msg::Commit } else { Msg::Abort };
-        ctx.peers().for_each(|peer| ctx.send(peer, msg));
+        for peer in ctx.peers() {
+            ctx.send(peer, msg);
+        }
     }
 }
 
@@ -191,7 +192,7 @@ impl Protocol for TwoPhase {
             Msg::Commit => ("Commit", "All are prepared. Commit."),
             Msg::Abort => ("Abort", "The transaction is off. Abort."),
         };
-        MsgView { kind, sentence: sentence.to_owned(), label: kind.to_owned(), epoch: None, routine: false }
+        MsgView { kind, sentence: sentence.owned(), label: kind.owned(), epoch: None, routine: false }
     }
 
     fn describe_timer(&self, rule: &Rule) -> String {
@@ -201,7 +202,7 @@ impl Protocol for TwoPhase {
             Rule::RmPrepare => "prepares",
             Rule::RmChooseToAbort => "aborts by itself",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhase>>> {
@@ -223,7 +224,7 @@ impl Explored for TwoPhase {
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
-        Ok(vec![(1..nodes.servers).map(NodeId::server).collect()])
+        Ok(vec![(1..nodes.servers).map(NodeId::server).collect_vec()])
     }
 
     fn renamed(&self, local: &Local<TwoPhase>, names: &Names<'_>) -> Local<TwoPhase> {

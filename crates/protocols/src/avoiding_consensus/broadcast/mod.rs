@@ -16,6 +16,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::received::{self, Received};
+use crate::lean::StrExt;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -60,7 +61,7 @@ impl Protocol for Broadcast {
 
     fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {
         if nodes.servers == 0 {
-            return Err("there must be a server".to_owned());
+            return Err("there must be a server".owned());
         }
         Ok(Broadcast { params })
     }
@@ -74,7 +75,7 @@ impl Protocol for Broadcast {
         for (at, text, server) in [(50, "lunch at one", 0), (250, "lunch at two", 1.min(scenario.nodes - 1))]
         {
             let node = Some(NodeId::server(server));
-            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.owned(), node });
         }
         scenario
     }

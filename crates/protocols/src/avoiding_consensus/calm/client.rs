@@ -7,6 +7,7 @@ use super::program::{Fact, Op, Program};
 use super::server::Disk;
 use super::{Calm, Msg, Name, Params, Ret, Timer};
 use crate::client::{Call, Calls};
+use crate::lean::OptionExt;
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -90,7 +91,7 @@ impl Client {
 
     /// What it is asked for, and what it has told, for the inspector.
     pub(super) fn view(&self, disk: &Disk) -> View {
-        let call = self.calls.current().map_or("none".to_owned(), |call| call.op.to_string());
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
         View::default().field("call", call).durable("facts told", disk.told.len())
     }
 }

@@ -9,6 +9,7 @@ use super::program::{Fact, Program};
 use super::server::balance;
 use super::{Calm, Name, Params};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// Servers that have the same facts have drawn the same conclusions, in whatever order the facts came (*confluence*).
 const ONE_ANSWER: &str = "one answer";
@@ -27,7 +28,7 @@ impl Explored for Calm {
         if me.is_client() || disk.facts.is_empty() {
             return Vec::new();
         }
-        let facts: Vec<&Name> = disk.facts.keys().collect();
+        let facts = disk.facts.keys().collect_vec();
         let answer = disk.answer(self.params.program);
         let text = format!("{me} has {} facts and concludes: {answer}", facts.len());
         vec![Milestone { property: ONE_ANSWER, about: digest(facts), is: digest(answer), text }]
@@ -76,10 +77,10 @@ impl Modelled for Calm {
             1 => (Program::Deadlock, [&["link a b", "link c a"], &["link b c"]]),
             2 => (Program::Garbage, [&["link root a", "seal"], &["link a b", "seal"]]),
             3 => (Program::Balance, [&["add 5", "take 4"], &["take 4"]]),
-            _ => return Err("there are programs 0 to 3".to_owned()),
+            _ => return Err("there are programs 0 to 3".owned()),
         };
         let params = Params { program, coordinate: set("coordinate") > 0, ..Params::default() };
-        let calls = calls.map(|calls| calls.iter().map(|call| (*call).to_owned()).collect()).to_vec();
+        let calls = calls.map(|calls| calls.iter().map(|call| (*call).owned()).collect_vec()).to_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

@@ -41,6 +41,7 @@ use serde::{Deserialize, Serialize};
 use self::client::Client;
 use self::program::{Fact, Op, Program};
 use self::server::Disk;
+use crate::lean::StrExt;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -145,9 +146,9 @@ impl Protocol for Calm {
 
     fn new(params: Params, nodes: Nodes) -> Result<Calm, String> {
         match params.resend {
-            _ if nodes.servers == 0 => Err("there must be a server".to_owned()),
+            _ if nodes.servers == 0 => Err("there must be a server".owned()),
             resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
-                Err("`resend` must be from 1 ms to an hour".to_owned())
+                Err("`resend` must be from 1 ms to an hour".owned())
             }
             _ => Ok(Calm { params, clients: nodes.clients }),
         }
@@ -161,7 +162,7 @@ impl Protocol for Calm {
         scenario.workload.clients = 2;
         let ask = |client, op: &str, node| {
             let node = Some(NodeId::server(node));
-            Action::Op { client: NodeId::client(client), op: op.to_owned(), node }
+            Action::Op { client: NodeId::client(client), op: op.owned(), node }
         };
         scenario.push(Ns::ms(100), ask(0, "link root a", 0));
         if servers > 1 {
@@ -174,7 +175,7 @@ impl Protocol for Calm {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut garbage = Self::scenario(None);
-        garbage.params.insert("program".to_owned(), "garbage".into());
+        garbage.params.insert("program".owned(), "garbage".into());
         vec![("For want of a link, what is in use is freed", garbage)]
     }
 
@@ -209,7 +210,7 @@ impl Protocol for Calm {
     }
 
     fn describe_timer(&self, _: &Timer) -> String {
-        "no answer yet".to_owned()
+        "no answer yet".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calm>>> {

@@ -7,6 +7,8 @@ use std::str::FromStr;
 use ecow::EcoString;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::IterExt;
+
 /// From here, objects are reachable.
 const ROOT: &str = "root";
 
@@ -96,12 +98,12 @@ impl Program {
 
     /// What follows from these facts.
     pub fn conclusions<'a>(self, facts: impl Iterator<Item = &'a Fact>) -> Set<EcoString> {
-        let links: Vec<(&EcoString, &EcoString)> = facts
+        let links = facts
             .filter_map(|fact| match fact {
                 Fact::Link(from, to) => Some((from, to)),
                 _ => None,
             })
-            .collect();
+            .collect_vec();
         let objects = || links.iter().flat_map(|(from, to)| [*from, *to]).filter(|object| *object != ROOT);
         match self {
             Program::Reachable => reached(ROOT, &links),

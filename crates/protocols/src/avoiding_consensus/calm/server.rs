@@ -7,6 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::program::{Fact, Program};
 use super::{Calm, Msg, Name, Params, Ret, Timer};
+use crate::lean::{IterExt, StrExt};
 use crate::list::List;
 use crate::tree::TreeMap;
 
@@ -36,7 +37,7 @@ impl Disk {
         match program {
             Program::Balance => self.balance().to_string().into(),
             _ if self.concluded.is_empty() => "nothing".into(),
-            _ => self.concluded.iter().map(EcoString::as_str).collect::<Vec<_>>().join(", ").into(),
+            _ => self.concluded.iter().join(", ").into(),
         }
     }
 
@@ -45,7 +46,7 @@ impl Disk {
         let sealed = self.facts.iter().filter(|(_, fact)| **fact == Fact::Seal).map(|(name, _)| *name);
         let has_all =
             |(client, last): Name| (1..last).all(|serial| self.facts.contains_key(&(client, serial)));
-        sealed.filter(|name| has_all(*name)).count() == usize::from(clients)
+        sealed.count_if(|name| has_all(*name)) == usize::from(clients)
     }
 
     pub(super) fn view(&self, program: Program) -> View {
@@ -144,7 +145,7 @@ impl Calm {
             }
             disk.concluded.extend(concluded);
         } else {
-            ctx.note(|| "Facts may be missing: I conclude nothing yet.".to_owned());
+            ctx.note(|| "Facts may be missing: I conclude nothing yet.".owned());
         }
         ctx.persist(|old| *old = disk);
     }

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::latest::{Cell, LatestMap};
 use super::replica::News;
 use super::text::{Id, Place, Text};
+use crate::lean::IterExt;
 
 /// The types. `Sum`, `LastArrival` and `Mean` are wrong: each breaks one law of merging.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -260,7 +261,7 @@ impl Data {
     pub fn read(&self, kind: Type) -> EcoString {
         let listed = |values: Set<String>, nothing: &str| match values.is_empty() {
             true => nothing.into(),
-            false => values.into_iter().collect::<Vec<_>>().join(", ").into(),
+            false => values.into_iter().join(", ").into(),
         };
         match self {
             Data::Counts(counts) => {

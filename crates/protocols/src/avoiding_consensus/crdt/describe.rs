@@ -5,6 +5,7 @@ use lightcone_sim::protocol::MsgView;
 use super::data::{Change, Type};
 use super::replica::Update;
 use super::{Msg, Ret};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
     match msg {
@@ -26,8 +27,8 @@ pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
             match news.since.len() {
                 0 => view("merge", value.to_string(), format!("Merge this with yours: {value}.")),
                 _ if news.data.size() == 0 => {
-                    let sentence = "Something that you know is gone.".to_owned();
-                    view("merge", "removal".to_owned(), sentence)
+                    let sentence = "Something that you know is gone.".owned();
+                    view("merge", "removal".owned(), sentence)
                 }
                 since => {
                     let sentence =
@@ -37,7 +38,7 @@ pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
             }
         }
         Msg::Updates(updates) => {
-            let told = updates.iter().map(update).collect::<Vec<_>>().join(", ");
+            let told = updates.iter().map(update).join(", ");
             view("update", told.clone(), format!("Do this, too: {told}."))
         }
     }
@@ -53,8 +54,8 @@ fn update(update: &Update) -> String {
         Change::Count(by) => format!("{by:+}"),
         Change::Write(_, value) => format!("={value}"),
         Change::Replace(gone, None) => match gone.is_empty() {
-            true => "−nothing".to_owned(),
-            false => format!("−{}", gone.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")),
+            true => "−nothing".owned(),
+            false => format!("−{}", gone.iter().join(", ")),
         },
         Change::Replace(_, Some(entry)) if entry.value.is_empty() => format!("+{}", entry.key),
         Change::Replace(_, Some(entry)) if entry.key.is_empty() => format!("={}", entry.value),

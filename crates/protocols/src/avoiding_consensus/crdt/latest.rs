@@ -7,6 +7,8 @@ use ecow::EcoString;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 
+use crate::lean::IterExt;
+
 /// The latest change of a key. Of two, the greater one wins.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Cell {
@@ -34,7 +36,9 @@ impl LatestMap {
 
     /// Takes all later changes of another replica.
     pub fn merge(&mut self, other: &LatestMap) {
-        other.cells.iter().for_each(|(key, cell)| self.set(key, cell));
+        for (key, cell) in other.cells.iter() {
+            self.set(key, cell);
+        }
     }
 
     /// The part that updates other than these have changed.
@@ -73,6 +77,6 @@ impl LatestMap {
 
     /// How many tombstones it keeps.
     pub fn tombstones(&self) -> usize {
-        self.cells.values().filter(|cell| cell.value.is_none()).count()
+        self.cells.values().count_if(|cell| cell.value.is_none())
     }
 }

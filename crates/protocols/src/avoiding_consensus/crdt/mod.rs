@@ -42,6 +42,7 @@ pub use self::messages::{Msg, Op, Ret};
 pub use self::params::{Clock, Form, Params, Variant};
 use self::replica::Replica;
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, StrExt};
 
 /// How long a client waits for an answer.
 const PATIENCE: Ns = Ns::ms(500);
@@ -85,7 +86,7 @@ impl Crdt {
                 if replica.merge(self.params.kind, news) {
                     self.keep(replica, ctx);
                 } else {
-                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".to_owned());
+                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".owned());
                 }
             }
             Event::Message { msg: Msg::Updates(updates), .. } => {
@@ -117,7 +118,7 @@ impl Crdt {
         if let Some(time) = change.time_mut() {
             *time = self.params.clock.time(*time, wall(ctx));
             if *time < replica.data.time() {
-                ctx.note(|| "I know a write with a later time than my clock shows.".to_owned());
+                ctx.note(|| "I know a write with a later time than my clock shows.".owned());
             }
         }
         let before = replica.seen.clone();
@@ -140,7 +141,7 @@ impl Crdt {
             }
             Form::Operations => {
                 let lacks = replica.log.iter().filter(|(dot, _)| !seen.contains(dot));
-                Msg::Updates(lacks.map(|(_, update)| update.clone()).collect())
+                Msg::Updates(lacks.map(|(_, update)| update.clone()).collect_vec())
             }
         }
     }
@@ -178,7 +179,7 @@ impl Crdt {
     /// Writes what has been learned.
     fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
         if ctx.stable().as_ref() == Some(&replica) {
-            ctx.note(|| "I know all that.".to_owned());
+            ctx.note(|| "I know all that.".owned());
         } else {
             ctx.persist(|disk| *disk = Some(replica));
         }
@@ -252,15 +253,15 @@ impl Protocol for Crdt {
 
     fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a replica".to_owned()),
-            () if params.compare_every == Ns::ZERO => Err("`compare_every` must be more than 0".to_owned()),
+            () if nodes.servers == 0 => Err("there must be a replica".owned()),
+            () if params.compare_every == Ns::ZERO => Err("`compare_every` must be more than 0".owned()),
             () if !params.kind.is_lawful() && params.form != Form::States => {
                 Err("the types sum, last-arrival and mean show wrong merges: they need the form `states`"
-                    .to_owned())
+                    .owned())
             }
             () if params.forget_after > Ns::ZERO && params.clock == Clock::Logical => {
                 Err("`forget_after` needs the clock `wall` or `hybrid`: a counter does not say how old a tombstone is"
-                    .to_owned())
+                    .owned())
             }
             () => Ok(Crdt { params }),
         }
@@ -336,7 +337,7 @@ impl Protocol for Crdt {
             Timer::Compare => "compare with another replica",
             Timer::Patience => "the client's patience",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Crdt>>> {

@@ -12,10 +12,11 @@
 //!   (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::sorted::{Map, Set, sort};
 use lightcone_sim::stamp::version::Dot;
 
 use super::data::Type;
+use crate::lean::IterExt;
 
 /// A letter's name: the update that typed it, and which of its letters it is.
 pub type Id = (Dot, u32);
@@ -103,8 +104,8 @@ impl Text {
                 Place::Beside(other, side) => beside.or_default((*other, *side)).push((0, *id)),
             }
         }
-        numbered.sort();
-        let mut order: Vec<Id> = numbered.into_iter().map(|(_, id)| id).collect();
+        sort(&mut numbered);
+        let mut order = numbered.into_iter().map(|(_, id)| id).collect_vec();
         // Through the tree: what stands to the left of a letter, the letter, and what stands to the right. `true`: the letter itself.
         let mut next: Vec<(Option<Id>, bool)> = vec![(None, false)];
         while let Some((id, itself)) = next.pop() {
@@ -114,8 +115,8 @@ impl Text {
             }
             let mut on = |side| {
                 let mut found = beside.remove(&(id, side)).unwrap_or_default();
-                found.sort();
-                found.into_iter().rev().map(|(_, id)| (Some(id), false)).collect::<Vec<_>>()
+                sort(&mut found);
+                found.into_iter().rev().map(|(_, id)| (Some(id), false)).collect_vec()
             };
             let (left, right) = (on(Side::Left), on(Side::Right));
             next.extend(right);

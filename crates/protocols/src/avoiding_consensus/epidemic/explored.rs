@@ -9,6 +9,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Epidemic, Params, STAYS_DELETED, Stamp, Variant};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// A deletion has spread.
 const SPREAD: &str = "a site hears of a deletion from another site";
@@ -38,7 +39,7 @@ impl Explored for Epidemic {
         let hot = local.state.iter().flat_map(|site| site.hot_keys());
         let gone = certified.chain(hot.filter(|key| !items.contains_key(*key)));
         here.chain(gone.map(|key| milestone(deleted(me, key), format!("{key} was deleted at {me}"))))
-            .collect()
+            .collect_vec()
     }
 
     fn between(&self, before: &World<'_, Epidemic>, after: &World<'_, Epidemic>) -> Result<(), Broken> {
@@ -79,11 +80,11 @@ impl Modelled for Epidemic {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::NoCertificates,
-            _ => return Err("there are variants 0 and 1".to_owned()),
+            _ => return Err("there are variants 0 and 1".owned()),
         };
         let anti_entropy = u64::from(set("compare") > 0);
         let params = Params { variant, anti_entropy, ..Params::default() };
-        let calls = vec![vec!["write x 1".to_owned(), "delete x".to_owned()]];
+        let calls = vec![vec!["write x 1".owned(), "delete x".owned()]];
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

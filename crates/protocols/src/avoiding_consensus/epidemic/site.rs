@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
+use crate::lean::{IterExt, StrExt};
 
 /// When an item was changed: by a counter that goes beyond all that its site has seen, and by whom.
 pub type Stamp = (u64, NodeId);
@@ -53,8 +54,7 @@ impl Site {
 
     /// The same as a list.
     pub fn hot(&self) -> String {
-        let keys: Vec<&str> = self.hot_keys().map(EcoString::as_str).collect();
-        if keys.is_empty() { "nothing".to_owned() } else { keys.join(", ") }
+        self.hot_keys().join_or(", ", "nothing")
     }
 }
 
@@ -93,7 +93,9 @@ impl Epidemic {
             site.hot.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
         ctx.send(to, Msg::Rumours(rumours));
         if !self.params.feedback {
-            site.hot.iter_mut().for_each(|(_, rumour)| rumour.was_known = true);
+            for (_, rumour) in site.hot.iter_mut() {
+                rumour.was_known = true;
+            }
         }
     }
 
@@ -180,8 +182,7 @@ impl Epidemic {
         let is_new =
             |(key, item): &(&EcoString, &Item)| mine.get(*key).is_none_or(|known| item.stamp > known.stamp);
         let (new, known): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
-        let names =
-            |items: &[(&EcoString, &Item)]| items.iter().map(|(key, _)| (*key).clone()).collect::<Vec<_>>();
+        let names = |items: &[(&EcoString, &Item)]| items.iter().map(|(key, _)| (*key).clone()).collect_vec();
         let (known, needed) = (names(&known), names(&new));
         let (also_needed, known): (Vec<_>, Vec<_>) =
             known.into_iter().partition(|key| site.hot.get(key).is_some_and(|rumour| !rumour.is_older));
@@ -213,7 +214,7 @@ pub(super) fn describe(msg: &Msg) -> MsgView {
             Some(value) => format!("{key}={value}"),
             None => format!("{key} is deleted"),
         };
-        items.iter().map(item).collect::<Vec<_>>().join(", ")
+        items.iter().map(item).join(", ")
     };
     let view = |kind, label: String, sentence: String, routine| MsgView {
         kind,
@@ -227,12 +228,12 @@ pub(super) fn describe(msg: &Msg) -> MsgView {
             view("rumour", listed(items), format!("Have you heard? {}.", listed(items)), false)
         }
         Msg::Feedback { needed, .. } if needed.is_empty() => {
-            view("feedback", "old".to_owned(), "I have heard that already.".to_owned(), true)
+            view("feedback", "old".owned(), "I have heard that already.".owned(), true)
         }
-        Msg::Feedback { .. } => view("feedback", "thanks".to_owned(), "That was new to me.".to_owned(), true),
-        Msg::Pull => view("pull", "news?".to_owned(), "Is there anything new?".to_owned(), true),
+        Msg::Feedback { .. } => view("feedback", "thanks".owned(), "That was new to me.".owned(), true),
+        Msg::Pull => view("pull", "news?".owned(), "Is there anything new?".owned(), true),
         Msg::Everything(items) => {
-            view("compare", "all I have".to_owned(), format!("I have: {}.", listed(items)), false)
+            view("compare", "all I have".owned(), format!("I have: {}.", listed(items)), false)
         }
         Msg::Rest(items) => view("rest", listed(items), format!("You lack this: {}.", listed(items)), false),
         Msg::Change(key, Some(value)) => {

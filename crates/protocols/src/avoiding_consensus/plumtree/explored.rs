@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::super::received::{self, ONCE, all_agree};
 use super::{Params, Plumtree, Variant};
+use crate::lean::{IterExt, StrExt};
 
 const PRUNED: &str = "a link becomes lazy";
 const WAITED: &str = "a server waits for a message that was announced";
@@ -26,7 +27,7 @@ impl Explored for Plumtree {
     fn sometimes(&self, _: NodeId, local: &Local<Plumtree>) -> Vec<&'static str> {
         let Some(server) = &local.state else { return Vec::new() };
         let found = [(PRUNED, !server.lazy.is_empty()), (WAITED, !server.missing.is_empty())];
-        found.into_iter().filter(|(_, is_so)| *is_so).map(|(name, _)| name).collect()
+        found.into_iter().filter(|(_, is_so)| *is_so).map(|(name, _)| name).collect_vec()
     }
 }
 
@@ -47,9 +48,9 @@ impl Modelled for Plumtree {
             1 => Variant::NoPrune,
             2 => Variant::NoAnnouncements,
             3 => Variant::Forget,
-            _ => return Err("there are variants 0 to 3".to_owned()),
+            _ => return Err("there are variants 0 to 3".owned()),
         };
-        let calls = (1..=set("messages")).map(|number| format!("message {number}")).collect();
+        let calls = (1..=set("messages")).map(|number| format!("message {number}")).collect_vec();
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: vec![calls] })
     }

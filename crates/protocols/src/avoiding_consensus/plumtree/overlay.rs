@@ -4,6 +4,8 @@ use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
+use crate::lean::IterExt;
+
 /// How often links are drawn again because two of them join the same servers.
 const TRIES: u32 = 200;
 
@@ -11,7 +13,7 @@ const TRIES: u32 = 200;
 pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
     let mut neighbours = vec![Set::default(); usize::from(servers)];
     let links = links.min(servers.saturating_sub(1));
-    let mut order: Vec<u16> = (0..servers).collect();
+    let mut order: Vec<u16> = (0..servers).collect_vec();
     for number in (0..links).step_by(2) {
         for attempt in 0..TRIES {
             if number > 0 {
@@ -34,11 +36,11 @@ pub(super) fn draw(servers: u16, links: u16) -> Vec<Set<NodeId>> {
 }
 
 fn in_pairs(order: &[u16]) -> Vec<(u16, u16)> {
-    order.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect()
+    order.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect_vec()
 }
 
 fn in_a_ring(order: &[u16]) -> Vec<(u16, u16)> {
-    order.iter().copied().zip(order.iter().copied().cycle().skip(1)).collect()
+    order.iter().copied().zip(order.iter().copied().cycle().skip(1)).collect_vec()
 }
 
 fn shuffle(order: &mut [u16], attempt: u32) {

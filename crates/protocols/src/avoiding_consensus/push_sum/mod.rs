@@ -25,6 +25,8 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, StrExt};
+
 pub use self::mass::Mass;
 
 /// The protocol.
@@ -111,7 +113,7 @@ impl fmt::Display for Op {
 
 impl PushSum {
     fn on_round(&self, ctx: &mut Ctx<'_, PushSum>) {
-        let peers: Vec<NodeId> = ctx.peers().collect();
+        let peers = ctx.peers().collect_vec();
         let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize) else { return };
         let mut node = ctx.stable().clone();
         let half = node.mass.half();
@@ -155,8 +157,8 @@ impl Protocol for PushSum {
 
     fn new(params: Params, nodes: Nodes) -> Result<PushSum, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a node".to_owned()),
-            () if params.round == Ns::ZERO => Err("`round` must be more than 0".to_owned()),
+            () if nodes.servers == 0 => Err("there must be a node".owned()),
+            () if params.round == Ns::ZERO => Err("`round` must be more than 0".owned()),
             () => Ok(PushSum { params, servers: nodes.servers }),
         }
     }
@@ -170,12 +172,12 @@ impl Protocol for PushSum {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut sum = Self::scenario(None);
-        sum.params.insert("wanted".to_owned(), "sum".into());
+        sum.params.insert("wanted".owned(), "sum".into());
         let mut change = Self::scenario(None);
         change.until = Ns::ms(4_050);
         change.workload.clients = 1;
         let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".to_owned(), node });
+        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".owned(), node });
         vec![("The sum of all values", sum), ("One value changes", change)]
     }
 
@@ -213,7 +215,7 @@ impl Protocol for PushSum {
                     return;
                 }
                 if *messages > before + 1 {
-                    ctx.note(|| "Messages were lost. This one makes up for them.".to_owned());
+                    ctx.note(|| "Messages were lost. This one makes up for them.".owned());
                 }
                 ctx.persist(|disk| {
                     disk.mass = disk.mass + (*total - had);
@@ -254,7 +256,7 @@ impl Protocol for PushSum {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "next round".to_owned()
+        "next round".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<PushSum>>> {
@@ -286,7 +288,7 @@ impl Monitor<PushSum> for NothingFromNothing {
         let all: u64 = self.weights.values().map(|(weight, _)| weight).sum();
         if all > u64::from(has_weight) * Mass::new(0, true).weight() {
             let last = before.map(|(_, event)| event);
-            report.violated("All weights together are more than there were at first.".to_owned(), last);
+            report.violated("All weights together are more than there were at first.".owned(), last);
         }
     }
 }

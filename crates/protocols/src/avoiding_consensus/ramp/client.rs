@@ -10,6 +10,7 @@ use super::{
 };
 use crate::client::{Call, Calls};
 use crate::hat::{Did, Ret};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::items::{Items, Key};
 
 /// How often a client asks in vain before it gives up. It never gives up a transaction that it has begun to commit.
@@ -121,7 +122,7 @@ impl Client {
         }
         let is_small = params.algorithm == Algorithm::Small && params.variant != Variant::OneRound;
         let wanted = if is_small { Wanted::Stamp } else { Wanted::Latest };
-        let all = reads.into_iter().map(|key| (key, Ask::Get(wanted.clone()))).collect();
+        let all = reads.into_iter().map(|key| (key, Ask::Get(wanted.clone()))).collect_vec();
         self.ask(Phase::First, all, params, ctx);
     }
 
@@ -142,7 +143,7 @@ impl Client {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         self.tries += 1;
         if self.tries >= TRIES && self.phase != Phase::Commit {
-            ctx.note(|| "I give up. Nobody will see anything of this transaction.".to_owned());
+            ctx.note(|| "I give up. Nobody will see anything of this transaction.".owned());
             (self.waits, self.read) = (Map::new(), Map::new());
             return self.finish(Ret::NoAnswer, params, ctx);
         }
@@ -169,20 +170,20 @@ impl Client {
             _ if params.variant == Variant::OneRound => Vec::new(),
             Algorithm::Fast => {
                 let missed = self.missed().into_iter();
-                missed.map(|(key, stamp)| (key, Ask::Get(Wanted::Exactly(stamp)))).collect()
+                missed.map(|(key, stamp)| (key, Ask::Get(Wanted::Exactly(stamp)))).collect_vec()
             }
             Algorithm::Small if self.stamps.is_empty() => Vec::new(),
             Algorithm::Small => {
                 let reads = self.calls.current().map_or(Vec::new(), |call| call.op.reads.clone());
                 let get = Ask::Get(Wanted::OneOf(self.stamps.clone()));
-                reads.into_iter().map(|key| (key, get.clone())).collect()
+                reads.into_iter().map(|key| (key, get.clone())).collect_vec()
             }
         };
         if missed.is_empty() {
             return self.prepare(params, ctx);
         }
         if params.algorithm == Algorithm::Fast {
-            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".to_owned());
+            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".owned());
         }
         self.ask(Phase::Second, missed, params, ctx);
     }
@@ -214,13 +215,13 @@ impl Client {
         self.clock = (self.clock + 1).max(u64::try_from(ctx.now()).unwrap_or(0));
         let stamp = (self.clock, call.id);
         self.written = Some((stamp, writes.clone()));
-        let all: Vec<Key> = writes.iter().map(|(key, _)| key.clone()).collect();
+        let all = writes.iter().map(|(key, _)| key.clone()).collect_vec();
         let prepare = |(key, value): (Key, EcoString)| {
             let others = all.iter().filter(|other| **other != key && params.algorithm == Algorithm::Fast);
-            let version = Version { stamp, value, beside: others.cloned().collect() };
+            let version = Version { stamp, value, beside: others.cloned().collect_vec() };
             (key, Ask::Prepare(version))
         };
-        self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect(), params, ctx);
+        self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect_vec(), params, ctx);
     }
 
     /// The second round: all versions are there, so they may be shown.
@@ -229,7 +230,7 @@ impl Client {
         else {
             return self.done(params, ctx);
         };
-        let commit = writes.into_iter().map(|(key, _)| (key, Ask::Commit(stamp))).collect();
+        let commit = writes.into_iter().map(|(key, _)| (key, Ask::Commit(stamp))).collect_vec();
         self.ask(Phase::Commit, commit, params, ctx);
     }
 
@@ -243,7 +244,7 @@ impl Client {
         let reads = op.reads.iter().map(read);
         let writes =
             op.writes.iter().map(|(key, value)| (Items::One(key.clone()), Did::Write(value.clone())));
-        let ret = Ret::Done(reads.chain(writes).collect(), op.is_single());
+        let ret = Ret::Done(reads.chain(writes).collect_vec(), op.is_single());
         self.finish(ret, params, ctx);
     }
 
@@ -262,7 +263,7 @@ impl Client {
 
     /// Its memory for the inspector.
     pub(super) fn view(&self) -> View {
-        let call = self.calls.current().map_or("none".to_owned(), |call| call.op.to_string());
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
         let phase = match self.phase {
             Phase::Idle => "idle",
             Phase::First => "reads",

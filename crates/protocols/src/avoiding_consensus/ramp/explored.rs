@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 use crate::digest::digest;
+use crate::lean::StrExt;
 use crate::transactions::items::Key;
 
 /// Read atomic isolation (§3.1): a transaction that reads one write of another reads nothing older than its other writes.
@@ -78,17 +79,17 @@ impl Modelled for Ramp {
         let algorithm = match set("algorithm") {
             0 => Algorithm::Fast,
             1 => Algorithm::Small,
-            _ => return Err("there are algorithms 0 and 1".to_owned()),
+            _ => return Err("there are algorithms 0 and 1".owned()),
         };
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::OneRound,
             2 => Variant::CommitAtOnce,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let calls = ["txn w x 1, w y 1", "txn w x 2, w y 2", "txn r x, r y"];
         let params = Params { algorithm, variant, ..Params::default() };
-        let calls = calls.map(|call| vec![call.to_owned()]).to_vec();
+        let calls = calls.map(|call| vec![call.owned()]).to_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

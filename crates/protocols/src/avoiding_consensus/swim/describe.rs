@@ -4,16 +4,17 @@ use lightcone_sim::protocol::MsgView;
 
 use super::members::{Health, News};
 use super::{Kind, Msg};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg.kind {
-        Kind::Ping => ("ping", "ping".to_owned(), "Are you up?".to_owned()),
+        Kind::Ping => ("ping", "ping".owned(), "Are you up?".owned()),
         Kind::PingReq(target) => {
             ("ping-req", format!("ping {target}?"), format!("I hear nothing from {target}: please try it."))
         }
         Kind::Ack(member) => ("ack", format!("{member} is up"), format!("{member} is up.")),
     };
-    let told = msg.news.iter().map(news).collect::<Vec<_>>().join(", ");
+    let told = msg.news.iter().map(news).join(", ");
     let is_quiet = msg.news.is_empty() && !matches!(msg.kind, Kind::PingReq(_));
     let (label, sentence) = match msg.news.is_empty() {
         true => (label, sentence),

@@ -3,7 +3,9 @@
 use std::fmt;
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, sort};
+
+use crate::lean::IterExt;
 
 /// At most so many news travel with one message.
 const NEWS_A_MESSAGE: usize = 6;
@@ -90,22 +92,21 @@ impl Members {
     /// The members of this health, without one.
     pub fn with(&self, health: Health, but: NodeId) -> Vec<NodeId> {
         let found = self.known.iter().filter(|(member, known)| **member != but && known.health == health);
-        found.map(|(member, _)| *member).collect()
+        found.map(|(member, _)| *member).collect_vec()
     }
 
     /// The members that count, without one: the dead do not.
     pub fn living(&self, but: NodeId) -> Vec<NodeId> {
         let found =
             self.known.iter().filter(|(member, known)| **member != but && known.health != Health::Dead);
-        found.map(|(member, _)| *member).collect()
+        found.map(|(member, _)| *member).collect_vec()
     }
 
     /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. A member
     /// marked suspected or dead is notified too, since only it can refute that.
     pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<News> {
-        let mut next: Vec<(u32, NodeId)> =
-            self.untold.iter().map(|(member, told)| (*told, *member)).collect();
-        next.sort_unstable();
+        let mut next = self.untold.iter().map(|(member, told)| (*told, *member)).collect_vec();
+        sort(&mut next);
         next.truncate(NEWS_A_MESSAGE);
         let mut news = Vec::new();
         for (told, member) in next {

@@ -30,6 +30,7 @@ use serde::{Deserialize, Serialize};
 
 use self::members::{Health, Members, News, Standing};
 use super::names;
+use crate::lean::{IterExt, StrExt};
 
 /// Every so many pings, one more goes to a member that is held for dead.
 const TRY_THE_DEAD_EVERY: u32 = 5;
@@ -211,7 +212,8 @@ impl Swim {
     /// No answer to the direct ping: the fault may lie between the two, so others are asked.
     fn on_no_answer(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
         let Some(Unanswered { number, to: silent, .. }) = member.unanswered else { return };
-        let others = member.members.living(member.me).into_iter().filter(|other| *other != silent).collect();
+        let others =
+            member.members.living(member.me).into_iter().filter(|other| *other != silent).collect_vec();
         let helpers = shuffled(others, ctx).into_iter().take(self.params.helpers as usize);
         ctx.note(|| {
             format!("{silent} does not answer. Perhaps only I cannot reach it: I ask others to try.")
@@ -354,10 +356,10 @@ impl Protocol for Swim {
 
     fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a member".to_owned()),
-            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
+            () if nodes.servers == 0 => Err("there must be a member".owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".owned()),
             () if params.period <= params.answer_within => {
-                Err("`period` must be longer than `answer_within`: others need time to try".to_owned())
+                Err("`period` must be longer than `answer_within`: others need time to try".owned())
             }
             () => Ok(Swim { params }),
         }
@@ -432,8 +434,8 @@ impl Protocol for Swim {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Period => "next period".to_owned(),
-            Timer::NoAnswer => "no answer".to_owned(),
+            Timer::Period => "next period".owned(),
+            Timer::NoAnswer => "no answer".owned(),
             Timer::Suspicion(suspect) => format!("suspicion of {suspect}"),
         }
     }

@@ -8,6 +8,7 @@ use lightcone_sim::time::Ns;
 use super::messages::{Body, Books, Part, Snapshot, Timer, Total};
 use super::{Bank, Method};
 use crate::fifo::Channels;
+use crate::lean::{IterExt, StrExt};
 
 /// The most that is paid at once.
 const PAYMENT_MAX: u64 = 30;
@@ -84,10 +85,10 @@ impl Account {
     /// Pays somebody something.
     pub(super) fn pay(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
         self.pay_later(bank, ctx);
-        let peers: Vec<NodeId> = ctx.peers().collect();
+        let peers = ctx.peers().collect_vec();
         let most = self.books.balance.min(PAYMENT_MAX);
         if peers.is_empty() || most == 0 {
-            return ctx.note(|| "I have nothing to give, or nobody to give it to.".to_owned());
+            return ctx.note(|| "I have nothing to give, or nobody to give it to.".owned());
         }
         let (to, amount) = (peers[ctx.pick(peers.len() as u64) as usize], 1 + ctx.pick(most));
         self.books.balance -= amount;
@@ -137,8 +138,7 @@ impl Account {
             return;
         }
         if self.gathered.is_some() {
-            return ctx
-                .note(|| "My last snapshot is still under way: the next one comes after it.".to_owned());
+            return ctx.note(|| "My last snapshot is still under way: the next one comes after it.".owned());
         }
         self.begun += 1;
         self.gathered = Some(Map::new());

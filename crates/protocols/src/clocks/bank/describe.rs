@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::account::{Account, Counting, Recording};
 use super::messages::Body;
 use super::{Bank, State};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn status(bank: &Bank, state: &State) -> Status {
     let account = match state {
@@ -35,16 +36,11 @@ fn account_view(account: &Account) -> View {
         view = view.field("recorded", recorded(recording));
     }
     if let Some(parts) = &account.gathered {
-        let come: Vec<String> = parts.keys().map(ToString::to_string).collect();
-        view = view
-            .field("parts that have come", if come.is_empty() { "none".to_owned() } else { come.join(", ") });
+        view = view.field("parts that have come", parts.keys().join_or(", ", "none"));
     }
     if let Some(Counting { total, balances, on_the_way, .. }) = &account.result {
-        let balances: Vec<String> =
-            balances.iter().map(|(node, balance)| format!("{node} {balance}")).collect();
-        view = view
-            .field("total", total)
-            .field("counted", format!("{} + on the way {on_the_way}", balances.join(" + ")));
+        let balances = balances.iter().map(|(node, balance)| format!("{node} {balance}")).join(" + ");
+        view = view.field("total", total).field("counted", format!("{balances} + on the way {on_the_way}"));
     }
     if account.channels.early() > 0 {
         view = view.field("came early", account.channels.early());
@@ -55,12 +51,10 @@ fn account_view(account: &Account) -> View {
 fn recorded(Recording { snapshot, part, open }: &Recording) -> String {
     let mut text = format!("{snapshot}: {}", part.books.balance);
     for (payer, amounts) in &part.channels {
-        let amounts: Vec<String> = amounts.iter().map(ToString::to_string).collect();
-        text.push_str(&format!("; on its way from {payer}: {}", amounts.join(", ")));
+        text.push_str(&format!("; on its way from {payer}: {}", amounts.iter().join(", ")));
     }
     if !open.is_empty() {
-        let open: Vec<String> = open.iter().map(ToString::to_string).collect();
-        text.push_str(&format!("; still recording from {}", open.join(", ")));
+        text.push_str(&format!("; still recording from {}", open.iter().join(", ")));
     }
     text
 }
@@ -89,7 +83,7 @@ pub(super) fn message(bank: &Bank, body: &Body) -> MsgView {
                 Some(*snapshot),
             )
         }
-        Body::Take(_) => ("snapshot", "snapshot".to_owned(), "Please take a snapshot.".to_owned(), None),
+        Body::Take(_) => ("snapshot", "snapshot".owned(), "Please take a snapshot.".owned(), None),
         Body::Counted(_, total) => ("counted", total.to_string(), format!("I count {total}."), None),
     };
     MsgView { kind, label, sentence, epoch: snapshot.map(|snapshot| bank.number(snapshot)), routine: false }

@@ -37,6 +37,7 @@ pub mod messages;
 pub mod monitors;
 
 use crate::fifo::{Channels, Packet};
+use crate::lean::StrExt;
 use account::Account;
 use messages::{Body, Snapshot, Take, Timer, Total};
 
@@ -170,14 +171,14 @@ impl Protocol for Bank {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut naive = Bank::scenario(None);
-        naive.params.insert("snapshot".to_owned(), "naive".into());
+        naive.params.insert("snapshot".owned(), "naive".into());
         vec![("Naive: everybody writes down a balance", naive)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Bank>) -> State {
         if *ctx.stable() {
             ctx.note(|| {
-                "I have run before, and have forgotten my balance and my channels: I take no part.".to_owned()
+                "I have run before, and have forgotten my balance and my channels: I take no part.".owned()
             });
             return State::Gone;
         }
@@ -223,8 +224,8 @@ impl Protocol for Bank {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Pay => "pays".to_owned(),
-            Timer::Again => "repeats".to_owned(),
+            Timer::Pay => "pays".owned(),
+            Timer::Again => "repeats".owned(),
         }
     }
 

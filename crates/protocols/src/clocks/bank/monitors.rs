@@ -6,6 +6,7 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::{Flow, Part, Snapshot};
 use super::{Bank, State};
+use crate::lean::IterExt;
 
 /// The parts of snapshots, as accounts record them.
 #[derive(Clone, Debug, Default)]
@@ -55,7 +56,7 @@ impl Album {
 
 impl Whole {
     fn events(&self) -> Vec<EventId> {
-        self.parts.values().map(|&(event, _)| event).collect()
+        self.parts.values().map(|&(event, _)| event).collect_vec()
     }
 
     /// The money that was recorded as being on its way between two accounts.

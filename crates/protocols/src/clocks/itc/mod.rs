@@ -29,6 +29,8 @@ mod process;
 
 use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 
+use crate::lean::{IterExt, StrExt};
+
 /// What a person can set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -102,7 +104,7 @@ impl Protocol for Itc {
 
     fn new(params: Params, nodes: Nodes) -> Result<Itc, String> {
         if nodes.servers == 0 {
-            return Err("the first process needs a server to live on".to_owned());
+            return Err("the first process needs a server to live on".owned());
         }
         Ok(Itc { params })
     }
@@ -112,7 +114,7 @@ impl Protocol for Itc {
         scenario.workload.mode = WorkloadMode::Open;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(120);
-        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
         scenario.workload.ops = vec![op("work", 3), op("tell", 4), op("fork", 3), op("retire", 2)];
         scenario
     }
@@ -171,17 +173,14 @@ impl Protocol for Itc {
     }
 
     fn epoch_name(&self, _epoch: u64) -> String {
-        "a process".to_owned()
+        "a process".owned()
     }
 
     fn view(&self, state: &State, home: &Home) -> View {
         match (state, &home.life) {
-            (State::Client { alive, waits }, _) => {
-                let names: Vec<String> = alive.iter().map(ToString::to_string).collect();
-                View::default()
-                    .field("knows of processes on", names.join(", "))
-                    .field("waits for", waits.len())
-            }
+            (State::Client { alive, waits }, _) => View::default()
+                .field("knows of processes on", alive.iter().join(", "))
+                .field("waits for", waits.len()),
             (State::Server, None) => View::default().durable("stamp", "nobody lives here"),
             (State::Server, Some(Life { process, knows: Knowledge { stamp, vector } })) => View::default()
                 .durable("stamp", stamp)
@@ -198,7 +197,7 @@ impl Protocol for Itc {
         let (kind, label, sentence) = match msg {
             Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {op}.")),
             Msg::Answer { ret, .. } => {
-                let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
+                let label = if matches!(ret, Ret::Stamp(_)) { "done".owned() } else { ret.to_string() };
                 ("answer", label, format!("This came of it: {ret}."))
             }
             Msg::Tell(knows) => {
@@ -228,7 +227,7 @@ impl Protocol for Itc {
 fn ask(alive: &Set<NodeId>, (id, op, at): (OpId, Op, Option<NodeId>), ctx: &mut Ctx<'_, Itc>) {
     let at = at.filter(|at| !at.is_client()).or_else(|| somebody(alive.iter().copied(), ctx));
     let at = at.unwrap_or(NodeId::server(0));
-    let servers: Vec<NodeId> = ctx.servers().filter(|to| *to != at).collect();
+    let servers = ctx.servers().filter(|to| *to != at).collect_vec();
     let processes = servers.iter().copied().filter(|to| alive.contains(to));
     let homes = servers.iter().copied().filter(|to| !alive.contains(to));
     let op = match op {
@@ -242,7 +241,7 @@ fn ask(alive: &Set<NodeId>, (id, op, at): (OpId, Op, Option<NodeId>), ctx: &mut 
 
 /// One of these, picked at random.
 fn somebody(nodes: impl Iterator<Item = NodeId>, ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
-    let nodes: Vec<NodeId> = nodes.collect();
+    let nodes = nodes.collect_vec();
     if nodes.is_empty() { None } else { Some(nodes[ctx.pick(nodes.len() as u64) as usize]) }
 }
 
@@ -250,5 +249,5 @@ fn somebody(nodes: impl Iterator<Item = NodeId>, ctx: &mut Ctx<'_, Itc>) -> Opti
 fn short(word: &str, tree: &impl std::fmt::Display) -> String {
     const CHARS_MAX: usize = 20;
     let tree = tree.to_string();
-    if tree.len() > CHARS_MAX { word.to_owned() } else { format!("{word} {tree}") }
+    if tree.len() > CHARS_MAX { word.owned() } else { format!("{word} {tree}") }
 }

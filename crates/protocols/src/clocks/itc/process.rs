@@ -7,6 +7,7 @@ use lightcone_sim::stamp::version::VersionVector;
 
 use super::messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 use super::{Home, Itc, Life, Params};
+use crate::lean::{IterExt, StrExt};
 
 /// Parts of the line that were given away and lost are never joined again. Who has halved what it has so often stops giving.
 const DEPTH_MAX: u32 = 60;
@@ -101,18 +102,16 @@ fn explanation(op: &Op, refused: Option<&&str>, home: &Home) -> String {
             format!("I count one event above my own part: {}.", life.knows.stamp)
         }
         (None, Op::Fork(_), _) => {
-            "I give away half of my part. Both know the same, and nobody else had to be asked.".to_owned()
+            "I give away half of my part. Both know the same, and nobody else had to be asked.".owned()
         }
-        (None, Op::Retire(_), _) => {
-            "I hand on my part and all that I know. No trace of me is left.".to_owned()
-        }
-        _ => "Sending is an event. What I send tells what I know, and not who I am.".to_owned(),
+        (None, Op::Retire(_), _) => "I hand on my part and all that I know. No trace of me is left.".owned(),
+        _ => "Sending is an event. What I send tells what I know, and not who I am.".owned(),
     }
 }
 
 /// Another server, picked at random.
 fn anybody(ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
-    let peers: Vec<NodeId> = ctx.peers().collect();
+    let peers = ctx.peers().collect_vec();
     if peers.is_empty() { None } else { Some(peers[ctx.pick(peers.len() as u64) as usize]) }
 }
 
@@ -130,9 +129,8 @@ pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) 
 /// A part of the line: a process begins here, or the one that lives here owns more.
 pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     if params.remember && ctx.stable().taken.contains(&gift) {
-        return ctx.note(|| {
-            "This came before. Taken twice, one part of the line would have two owners.".to_owned()
-        });
+        return ctx
+            .note(|| "This came before. Taken twice, one part of the line would have two owners.".owned());
     }
     let process = Process { node: ctx.me(), birth: Some(gift) };
     let life = match ctx.stable().life.clone() {

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::messages::Body;
 use super::process::{Process, names};
 use super::{Mutex, State};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn status(mutex: &Mutex, state: &State) -> Status {
     let (role, weight, request) = match state {
@@ -26,19 +27,17 @@ pub(super) fn view(mutex: &Mutex, state: &State) -> View {
 }
 
 fn process_view(mutex: &Mutex, process: &Process) -> View {
-    let queue: Vec<String> = process.queue.iter().map(ToString::to_string).collect();
-    let heard: Vec<String> = process.heard.iter().map(|(node, time)| format!("{node} {time}")).collect();
-    let or_none = |text: String| if text.is_empty() { "nothing".to_owned() } else { text };
+    let heard = process.heard.iter().map(|(node, time)| format!("{node} {time}"));
     let mut view = View::default()
         .field("clock", process.clock)
-        .field("request queue", or_none(queue.join(", ")))
-        .field("last heard", or_none(heard.join(", ")));
+        .field("request queue", process.queue.iter().join_or(", ", "nothing"))
+        .field("last heard", heard.join_or(", ", "nothing"));
     if let Some(mine) = process.mine {
         let peers = mutex.servers().filter(|&node| node != mine.process);
         let missing = process.missing(peers);
         let waits = match (process.inside, missing.is_empty()) {
-            (true, _) => "granted".to_owned(),
-            (false, true) => "waits for its turn".to_owned(),
+            (true, _) => "granted".owned(),
+            (false, true) => "waits for its turn".owned(),
             (false, false) => format!("waits to hear from {}", names(&missing)),
         };
         view = view.field("own request", format!("{mine}, {waits}"));
@@ -51,7 +50,7 @@ fn process_view(mutex: &Mutex, process: &Process) -> View {
 
 pub(super) fn message(mutex: &Mutex, body: &Body) -> MsgView {
     let (kind, label, sentence, request) = match *body {
-        Body::Enter(_) => ("enter", "enter".to_owned(), "Please enter for me.".to_owned(), None),
+        Body::Enter(_) => ("enter", "enter".owned(), "Please enter for me.".owned(), None),
         Body::Done(_, request) => (
             "done",
             format!("done {request}"),

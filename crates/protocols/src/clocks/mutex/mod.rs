@@ -40,6 +40,7 @@ pub mod monitors;
 pub mod process;
 
 use crate::fifo::{Channels, Packet};
+use crate::lean::StrExt;
 use messages::{Body, Enter, Request, Served, Timer};
 use process::Process;
 
@@ -157,7 +158,7 @@ impl Protocol for Mutex {
         scenario.workload.clients = 2;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(200);
-        scenario.workload.ops = vec![WeightedOp { op: "enter".to_owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "enter".owned(), weight: 1 }];
         scenario
     }
 
@@ -169,7 +170,7 @@ impl Protocol for Mutex {
         if *ctx.stable() {
             ctx.note(|| {
                 "I have run before, and have forgotten my clock, my queue and my channels: I take no part."
-                    .to_owned()
+                    .owned()
             });
             return State::Gone;
         }
@@ -215,8 +216,8 @@ impl Protocol for Mutex {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Leave => "leaves".to_owned(),
-            Timer::Again => "repeats".to_owned(),
+            Timer::Leave => "leaves".owned(),
+            Timer::Again => "repeats".owned(),
         }
     }
 
@@ -241,7 +242,7 @@ fn examples() -> Vec<(&'static str, Scenario)> {
     let with = |variant: Variant| {
         let mut scenario = two_ask();
         let value = serde_json::to_value(variant).unwrap_or_default();
-        scenario.params.insert("variant".to_owned(), value);
+        scenario.params.insert("variant".owned(), value);
         scenario
     };
     let mut stopped = two_ask();

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Body, Request, Timer};
 use super::{Mutex, Variant};
 use crate::fifo::Channels;
+use crate::lean::IterExt;
 
 /// A process's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -58,8 +59,8 @@ impl Process {
             Body::Release { time, of } => {
                 self.hear(from, time);
                 // Rule 4: any request of this process is taken out.
-                let theirs: Vec<Request> =
-                    self.queue.iter().filter(|request| request.process == from).copied().collect();
+                let theirs =
+                    self.queue.iter().filter(|request| request.process == from).copied().collect_vec();
                 for request in &theirs {
                     self.queue.remove(request);
                 }
@@ -143,7 +144,7 @@ impl Process {
     pub(super) fn missing(&self, peers: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
         let Some(mine) = self.mine else { return Vec::new() };
         let last = |process| Request { time: self.heard.get(&process).copied().unwrap_or(0), process };
-        peers.filter(|&peer| last(peer) < mine).collect()
+        peers.filter(|&peer| last(peer) < mine).collect_vec()
     }
 
     /// Rule 3.
@@ -166,6 +167,5 @@ impl Process {
 }
 
 pub(super) fn names(nodes: &[NodeId]) -> String {
-    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-    names.join(", ")
+    nodes.iter().join(", ")
 }

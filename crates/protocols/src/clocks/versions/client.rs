@@ -9,6 +9,7 @@ use super::messages::{Msg, Op, Read, Ret, Timer, Written};
 use super::object::listed;
 use super::{Params, Versions};
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, StrExt};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -53,7 +54,7 @@ impl Client {
                 self.put(call.id, key, value, read, ctx);
             }
             Op::Blind(key, value) => {
-                ctx.note(|| "I say nothing of what I have read: I mean to overwrite nothing.".to_owned());
+                ctx.note(|| "I say nothing of what I have read: I mean to overwrite nothing.".owned());
                 self.put(call.id, key, value, Read::default(), ctx);
             }
         }
@@ -78,7 +79,7 @@ impl Client {
         self.read.insert(key.clone(), read.clone());
         match call.op {
             Op::Get(_) => {
-                let values = read.values.iter().map(|written| written.value.clone()).collect();
+                let values = read.values.iter().map(|written| written.value.clone()).collect_vec();
                 self.done(params, Ret::Values(values), ctx);
             }
             Op::Update(key, value) => {
@@ -101,7 +102,7 @@ impl Client {
     /// Asking again could store a value twice, as two writes: a client gives up instead.
     pub(super) fn on_patience(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
         ctx.note(|| {
-            "No answer. My write may be stored or not, and asking again could store it twice.".to_owned()
+            "No answer. My write may be stored or not, and asking again could store it twice.".owned()
         });
         self.number += 1; // What comes now is no answer to anything.
         self.done(params, Ret::NoAnswer, ctx);

@@ -7,6 +7,8 @@ use lightcone_sim::sorted::{Map, sort_by_key};
 use lightcone_sim::stamp::version::{Dot, VersionVector};
 use lightcone_sim::time::LocalNs;
 
+use crate::lean::IterExt;
+
 /// A version vector, and for each entry when it was last counted up, by the wall clock of the server that did it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Clock {
@@ -41,10 +43,9 @@ impl Clock {
             0 => 0,
             keep => self.vector.len().saturating_sub(keep as usize),
         };
-        let mut entries: Vec<(LocalNs, NodeId)> =
-            self.counted.iter().map(|(&by, &when)| (when, by)).collect();
+        let mut entries = self.counted.iter().map(|(&by, &when)| (when, by)).collect_vec();
         sort_by_key(&mut entries, |entry| *entry);
-        let dropped: Vec<NodeId> = entries.into_iter().take(surplus).map(|(_, by)| by).collect();
+        let dropped = entries.into_iter().take(surplus).map(|(_, by)| by).collect_vec();
         for by in &dropped {
             self.vector.forget(*by);
             self.counted.remove(by);

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::messages::Msg;
 use super::object::{Object, listed};
 use super::{Disk, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 /// The most values that stand beside one another for one key.
 fn siblings(disk: &Disk) -> usize {
@@ -23,27 +24,26 @@ pub(super) fn status(state: &State, disk: &Disk) -> Status {
 }
 
 pub(super) fn view(state: &State, disk: &Disk) -> View {
-    let joined = |parts: Vec<String>| if parts.is_empty() { "nothing".to_owned() } else { parts.join("; ") };
     match state {
         State::Server => {
             let values = disk.store.iter().map(|(key, object)| format!("{key}: {}", listed(object.values())));
             let clocks = disk.store.iter().map(|(key, object)| format!("{key}: {object}"));
             let entries = disk.store.values().map(Object::entries).max().unwrap_or(0);
             View::default()
-                .durable("values", joined(values.collect()))
-                .durable("clocks", joined(clocks.collect()))
+                .durable("values", values.join_or("; ", "nothing"))
+                .durable("clocks", clocks.join_or("; ", "nothing"))
                 .durable("siblings", siblings(disk))
                 .durable("entries of a clock", entries)
         }
         State::Client(client) => {
-            let call = client.calls.current().map_or("none".to_owned(), |call| call.op.to_string());
+            let call = client.calls.current().map(|call| &call.op).text_or("none");
             let read = client.read.iter().map(|(key, read)| format!("{key}: {}", listed(&read.values)));
             let contexts = client.read.iter().map(|(key, read)| format!("{key}: {}", read.context));
             View::default()
                 .field("call", call)
                 .field("waiting calls", client.calls.waiting())
-                .field("has read", joined(read.collect()))
-                .field("context", joined(contexts.collect()))
+                .field("has read", read.join_or("; ", "nothing"))
+                .field("context", contexts.join_or("; ", "nothing"))
                 .durable("starts", disk.boots)
         }
     }
@@ -71,7 +71,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ),
             false,
         ),
-        Msg::Done { .. } => ("done", "ok".to_owned(), "It is stored.".to_owned(), false),
+        Msg::Done { .. } => ("done", "ok".owned(), "It is stored.".owned(), false),
         Msg::Replicate { key, object, routine } => {
             let values = object.values();
             (

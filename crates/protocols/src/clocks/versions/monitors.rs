@@ -10,6 +10,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::Written;
 use super::{Disk, Versions};
+use crate::lean::IterExt;
 use crate::tree::{TreeMap, TreeSet};
 
 /// The writes that a write's client knew of, each with all that came before it.
@@ -85,7 +86,9 @@ impl Shelves {
             if values.len() == last.len() && values.iter().all(|written| last.contains(&written.id)) {
                 continue;
             }
-            values.iter().for_each(|written| self.histories.learn(written, event));
+            for written in values.iter() {
+                self.histories.learn(written, event);
+            }
             let is: Set<OpId> = values.iter().map(|written| written.id).collect();
             let was = std::mem::replace(last, is.clone());
             changes.push(Change { key, was, is });
@@ -160,11 +163,10 @@ impl Monitor<Versions> for NoLostUpdate {
                 continue;
             }
             let histories = &self.shelves.histories;
-            let now: Vec<&str> = is.iter().map(|id| histories.value(*id)).collect();
+            let now = is.iter().map(|id| histories.value(*id)).join_or(", ", "nothing");
             let text = format!(
-                "{node} does not have {} any more, and whoever wrote what it has ({}) had never read that.",
-                histories.value(id),
-                if now.is_empty() { "nothing".to_owned() } else { now.join(", ") }
+                "{node} does not have {} any more, and whoever wrote what it has ({now}) had never read that.",
+                histories.value(id)
             );
             report.violated(text, histories.first(id));
         }

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
 use super::messages::{Read, Written};
+use crate::lean::{IterExt, StrExt};
 
 /// Whose events a clock counts, and what it is attached to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -91,9 +92,9 @@ impl Object {
     /// The values.
     pub fn values(&self) -> Vec<&Written> {
         match self {
-            Object::Dotted(set) => set.values().map(|(_, written)| written).collect(),
-            Object::Versions(versions) => versions.iter().map(|version| &version.written).collect(),
-            Object::Whole { values, .. } => values.iter().collect(),
+            Object::Dotted(set) => set.values().map(|(_, written)| written).collect_vec(),
+            Object::Versions(versions) => versions.iter().map(|version| &version.written).collect_vec(),
+            Object::Whole { values, .. } => values.iter().collect_vec(),
         }
     }
 
@@ -107,7 +108,7 @@ impl Object {
             }),
             Object::Whole { clock, .. } => clock.clone(),
         };
-        Read { values: self.values().into_iter().cloned().collect(), context }
+        Read { values: self.values().into_iter().cloned().collect_vec(), context }
     }
 
     /// How many entries its longest clock has.
@@ -178,7 +179,7 @@ impl Object {
                     Relation::Concurrent => {
                         clock.merge(other_clock);
                         let more = others.iter().filter(|other| !values.iter().any(|own| own.id == other.id));
-                        let more: Vec<Written> = more.cloned().collect();
+                        let more = more.cloned().collect_vec();
                         values.extend(more);
                     }
                 }
@@ -198,8 +199,7 @@ impl Version {
 const SHOWN: usize = 6;
 
 /// A few of these words, and how many more there are.
-fn few(words: impl IntoIterator<Item = String>, between: &str) -> String {
-    let mut words: Vec<String> = words.into_iter().collect();
+fn few(mut words: Vec<String>, between: &str) -> String {
     let more = words.len().saturating_sub(SHOWN);
     words.truncate(SHOWN);
     let shown = words.join(between);
@@ -208,8 +208,8 @@ fn few(words: impl IntoIterator<Item = String>, between: &str) -> String {
 
 /// A few values, and how many more there are.
 pub fn listed<'a>(values: impl IntoIterator<Item = &'a Written>) -> String {
-    let shown = few(values.into_iter().map(|written| written.value.to_string()), ", ");
-    if shown.is_empty() { "nothing".to_owned() } else { shown }
+    let shown = few(values.into_iter().map(|written| written.value.to_string()).collect_vec(), ", ");
+    if shown.is_empty() { "nothing".owned() } else { shown }
 }
 
 /// The values with their clocks, as the papers write them: `{A:3[c,b], B:1[]}`, `a{A:1} b{B:1}`, `[a,b]{A:2}`.
@@ -220,18 +220,21 @@ impl fmt::Display for Object {
                 let column = |(by, count)| {
                     let own = set.values().filter(|(dot, _)| dot.by == by);
                     let own = own.map(|(_, written)| written.value.to_string());
-                    format!("{}[{}]", Dot { by, count }, few(own, ","))
+                    format!("{}[{}]", Dot { by, count }, few(own.collect_vec(), ","))
                 };
-                let columns: Vec<String> = set.context().iter().map(column).collect();
-                write!(f, "{{{}}}", columns.join(", "))
+                write!(f, "{{{}}}", set.context().iter().map(column).join(", "))
             }
             Object::Versions(versions) => {
                 let versions =
                     versions.iter().map(|version| format!("{}{}", version.written.value, version.clock));
-                f.write_str(&few(versions, " "))
+                f.write_str(&few(versions.collect_vec(), " "))
             }
             Object::Whole { clock, values } => {
-                write!(f, "[{}]{clock}", few(values.iter().map(|written| written.value.to_string()), ","))
+                write!(
+                    f,
+                    "[{}]{clock}",
+                    few(values.iter().map(|written| written.value.to_string()).collect_vec(), ",")
+                )
             }
         }
     }

@@ -9,6 +9,7 @@ use super::clock::Clock;
 use super::messages::{Msg, Read, Timer, Written};
 use super::object::{Object, Outcome, Put, listed};
 use super::{Params, Versions};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Versions>) {
     if params.exchange > Ns::ZERO && ctx.server_count() > 1 {
@@ -33,7 +34,7 @@ pub(super) fn on_put(
     if let Some((known, before)) = known.filter(|(known, _)| number <= *known) {
         // A client that has lost its memory may use a number again.
         let is_same = number == *known && before.id == written.id;
-        ctx.note(|| "I have seen this request, or a later one.".to_owned());
+        ctx.note(|| "I have seen this request, or a later one.".owned());
         if is_same {
             ctx.send(from, Msg::Done { number });
         }
@@ -72,8 +73,8 @@ fn explanation(outcome: &Outcome, before: usize, object: &Object, written: &Writ
         ),
     };
     if !outcome.dropped.is_empty() {
-        let names: Vec<String> = outcome.dropped.iter().map(ToString::to_string).collect();
-        text.push_str(&format!(" The clock is too long: I drop the oldest entry, of {}.", names.join(", ")));
+        let names = outcome.dropped.iter().join(", ");
+        text.push_str(&format!(" The clock is too long: I drop the oldest entry, of {names}."));
     }
     text
 }
@@ -104,7 +105,7 @@ pub(super) fn on_replicate(
 
 /// Tells another server, picked at random, all that it may have missed.
 pub(super) fn on_exchange(params: &Params, ctx: &mut Ctx<'_, Versions>) {
-    let peers: Vec<NodeId> = ctx.peers().collect();
+    let peers = ctx.peers().collect_vec();
     if peers.is_empty() {
         return;
     }

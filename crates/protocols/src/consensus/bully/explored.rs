@@ -9,6 +9,7 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};
+use crate::lean::{IterExt, StrExt};
 
 /// (a) Two nodes that are up and follow a coordinator follow the same one.
 const ONE_COORDINATOR: &str = "one coordinator";
@@ -32,7 +33,7 @@ impl Explored for Bully {
             return Ok(());
         };
         let servers = world.nodes.iter().filter(|(node, local)| !node.is_client() && local.state.is_some());
-        let up: Vec<(NodeId, &StateVector)> = servers.map(|(node, local)| (*node, &local.stable)).collect();
+        let up = servers.map(|(node, local)| (*node, &local.stable)).collect_vec();
         let mut pairs =
             up.iter().enumerate().flat_map(|(place, one)| up[..place].iter().map(move |other| (other, one)));
         let text = pairs.find_map(|(one, other)| difference(property, *one, *other));
@@ -69,7 +70,7 @@ impl Modelled for Bully {
             0 => Variant::Correct,
             1 => Variant::FollowAnybody,
             2 => Variant::NoHalt,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })

@@ -32,6 +32,7 @@ use serde::{Deserialize, Serialize};
 
 use self::election::Waits;
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -212,8 +213,7 @@ impl StateVector {
 }
 
 fn names(nodes: &Set<NodeId>) -> String {
-    let names: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-    if names.is_empty() { "nobody".to_owned() } else { names.join(", ") }
+    nodes.iter().join_or(", ", "nobody")
 }
 
 /// Clients.
@@ -274,7 +274,7 @@ impl Protocol for Bully {
             ("silence", params.silence),
         ];
         match spans.iter().find(|(_, span)| *span == Ns::ZERO) {
-            _ if nodes.servers == 0 => Err("there must be a server to elect".to_owned()),
+            _ if nodes.servers == 0 => Err("there must be a server to elect".owned()),
             Some((name, _)) => Err(format!("`{name}` must be more than 0")),
             None => Ok(Bully { params }),
         }
@@ -343,7 +343,7 @@ impl Protocol for Bully {
     }
 
     fn view(&self, state: &State, vector: &StateVector) -> View {
-        let name = |node: Option<NodeId>| node.map_or_else(|| "nobody".to_owned(), |node| node.to_string());
+        let name = |node: Option<NodeId>| node.text_or("nobody");
         match state {
             State::Client(calls) => View::default().field("waiting", calls.waiting()),
             State::Server(_) => View::default()
@@ -365,7 +365,7 @@ impl Protocol for Bully {
             Timer::Check => "check the others",
             Timer::Timeout => "no word from the coordinator",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {

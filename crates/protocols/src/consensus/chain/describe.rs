@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, Vie
 use lightcone_sim::sorted::Map;
 
 use super::{Config, Msg, Stable, State, Update};
+use crate::lean::{IterExt, StrExt};
 use crate::register;
 
 /// How many entries of a long history are shown.
@@ -34,7 +35,7 @@ fn role(me: NodeId, stable: &Stable) -> (&'static str, Weight) {
 
 /// The chain as people write it: `A → B → C`.
 pub(super) fn chain(config: &Config) -> String {
-    config.chain.iter().map(|member| member.node.to_string()).collect::<Vec<_>>().join(" → ")
+    config.chain.iter().map(|member| member.node).join(" → ")
 }
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
@@ -47,8 +48,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     if *state == State::Master {
         return view;
     }
-    let sent: Vec<String> = stable.history.after(stable.acked).iter().map(Update::short).collect();
-    let sent = if sent.is_empty() { "–".to_owned() } else { sent.join(", ") };
+    let sent = stable.history.after(stable.acked).iter().map(Update::short).join_or(", ", "–");
     let view = view.durable("updates", stable.history.last()).durable("Sent", sent);
     let mut values = Map::new();
     for update in stable.history.span(0, usize::MAX) {
@@ -71,7 +71,7 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
         committed: update.number <= stable.acked,
     };
     let items =
-        stable.history.span(before as usize, before.saturating_add(count) as usize).map(item).collect();
+        stable.history.span(before as usize, before.saturating_add(count) as usize).map(item).collect_vec();
     let shared = Some(SharedUpTo { committed: stable.acked, applied: stable.history.last() });
     LogView { items, length: stable.history.len() as u64, shared }
 }
@@ -97,14 +97,14 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Which(_, key) => {
             ("Which", format!("{key}?"), format!("Which version of {key} is the last that counts?"), None)
         }
-        Msg::Version(_, 0) => ("Version", "none".to_owned(), "It was never written.".to_owned(), None),
+        Msg::Version(_, 0) => ("Version", "none".owned(), "It was never written.".owned(), None),
         Msg::Version(_, number) => (
             "Version",
             format!("version {number}"),
             format!("Update {number} is the last that counts."),
             None,
         ),
-        Msg::Alive { epoch, .. } => ("Alive", "here".to_owned(), "I am up.".to_owned(), Some(*epoch)),
+        Msg::Alive { epoch, .. } => ("Alive", "here".owned(), "I am up.".owned(), Some(*epoch)),
         Msg::Chain { config, .. } => {
             ("Chain", chain(config), format!("The chain is {}.", chain(config)), Some(config.epoch))
         }
@@ -118,9 +118,9 @@ fn forward(before: u64, updates: &[Update]) -> (String, String) {
         [] => (format!("up to {before}"), format!("You are next after me. I have {before} updates.")),
         [update] => (update.short(), format!("Update {} is {}.", update.number, update.short())),
         [first, .., last] => {
-            let all: Vec<String> = updates.iter().map(Update::short).collect();
+            let all = updates.iter().map(Update::short).join(", ");
             let label = format!("{} updates", updates.len());
-            (label, format!("Updates {} to {} are {}.", first.number, last.number, all.join(", ")))
+            (label, format!("Updates {} to {} are {all}.", first.number, last.number))
         }
     }
 }

@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use super::{Chain, Params, Stable, State, Variant};
+use crate::lean::{IterExt, StrExt};
 
 /// A server has whatever its successor has, in the same order (§3.1).
 const PROPAGATION: &str = "update propagation";
@@ -33,7 +34,7 @@ impl Explored for Chain {
 
     fn always(&self, world: &World<'_, Chain>) -> Result<(), Broken> {
         let servers = world.nodes.iter().filter(|(node, _)| !node.is_client() && *node != self.master());
-        let servers: Vec<(NodeId, &Stable)> = servers.map(|(node, local)| (*node, &local.stable)).collect();
+        let servers = servers.map(|(node, local)| (*node, &local.stable)).collect_vec();
         let pairs = servers.iter().flat_map(|one| servers.iter().map(move |other| (*one, *other)));
         let text = pairs.into_iter().find_map(|(one, other)| lacks(one, other));
         text.map_or(Ok(()), |text| Err(Broken { property: PROPAGATION, text }))
@@ -43,7 +44,7 @@ impl Explored for Chain {
         let is_server = matches!(local.state, Some(State::Server(_)));
         let written = (is_server && local.stable.acked > 0).then_some(WRITTEN);
         let changed = (is_server && local.stable.config.epoch > 1).then_some(CHANGED);
-        written.into_iter().chain(changed).collect()
+        written.into_iter().chain(changed).collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<Chain>, other: &Local<Chain>) -> bool {
@@ -63,9 +64,7 @@ fn lacks((one, its): (NodeId, &Stable), (other, theirs): (NodeId, &Stable)) -> O
         its.history.len() < shared || its.history.digest_at(shared) != theirs.history.digest_at(shared);
     differs.then(|| {
         let [its, theirs] = [its, theirs].map(|disk| {
-            let updates: Vec<String> =
-                disk.history.span(0, usize::MAX).map(|update| update.short()).collect();
-            if updates.is_empty() { "nothing".to_owned() } else { updates.join(", ") }
+            disk.history.span(0, usize::MAX).map(|update| update.short()).join_or(", ", "nothing")
         });
         format!("{one} comes before {other} in the chain. {one} has {its}, and {other} has {theirs}.")
     })
@@ -88,11 +87,11 @@ impl Modelled for Chain {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::NoResend,
-            _ => return Err("there are variants 0 and 1".to_owned()),
+            _ => return Err("there are variants 0 and 1".owned()),
         };
         // Where clocks stand still, a lease would never end.
         let params = Params { variant, lease: Ns::ZERO, ..Params::default() };
-        let calls = vec![(1..=set("writes")).map(|number| format!("put x {number}")).collect()];
+        let calls = vec![(1..=set("writes")).map(|number| format!("put x {number}")).collect_vec()];
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

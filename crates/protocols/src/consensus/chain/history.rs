@@ -5,6 +5,7 @@ use std::hash::{Hash, Hasher};
 use ecow::EcoString;
 use lightcone_sim::ids::OpId;
 
+use crate::lean::IterExt;
 use crate::raft::Digest;
 use crate::stack::Stack;
 
@@ -73,7 +74,7 @@ impl History {
         while place > 0 && self.updates.get(place - 1).is_some_and(|(update, _)| update.number > number) {
             place -= 1;
         }
-        self.updates.span(place, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect()
+        self.updates.span(place, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect_vec()
     }
 
     /// The update of this number.

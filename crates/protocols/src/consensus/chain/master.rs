@@ -4,6 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Chain, Config, Member, Msg, Timer};
+use crate::lean::IterExt;
 use crate::register::Op;
 
 impl Chain {
@@ -75,7 +76,7 @@ impl Chain {
             ctx.note(|| format!("No other server has all data: {node} stays."));
             return false;
         }
-        let chain = disk.config.chain.iter().copied().filter(|member| member.node != node).collect();
+        let chain = disk.config.chain.iter().copied().filter(|member| member.node != node).collect_vec();
         ctx.cancel(Timer::Silent(node));
         self.decide(chain, ctx);
         true
@@ -103,7 +104,7 @@ impl Chain {
             disk.config = config.clone();
         });
         ctx.note(|| format!("The chain is {} from now on.", super::describe::chain(&config)));
-        for node in ctx.peers().collect::<Vec<_>>() {
+        for node in ctx.peers().collect_vec() {
             ctx.send(node, Msg::Chain { config: config.clone(), at: None });
         }
     }

@@ -64,6 +64,7 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
 pub use history::{History, Update};
 pub use server::Server;
@@ -316,7 +317,7 @@ impl Protocol for Chain {
 
     fn new(params: Params, nodes: Nodes) -> Result<Chain, String> {
         if nodes.servers < 2 {
-            return Err("there must be a master and a server: at least 2 nodes".to_owned());
+            return Err("there must be a master and a server: at least 2 nodes".owned());
         }
         let least = params.lease.max(Ns(BEAT.0 * 2));
         if params.fail_after <= least {
@@ -342,7 +343,7 @@ impl Protocol for Chain {
         }
         let members = (0..self.servers - 1).map(NodeId::server);
         let complete = if node == self.master() { members.clone().collect() } else { Set::default() };
-        let chain = members.map(|node| Member { node, since: 1 }).collect();
+        let chain = members.map(|node| Member { node, since: 1 }).collect_vec();
         let config = Config { epoch: 1, chain };
         Stable { config, since: 1, is_complete: node != self.master(), complete, ..Stable::default() }
     }
@@ -387,9 +388,9 @@ impl Protocol for Chain {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Patience => crate::register::DESCRIBE_PATIENCE.to_owned(),
-            Timer::Beat => "sign of life".to_owned(),
-            Timer::Resend => "send again".to_owned(),
+            Timer::Patience => crate::register::DESCRIBE_PATIENCE.owned(),
+            Timer::Beat => "sign of life".owned(),
+            Timer::Resend => "send again".owned(),
             Timer::Silent(node) => format!("{node} is silent"),
         }
     }

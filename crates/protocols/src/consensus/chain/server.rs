@@ -6,6 +6,7 @@ use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::Ns;
 
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Op, Ret};
 
 /// What a crash takes away.
@@ -118,7 +119,7 @@ impl Step<'_, '_> {
             }
         });
         if joins {
-            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".to_owned());
+            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".owned());
         }
         let successor = self.config().successor(me);
         self.server.is_heard = false;
@@ -144,13 +145,13 @@ impl Step<'_, '_> {
             }
             Some(head) if head == me && self.disk().is_complete => {
                 if self.disk().history.has(id) {
-                    return self.ctx.note(|| "I was asked for this before.".to_owned());
+                    return self.ctx.note(|| "I was asked for this before.".owned());
                 }
                 let number = self.disk().history.last() + 1;
                 let update = Update { number, id, key: key.clone(), value: value.clone() };
                 self.add(vec![update]);
             }
-            _ => self.ctx.note(|| "I am not the head, and do not know who is.".to_owned()),
+            _ => self.ctx.note(|| "I am not the head, and do not know who is.".owned()),
         }
     }
 
@@ -166,10 +167,10 @@ impl Step<'_, '_> {
             return self.ctx.send(from, Msg::Missing { epoch, last });
         }
         if !self.disk().is_complete {
-            self.ctx.note(|| "I have all that my predecessor has.".to_owned());
+            self.ctx.note(|| "I have all that my predecessor has.".owned());
             self.ctx.persist(|disk| disk.is_complete = true);
         }
-        let fresh: Vec<Update> = updates.iter().filter(|update| update.number > last).cloned().collect();
+        let fresh = updates.iter().filter(|update| update.number > last).cloned().collect_vec();
         if !fresh.is_empty() {
             return self.add(fresh);
         }

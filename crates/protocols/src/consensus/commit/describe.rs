@@ -4,6 +4,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Txn, Votes, name};
 use super::{Ballots, Server, Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::tree::TreeMap;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
@@ -30,8 +31,7 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
 }
 
 fn list(votes: &Votes) -> String {
-    let votes: Vec<String> = votes.iter().map(|(manager, vote)| format!("{manager} {vote}")).collect();
-    if votes.is_empty() { "nothing".to_owned() } else { votes.join(", ") }
+    votes.iter().map(|(manager, vote)| format!("{manager} {vote}")).join_or(", ", "nothing")
 }
 
 /// So many transactions of the past are shown.
@@ -40,7 +40,7 @@ const SHOWN: usize = 5;
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Client(client) => {
-            let txn = client.txn.map_or_else(|| "none".to_owned(), |txn| txn.to_string());
+            let txn = client.txn.text_or("none");
             View::default()
                 .field("transaction", txn)
                 .field("asks", client.calls.server())
@@ -52,7 +52,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
 
 /// The last few transactions, the latest first.
 fn latest<V>(all: &TreeMap<Txn, V>) -> impl Iterator<Item = (&Txn, &V)> {
-    let all: Vec<_> = all.iter().collect();
+    let all = all.iter().collect_vec();
     all.into_iter().rev().take(SHOWN)
 }
 
@@ -67,13 +67,12 @@ fn server_view(server: &Server, stable: &Stable) -> View {
         view = view.field("leads", text);
     }
     for (txn, vote) in latest(&stable.votes) {
-        let end =
-            stable.decisions.get(txn).map_or_else(|| "open".to_owned(), |decision| decision.to_string());
+        let end = stable.decisions.get(txn).text_or("open");
         view = view.durable("vote", format!("{txn}: {vote}")).durable("outcome", format!("{txn}: {end}"));
     }
     for (txn, acceptor) in latest(&stable.instances) {
         let accepted = acceptor.accepted.as_ref().map_or_else(
-            || "nothing".to_owned(),
+            || "nothing".owned(),
             |(ballot, votes)| format!("{} in ballot {}", list(votes), name(*ballot)),
         );
         view = view.durable("accepted", format!("{txn}: {accepted}"));
@@ -102,7 +101,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ),
         ),
         Msg::Promise { ballot, accepted, .. } => {
-            let accepted = accepted.as_ref().map_or_else(|| "nothing".to_owned(), |(_, votes)| list(votes));
+            let accepted = accepted.as_ref().map_or_else(|| "nothing".owned(), |(_, votes)| list(votes));
             (
                 "promise",
                 format!("promise {}", name(*ballot)),

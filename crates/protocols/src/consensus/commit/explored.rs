@@ -5,6 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Commit, Params, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::two_phase_commit::messages::{Decision, Vote};
 
 /// No two managers end a transaction differently (*consistency*, §2).
@@ -40,7 +41,7 @@ impl Explored for Commit {
             is: u64::from(*vote == Vote::Yes),
             text: format!("{me} said {vote} to {txn}"),
         });
-        decided.chain(voted).collect()
+        decided.chain(voted).collect_vec()
     }
 
     fn always(&self, world: &World<'_, Commit>) -> Result<(), Broken> {
@@ -65,7 +66,7 @@ impl Explored for Commit {
 
     fn sometimes(&self, _: NodeId, local: &Local<Commit>) -> Vec<&'static str> {
         let of = |decision: &Decision| if *decision == Decision::Commit { COMMITTED } else { ABORTED };
-        local.stable.decisions.values().map(of).collect()
+        local.stable.decisions.values().map(of).collect_vec()
     }
 }
 
@@ -92,11 +93,11 @@ impl Modelled for Commit {
             1 => Variant::IgnoreAccepted,
             2 => Variant::AcceptOldBallot,
             3 => Variant::QuorumTooSmall,
-            _ => return Err("there are variants 0 to 3".to_owned()),
+            _ => return Err("there are variants 0 to 3".owned()),
         };
         let count = |name: &str| u16::try_from(set(name)).map_err(|_| format!("`{name}` is too large"));
         let params =
             Params { variant, managers: count("managers")?, faults: count("faults")?, ..Params::default() };
-        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".to_owned()]] })
+        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".owned()]] })
     }
 }

@@ -5,6 +5,7 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::{Ballot, Msg, Timer, Txn, Votes, name};
 use super::{Commit, Step, Variant};
+use crate::lean::IterExt;
 use crate::paxos;
 use crate::two_phase_commit::messages::Vote;
 
@@ -38,8 +39,7 @@ impl Step<'_, '_> {
             self.wait(Timer::Decide(txn));
         }
         let me = self.ctx.me();
-        let others: Vec<NodeId> =
-            Commit::all(&self.commit.managers).filter(|&to| to != from && to != me).collect();
+        let others = Commit::all(&self.commit.managers).filter(|&to| to != from && to != me).collect_vec();
         for manager in others {
             self.ctx.send(manager, Msg::Prepare { txn, no: no.to_vec() });
         }
@@ -116,10 +116,10 @@ impl Step<'_, '_> {
             .collect();
         self.ctx.note(|| {
             let silent = Commit::all(&self.commit.managers).filter(|manager| of(*manager).is_none());
-            let silent: Vec<String> = silent.map(|manager| manager.to_string()).collect();
+            let silent = silent.join(", ");
             match silent.is_empty() {
                 true => format!("The acceptors know what all managers said of {txn}: I propose that again."),
-                false => format!("No acceptor knows what {} said of {txn}: I propose no.", silent.join(", ")),
+                false => format!("No acceptor knows what {silent} said of {txn}: I propose no."),
             }
         });
         votes

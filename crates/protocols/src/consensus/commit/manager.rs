@@ -4,6 +4,7 @@ use lightcone_sim::ids::NodeId;
 
 use super::messages::{Msg, Timer, Txn};
 use super::{Commit, Step};
+use crate::lean::IterExt;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
 impl Step<'_, '_> {
@@ -11,7 +12,7 @@ impl Step<'_, '_> {
     pub(super) fn wait_for_decisions(&mut self) {
         let disk = self.ctx.stable();
         let open = disk.votes.iter().filter(|(txn, _)| !disk.decisions.contains_key(*txn));
-        let open: Vec<Txn> = open.map(|(txn, _)| *txn).collect();
+        let open = open.map(|(txn, _)| *txn).collect_vec();
         for txn in open {
             self.server.uncertain.insert(txn, false);
             self.wait(Timer::Uncertain(txn));

@@ -5,6 +5,7 @@ use std::fmt;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
+use crate::lean::OptionExt;
 use crate::paxos;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
@@ -21,7 +22,7 @@ pub(super) fn round(ballot: Ballot) -> u32 {
 
 /// A ballot as people write it.
 pub(super) fn name(ballot: Ballot) -> String {
-    ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
+    ballot.text_or("0")
 }
 
 /// A transaction.

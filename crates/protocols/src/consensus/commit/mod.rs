@@ -53,6 +53,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::synod::Acceptor;
+use crate::lean::StrExt;
 use crate::tree::TreeMap;
 use crate::two_phase_commit::messages::{Decision, Op, Vote};
 pub use client::Client;
@@ -356,7 +357,7 @@ impl Protocol for Commit {
         match timer {
             Timer::Decide(txn) => format!("{txn} takes too long"),
             Timer::Uncertain(txn) => format!("how did {txn} end?"),
-            Timer::Retry => "client timeout".to_owned(),
+            Timer::Retry => "client timeout".owned(),
         }
     }
 

@@ -4,6 +4,7 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Projection};
 use super::{Client, Phase, Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::multi::command_text;
 use crate::raft::{Command, Index};
 
@@ -11,7 +12,7 @@ use crate::raft::{Command, Index};
 const SHOWN: u64 = 20;
 
 fn text(command: &Command) -> String {
-    if *command == Command::NoOp { "junk".to_owned() } else { command_text(command) }
+    if *command == Command::NoOp { "junk".owned() } else { command_text(command) }
 }
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -46,24 +47,24 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
 
 fn client_view(client: &Client, stable: &Stable) -> View {
     let phase = match &client.phase {
-        Phase::Idle => "–".to_owned(),
-        Phase::Position => "a position".to_owned(),
+        Phase::Idle => "–".owned(),
+        Phase::Position => "a position".owned(),
         Phase::Write { position, fills: true, .. } => format!("position {position} to be filled"),
         Phase::Write { position, .. } => format!("position {position} to be written"),
         Phase::Play => format!("the entry at position {}", client.played.last_index().next()),
-        Phase::Ask { .. } | Phase::Confirm => "a newer projection".to_owned(),
+        Phase::Ask { .. } | Phase::Confirm => "a newer projection".owned(),
         Phase::Seal { epoch, .. } => format!("servers to be sealed with epoch {epoch}"),
         Phase::Propose(new, _) => format!("projection {} to be kept", new.epoch),
     };
-    let values: Vec<String> = client.machine.values().map(|(key, value)| format!("{key}={value}")).collect();
-    let request = client.request.as_ref().map_or("–".to_owned(), |request| request.op.to_string());
+    let values = client.machine.values().map(|(key, value)| format!("{key}={value}")).join_or(" ", "–");
+    let request = client.request.as_ref().map(|request| &request.op).text_or("–");
     View::default()
         .durable("serial", stable.serial)
         .field("request", request)
         .field("waits for", phase)
         .field("projection", projection(&client.projection))
         .field("played up to", client.played.last_index())
-        .field("store", if values.is_empty() { "–".to_owned() } else { values.join(" ") })
+        .field("store", values)
 }
 
 fn projection(projection: &Projection) -> String {
@@ -82,7 +83,7 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
         committed: true,
     };
     LogView {
-        items: entries.take_while(|(position, _)| **position <= last).map(item).collect(),
+        items: entries.take_while(|(position, _)| **position <= last).map(item).collect_vec(),
         length,
         shared: None,
     }
@@ -91,10 +92,10 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, epoch) = match msg {
         Msg::Next { epoch, takes: true, .. } => {
-            ("Next", "next?".to_owned(), "Which position is free?".to_owned(), Some(*epoch))
+            ("Next", "next?".owned(), "Which position is free?".owned(), Some(*epoch))
         }
         Msg::Next { epoch, .. } => {
-            ("Next", "last?".to_owned(), "Which position was handed out last?".to_owned(), Some(*epoch))
+            ("Next", "last?".owned(), "Which position was handed out last?".owned(), Some(*epoch))
         }
         Msg::Position { epoch, position } => {
             ("Position", format!("{position}"), format!("Position {position}."), Some(*epoch))
@@ -113,24 +114,24 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ("Read", format!("{position}?"), sentence, Some(*epoch))
         }
         Msg::Entries { epoch, position, commands } => {
-            let commands: Vec<String> = commands.iter().map(text).collect();
+            let listed = commands.iter().map(text).join(", ");
             let (label, sentence) = if commands.is_empty() {
-                ("nothing".to_owned(), format!("Nothing is at position {position}."))
+                ("nothing".owned(), format!("Nothing is at position {position}."))
             } else {
-                (commands.join(", "), format!("From position {position} on: {}.", commands.join(", ")))
+                (listed.clone(), format!("From position {position} on: {listed}."))
             };
             ("Entries", label, sentence, Some(*epoch))
         }
         Msg::Refused { epoch, sealed } => {
             let sentence = format!("I take nothing of epoch {epoch}. I was sealed with epoch {sealed}.");
-            ("Refused", "sealed".to_owned(), sentence, Some(*sealed))
+            ("Refused", "sealed".owned(), sentence, Some(*sealed))
         }
-        Msg::Which => ("Which", "projection?".to_owned(), "Which projection do you keep?".to_owned(), None),
+        Msg::Which => ("Which", "projection?".owned(), "Which projection do you keep?".owned(), None),
         Msg::Kept(Some(kept)) => {
             let sentence = format!("I keep projection {}.", projection(kept));
             ("Kept", format!("projection {}", kept.epoch), sentence, Some(kept.epoch))
         }
-        Msg::Kept(None) => ("Kept", "none".to_owned(), "I keep no projection.".to_owned(), None),
+        Msg::Kept(None) => ("Kept", "none".owned(), "I keep no projection.".owned(), None),
         Msg::Seal(epoch) => {
             let sentence = format!("From now on, take nothing of epochs before {epoch}.");
             ("Seal", format!("seal {epoch}"), sentence, Some(*epoch))

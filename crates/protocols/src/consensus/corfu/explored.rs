@@ -5,6 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Corfu, Params, State, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Index, store};
 
@@ -28,13 +29,13 @@ impl Explored for Corfu {
             let text = format!("{me} has found {command} at position {position}");
             Some(Milestone { property: ONE_COMMAND, about: position, is, text })
         };
-        (1..=log.last_index().0).filter_map(milestone).collect()
+        (1..=log.last_index().0).filter_map(milestone).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Corfu>) -> Vec<&'static str> {
         let has_played =
             matches!(&local.state, Some(State::Client(client)) if client.played.last_index() > Index(0));
-        has_played.then_some(APPENDED).into_iter().collect()
+        has_played.then_some(APPENDED).into_iter().collect_vec()
     }
 }
 
@@ -55,10 +56,10 @@ impl Modelled for Corfu {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::Overwrite,
-            _ => return Err("there are variants 0 and 1".to_owned()),
+            _ => return Err("there are variants 0 and 1".owned()),
         };
         let params = Params { variant, ..Params::default() };
-        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect();
+        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

@@ -4,6 +4,7 @@ use std::fmt;
 
 use lightcone_sim::ids::NodeId;
 
+use crate::lean::IterExt;
 use crate::raft::{Command, Index};
 
 /// Who does what (§3.1).
@@ -21,8 +22,7 @@ pub struct Projection {
 
 impl fmt::Display for Projection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let storage: Vec<String> = self.storage.iter().map(ToString::to_string).collect();
-        write!(f, "{} counts, {} store", self.sequencer, storage.join(" → "))
+        write!(f, "{} counts, {} store", self.sequencer, self.storage.iter().join(" → "))
     }
 }
 

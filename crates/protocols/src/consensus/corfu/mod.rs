@@ -50,6 +50,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::common::waits;
+use crate::lean::{IterExt, StrExt};
 use crate::multi::OneCommandASlot;
 use crate::raft::{Index, Op, Ret};
 pub use client::{Client, Phase};
@@ -126,7 +127,7 @@ impl Corfu {
 
     /// The first projection: A counts, and the others store.
     fn first(&self) -> Projection {
-        let storage = (1..self.servers - 1).map(NodeId::server).collect();
+        let storage = (1..self.servers - 1).map(NodeId::server).collect_vec();
         Projection { epoch: 1, sequencer: NodeId::server(0), storage, start: Index(0) }
     }
 
@@ -168,7 +169,7 @@ impl Protocol for Corfu {
 
     fn new(params: Params, nodes: Nodes) -> Result<Corfu, String> {
         if nodes.servers < 3 {
-            return Err("there must be a sequencer, storage, and somebody who keeps the projection: at least 3 servers".to_owned());
+            return Err("there must be a sequencer, storage, and somebody who keeps the projection: at least 3 servers".owned());
         }
         waits::check(&[("timeout", params.timeout), ("hole_timeout", params.hole_timeout)])?;
         Ok(Corfu { params, servers: nodes.servers })
@@ -230,7 +231,7 @@ impl Protocol for Corfu {
             Timer::Answer => "no answer",
             Timer::Hole => "fill the hole",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Corfu>>> {

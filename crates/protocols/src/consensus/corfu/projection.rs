@@ -6,6 +6,7 @@ use lightcone_sim::time::Ns;
 
 use super::client::{Phase, Step};
 use super::messages::{Msg, Projection, Timer};
+use crate::lean::{IterExt, StrExt};
 use crate::raft::Index;
 
 /// How often a client asks again before it takes a server to be down.
@@ -33,7 +34,7 @@ impl Step<'_, '_> {
                 self.repeat()
             }
             Phase::Position | Phase::Write { .. } | Phase::Play => {
-                self.ctx.note(|| "No answer. Is there another projection?".to_owned());
+                self.ctx.note(|| "No answer. Is there another projection?".owned());
                 self.ask();
             }
             Phase::Ask { is_known: true } => {
@@ -54,9 +55,7 @@ impl Step<'_, '_> {
         self.client.heard = epoch;
         self.ctx.note(|| format!("I seal everybody with epoch {epoch}: earlier epochs are over."));
         self.client.phase = Phase::Seal { epoch, before, sealed: Map::new() };
-        for server in
-            self.ctx.servers().filter(|server| *server != self.corfu.auxiliary()).collect::<Vec<_>>()
-        {
+        for server in self.ctx.servers().filter(|server| *server != self.corfu.auxiliary()).collect_vec() {
             self.ctx.send(server, Msg::Seal(epoch));
         }
         self.wait();
@@ -67,7 +66,7 @@ impl Step<'_, '_> {
         let Phase::Seal { epoch, before, sealed } = &mut self.client.phase else { return };
         if by > *epoch {
             self.ctx.note(|| {
-                "Somebody else has sealed it with a later epoch. I wait for that projection.".to_owned()
+                "Somebody else has sealed it with a later epoch. I wait for that projection.".owned()
             });
             return self.ask();
         }
@@ -85,10 +84,10 @@ impl Step<'_, '_> {
     /// Storage that is sealed goes on. One node is enough: each has all entries that count.
     fn propose(&mut self, epoch: u64, before: &Projection, sealed: &Map<NodeId, Index>) {
         let is_sealed = |node: &NodeId| sealed.contains_key(node);
-        let storage: Vec<NodeId> = before.storage.iter().copied().filter(is_sealed).collect();
+        let storage = before.storage.iter().copied().filter(is_sealed).collect_vec();
         let old = Some(before.sequencer).filter(is_sealed);
         let Some(sequencer) = old.or(sealed.keys().next().copied()).filter(|_| !storage.is_empty()) else {
-            self.ctx.note(|| "No storage answers that has all entries. I try again.".to_owned());
+            self.ctx.note(|| "No storage answers that has all entries. I try again.".owned());
             return self.ask();
         };
         let start = storage.iter().filter_map(|node| sealed.get(node)).max().copied().unwrap_or_default();

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::Ctx;
 
 use super::messages::{Msg, Projection};
 use super::{Corfu, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::raft::{Command, Index, Serial};
 use crate::tree::TreeMap;
 
@@ -51,7 +52,7 @@ impl Corfu {
                 let entries = &ctx.stable().entries;
                 let commands = (position.0..position.0.saturating_add(MOST_AT_ONCE))
                     .map_while(|position| entries.get(&Index(position)).cloned())
-                    .collect();
+                    .collect_vec();
                 ctx.send(from, Msg::Entries { epoch: *epoch, position: *position, commands });
             }
             Msg::Which => ctx.send(from, Msg::Kept(ctx.stable().projection.clone())),
@@ -87,7 +88,7 @@ impl Corfu {
                 ctx.send(from, Msg::Position { epoch, position: *last });
             }
             _ => {
-                ctx.note(|| "I have lost count.".to_owned());
+                ctx.note(|| "I have lost count.".owned());
                 let sealed = ctx.stable().epoch;
                 ctx.send(from, Msg::Refused { epoch, sealed });
             }

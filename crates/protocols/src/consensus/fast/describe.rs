@@ -1,11 +1,10 @@
 //! Fast Paxos: text for lanes, arrows and the inspector.
 
-use std::fmt::Display;
-
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Vote};
 use super::{Coordinator, Fast, Server, Stable, State};
+use crate::lean::{IterExt, OptionExt};
 
 pub(super) fn status(fast: &Fast, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -20,16 +19,12 @@ pub(super) fn status(fast: &Fast, state: &State, stable: &Stable) -> Status {
     Status { role, weight, epoch: stable.round.map(|round| fast.quorums.number(round)) }
 }
 
-fn or_none(value: Option<impl Display>) -> String {
-    value.map_or_else(|| "none".to_owned(), |value| value.to_string())
-}
-
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Client(client) => View::default()
-            .field("call", or_none(client.calls.current().map(|call| &call.op)))
+            .field("call", client.calls.current().map(|call| &call.op).text_or("none"))
             .field("waiting", client.calls.waiting())
-            .field("learned", or_none(client.learned.as_ref())),
+            .field("learned", client.learned.as_ref().text_or("none")),
         State::Server(server) => server_view(server, stable),
     }
 }
@@ -37,15 +32,15 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
 fn server_view(server: &Server, stable: &Stable) -> View {
     let vote = stable.vote.as_ref();
     let mut view = View::default()
-        .durable("rnd", or_none(stable.round))
-        .durable("vrnd", or_none(vote.map(|vote| vote.round)))
-        .durable("vval", or_none(vote.map(|vote| &vote.value)))
-        .field("any", or_none(server.any));
+        .durable("rnd", stable.round.text_or("none"))
+        .durable("vrnd", vote.map(|vote| vote.round).text_or("none"))
+        .durable("vval", vote.map(|vote| &vote.value).text_or("none"))
+        .field("any", server.any.text_or("none"));
     for (round, votes) in server.votes.iter() {
-        let votes: Vec<String> = votes.iter().map(|(node, value)| format!("{node}: {value}")).collect();
-        view = view.field("votes", format!("{round}: {}", votes.join(", ")));
+        let votes = votes.iter().map(|(node, value)| format!("{node}: {value}")).join(", ");
+        view = view.field("votes", format!("{round}: {votes}"));
     }
-    view.field("learned", or_none(server.learned.as_ref()))
+    view.field("learned", server.learned.as_ref().text_or("none"))
 }
 
 pub(super) fn message(fast: &Fast, msg: &Msg) -> MsgView {

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 
 use super::{Fast, Params, Recovery, State, Variant};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Value;
 
 /// *Only a single value is chosen*, and learned.
@@ -56,7 +57,7 @@ impl Explored for Fast {
             let text = value.to_string();
             [once, Milestone { property: AGREEMENT, about: digest((me, vote)), is, text }]
         });
-        learned.into_iter().chain(votes).collect()
+        learned.into_iter().chain(votes).collect_vec()
     }
 
     /// A value is chosen once a quorum has voted for it in one round, whatever becomes of these acceptors.
@@ -64,7 +65,9 @@ impl Explored for Fast {
         let votes =
             world.milestones.iter().filter(|vote| vote.property == AGREEMENT && vote.about != LEARNED);
         let mut counted: Map<(u64, &str), usize> = Map::new();
-        votes.for_each(|vote| *counted.or_default((vote.is, &vote.text)) += 1);
+        for vote in votes {
+            *counted.or_default((vote.is, &vote.text)) += 1;
+        }
         let quorum = |is: u64| if is & 1 == 1 { self.quorums.fast } else { self.quorums.classic };
         let mut chosen =
             counted.iter().filter(|((is, _), votes)| **votes >= quorum(*is)).map(|((_, text), _)| text);
@@ -79,7 +82,7 @@ impl Explored for Fast {
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Fast>) -> Vec<&'static str> {
-        local.state.as_ref().and_then(State::learned).map(|_| CHOSEN).into_iter().collect()
+        local.state.as_ref().and_then(State::learned).map(|_| CHOSEN).into_iter().collect_vec()
     }
 }
 
@@ -102,11 +105,11 @@ impl Modelled for Fast {
             1 => Variant::QuorumTooSmall,
             2 => Variant::ClassicRule,
             3 => Variant::VoteTwice,
-            _ => return Err("there are variants 0 to 3".to_owned()),
+            _ => return Err("there are variants 0 to 3".owned()),
         };
         let recovery =
             if set("uncoordinated") == 0 { Recovery::Coordinated } else { Recovery::Uncoordinated };
-        let calls = (1..=set("clients")).map(|client| vec![format!("propose v{client}")]).collect();
+        let calls = (1..=set("clients")).map(|client| vec![format!("propose v{client}")]).collect_vec();
         Ok(System { params: Params { variant, recovery, ..Params::default() }, servers: set("nodes"), calls })
     }
 }

@@ -48,6 +48,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::quorum::{fast_quorum, majority};
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::{Op, Ret};
 pub use client::Client;
 pub use coordinator::Coordinator;
@@ -186,7 +187,7 @@ impl Protocol for Fast {
 
     fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {
         if nodes.servers == 0 {
-            return Err("Fast Paxos needs at least one server".to_owned());
+            return Err("Fast Paxos needs at least one server".owned());
         }
         for (name, span) in [("timeout", params.timeout), ("client_timeout", params.client_timeout)] {
             if span < Ns::ms(1) {
@@ -250,7 +251,7 @@ impl Protocol for Fast {
             Timer::Progress => "nothing chosen",
             Timer::Retry => "propose again",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {
@@ -262,5 +263,5 @@ impl Protocol for Fast {
 
 /// All servers but this one.
 fn peers(ctx: &Ctx<'_, Fast>) -> Vec<NodeId> {
-    ctx.peers().collect()
+    ctx.peers().collect_vec()
 }

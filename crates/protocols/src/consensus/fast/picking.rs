@@ -21,7 +21,9 @@ pub(super) enum Picked {
 /// The votes in a round, counted by value.
 pub(super) fn count<'a>(votes: impl Iterator<Item = &'a Value>) -> Map<Value, usize> {
     let mut counted: Map<Value, usize> = Map::new();
-    votes.for_each(|value| *counted.or_default(value.clone()) += 1);
+    for value in votes {
+        *counted.or_default(value.clone()) += 1;
+    }
     counted
 }
 

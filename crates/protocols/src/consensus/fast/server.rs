@@ -8,6 +8,7 @@ use super::coordinator::Coordinator;
 use super::messages::{Msg, Timer, Vote, Votes};
 use super::round::Round;
 use super::{Fast, Recovery, Variant, peers};
+use crate::lean::IterExt;
 use crate::paxos::messages::Value;
 
 /// What survives a crash.
@@ -183,7 +184,7 @@ impl Step<'_, '_> {
             Recovery::Coordinated => *node == coordinator,
             Recovery::Uncoordinated => true,
         };
-        let servers: Vec<NodeId> = self.ctx.peers().filter(hears).collect();
+        let servers = self.ctx.peers().filter(hears).collect_vec();
         for to in servers.into_iter().chain(self.server.clients.iter().copied()) {
             self.ctx.send(to, Msg::Accepted { vote: vote.clone() });
         }

@@ -4,9 +4,10 @@
 //! asked of each key by itself.
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, sort_by};
 
 use super::history::{History, Key, Sequence, common};
+use crate::lean::IterExt;
 
 /// Acceptors, and how many of them are a quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,8 +25,8 @@ impl Quorums {
     fn shared(sequences: &[Sequence], enough: usize) -> Sequence {
         let mut longest = Sequence::new();
         for one in sequences {
-            let mut lengths: Vec<usize> = sequences.iter().map(|other| common(one, other)).collect();
-            lengths.sort_unstable_by(|one, other| other.cmp(one));
+            let mut lengths = sequences.iter().map(|other| common(one, other)).collect_vec();
+            sort_by(&mut lengths, |one, other| one > other);
             let length = lengths.get(enough.max(1) - 1).copied().unwrap_or(0);
             if length > longest.len() {
                 longest = one.beginning(length);
@@ -35,7 +36,7 @@ impl Quorums {
     }
 
     fn sequences<'a>(accepted: impl Iterator<Item = &'a History>, key: &Key) -> Vec<Sequence> {
-        accepted.map(|history| history.of(key)).collect()
+        accepted.map(|history| history.of(key)).collect_vec()
     }
 
     /// What is chosen for a key, given what acceptors have accepted in one ballot.
@@ -66,11 +67,11 @@ impl Quorums {
         let chosen = Self::shared(&sequences, self.fast).len();
         let goes_on = |sequence: &&Sequence| sequence.len() > chosen;
         // Those that have not come so far yet may still accept anything.
-        let waiting = self.acceptors - sequences.iter().filter(goes_on).count();
+        let waiting = self.acceptors - sequences.iter().count_if(goes_on);
         let next = sequences
             .iter()
             .filter(goes_on)
-            .map(|one| sequences.iter().filter(|other| common(one, other) > chosen).count());
+            .map(|one| sequences.iter().count_if(|other| common(one, other) > chosen));
         next.max().is_some_and(|most| most + waiting < self.fast)
     }
 }

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::history::{History, Sequence};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Leader, Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -24,32 +25,29 @@ const SHOWN: usize = 8;
 
 fn commands(sequence: &Sequence) -> String {
     let before = sequence.len().saturating_sub(SHOWN);
-    let shown: Vec<String> = sequence.iter().skip(before).map(|request| request.op.short()).collect();
-    format!("{}{}", if before > 0 { "… " } else { "" }, shown.join(" "))
+    let shown = sequence.iter().skip(before).map(|request| request.op.short()).join(" ");
+    if before > 0 { format!("… {shown}") } else { shown }
 }
 
 /// So many keys of a history are shown.
 const KEYS_SHOWN: usize = 4;
 
 fn text(history: &History) -> String {
-    let keys: Vec<String> = history.iter().take(KEYS_SHOWN).map(|(_, sequence)| commands(sequence)).collect();
-    if keys.is_empty() { "nothing".to_owned() } else { keys.join(" | ") }
+    history.iter().take(KEYS_SHOWN).map(|(_, sequence)| commands(sequence)).join_or(" | ", "nothing")
 }
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Client(client) => {
-            let request =
-                client.request.as_ref().map_or_else(|| "none".to_owned(), |request| request.op.to_string());
+            let request = client.request.as_ref().map(|request| &request.op).text_or("none");
             View::default()
                 .field("request", request)
                 .field("waiting", client.calls.waiting())
                 .field("learned", commands(&client.learned))
         }
         State::Server(server) => {
-            let promised = stable.promised.map_or_else(|| "none".to_owned(), |ballot| ballot.to_string());
-            let ballot =
-                stable.accepted.as_ref().map_or_else(|| "none".to_owned(), |it| it.ballot.to_string());
+            let promised = stable.promised.text_or("none");
+            let ballot = stable.accepted.as_ref().map(|it| &it.ballot).text_or("none");
             let mut view = View::default().durable("mbal", promised).durable("bal", ballot);
             for (_, sequence) in
                 stable.accepted.iter().flat_map(|accepted| accepted.history.iter()).take(SHOWN)
@@ -74,7 +72,7 @@ pub(super) fn message(protocol: &Generalized, msg: &Msg) -> MsgView {
         ),
         Msg::Promise { ballot, accepted } => {
             let history =
-                accepted.as_ref().map_or_else(|| "nothing".to_owned(), |accepted| text(&accepted.history));
+                accepted.as_ref().map_or_else(|| "nothing".owned(), |accepted| text(&accepted.history));
             (
                 "promise",
                 format!("promise {ballot}"),

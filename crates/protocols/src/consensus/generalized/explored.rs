@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Generalized, Params, State, Variant};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 use crate::raft::store;
 
 /// Learners agree on the order of commands that do not commute.
@@ -27,7 +28,7 @@ impl Explored for Generalized {
             is: digest((request.client, request.serial)),
             text: format!("{me} learned that {} is command {place} on its key", request.op),
         };
-        (1..).zip(&client.learned).map(at).collect()
+        (1..).zip(&client.learned).map(at).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Generalized>) -> Vec<&'static str> {
@@ -56,11 +57,11 @@ impl Modelled for Generalized {
             0 => Variant::Correct,
             1 => Variant::QuorumTooSmall,
             2 => Variant::AnyHistory,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let keys = set("keys").max(1);
         let calls =
-            (0..set("clients")).map(|client| vec![format!("put k{} v{client}", client % keys)]).collect();
+            (0..set("clients")).map(|client| vec![format!("put k{} v{client}", client % keys)]).collect_vec();
         Ok(System { params: Params { variant, ..Params::default() }, servers: set("nodes"), calls })
     }
 }

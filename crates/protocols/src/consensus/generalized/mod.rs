@@ -41,6 +41,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::quorum::{fast_quorum, majority};
+use crate::lean::StrExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Op, Ret};
 pub use choosing::Quorums;
@@ -136,7 +137,7 @@ impl Protocol for Generalized {
 
     fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {
         if nodes.servers == 0 {
-            return Err("Generalized Paxos needs at least one server".to_owned());
+            return Err("Generalized Paxos needs at least one server".owned());
         }
         if params.client_timeout < Ns::ms(1) {
             return Err(format!(
@@ -202,7 +203,7 @@ impl Protocol for Generalized {
     }
 
     fn describe_timer(&self, _: &Timer) -> String {
-        "client timeout".to_owned()
+        "client timeout".owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Generalized>>> {

@@ -9,6 +9,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::history::{History, Key};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::Request;
 
@@ -87,7 +88,7 @@ impl Step<'_, '_> {
 
     /// Sends to all servers: to itself last, and without a message.
     fn broadcast(&mut self, msg: &Msg) {
-        let peers: Vec<NodeId> = self.ctx.peers().collect();
+        let peers = self.ctx.peers().collect_vec();
         for peer in peers {
             self.ctx.send(peer, msg.clone());
         }
@@ -187,7 +188,7 @@ impl Step<'_, '_> {
         let accepted = || promises.values().flatten();
         let last = accepted().map(|accepted| accepted.ballot).max();
         let in_last = accepted().filter(|accepted| Some(accepted.ballot) == last);
-        let in_last: Vec<&History> = in_last.map(|accepted| &accepted.history).collect();
+        let in_last = in_last.map(|accepted| &accepted.history).collect_vec();
         let mut history = match in_last.first() {
             // The deviation: others may have chosen something else.
             Some(&history) if self.protocol.is(Variant::AnyHistory) => history.clone(),
@@ -217,13 +218,15 @@ impl Step<'_, '_> {
         let mut accepted = start.clone();
         let before = self.ctx.stable().accepted.clone().map(|accepted| accepted.history).unwrap_or_default();
         for (key, sequence) in before.iter() {
-            sequence.iter().for_each(|request| _ = accepted.history.append(key, request));
+            for request in sequence.iter() {
+                accepted.history.append(key, request);
+            }
         }
         for request in std::mem::take(&mut self.server.waiting) {
             accepted.history.append(&self.protocol.key(&request.op), &request);
         }
         self.ctx.persist(|disk| disk.accepted = Some(accepted.clone()));
-        let clients: Vec<NodeId> = self.server.clients.iter().copied().collect();
+        let clients = self.server.clients.iter().copied().collect_vec();
         self.tell(&accepted, &clients);
     }
 
@@ -235,7 +238,7 @@ impl Step<'_, '_> {
         }
         let before = accepted.get(&from).cloned().unwrap_or_default();
         let is_longer = |key: &&Key| before.of(key).len() < news.history.of(key).len();
-        let longer: Vec<Key> = news.history.iter().map(|(key, _)| key).filter(is_longer).cloned().collect();
+        let longer = news.history.iter().map(|(key, _)| key).filter(is_longer).cloned().collect_vec();
         // Messages overtake one another, and histories only grow.
         if longer.is_empty() {
             return;
@@ -244,7 +247,7 @@ impl Step<'_, '_> {
         let quorums = self.protocol.quorums;
         if let Some(key) = longer.into_iter().find(|key| quorums.have_collided(accepted, key)) {
             self.ctx.note(|| match key.is_empty() {
-                true => "Commands have come in different orders: they collide.".to_owned(),
+                true => "Commands have come in different orders: they collide.".owned(),
                 false => format!("Commands on {key} have come in different orders: they collide."),
             });
             self.begin_ballot();

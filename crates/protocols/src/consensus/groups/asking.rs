@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 use super::Groups;
 use crate::consensus::multi;
 use crate::consistency::isolation::messages::Txn;
+use crate::lean::{IterExt, StrExt};
 
 /// Which question an answer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -80,7 +81,7 @@ impl<Q: Clone> Round<Q> {
     /// What has no answer yet: to which group, and what.
     pub fn open(&self, client: NodeId, txn: u32) -> Vec<(Call, u16, Q)> {
         let call = |part| Call { client, txn, round: self.number, part };
-        self.waiting.iter().map(|(&part, (group, what))| (call(part), *group, what.clone())).collect()
+        self.waiting.iter().map(|(&part, (group, what))| (call(part), *group, what.clone())).collect_vec()
     }
 
     /// Which group was asked this, if the question is of this round and still open.
@@ -148,8 +149,10 @@ impl<Q: Clone> Asking<Q> {
 
     /// No answer came for long: other servers may know more.
     pub fn doubt(&mut self, groups: &Groups) {
-        let silent: Vec<u16> = self.round.waiting.values().map(|(group, _)| *group).collect();
-        silent.into_iter().for_each(|group| self.leaders.doubt(group, groups));
+        let silent = self.round.waiting.values().map(|(group, _)| *group).collect_vec();
+        for group in silent {
+            self.leaders.doubt(group, groups);
+        }
     }
 
     /// A server does not lead. Asks the one that does, if that is known.
@@ -196,7 +199,7 @@ impl<Q, A> GroupMsg<Q, A> {
                 (call, ("redirect", format!("ask {leader}"), format!("{leader} leads, not I.")))
             }
             GroupMsg::NotLeader(call, None) => {
-                (call, ("redirect", "no leader".to_owned(), "I know of no leader.".to_owned()))
+                (call, ("redirect", "no leader".owned(), "I know of no leader.".owned()))
             }
         };
         MsgView { kind, label, sentence, epoch: Some(colour(call.client)), routine: false }

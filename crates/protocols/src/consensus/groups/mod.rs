@@ -22,6 +22,7 @@ use crate::common::waits;
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::Txn;
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Index};
 
@@ -74,7 +75,7 @@ impl Groups {
     pub fn having(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![key.shard(self.count())],
-            Items::All(_) => (0..self.count()).collect(),
+            Items::All(_) => (0..self.count()).collect_vec(),
         }
     }
 
@@ -101,7 +102,7 @@ pub fn scenario(protocol: &str, servers: u16) -> Scenario {
     let mut scenario = Scenario::new(protocol, servers);
     let replicas = if servers.is_multiple_of(3) { 3 } else { 1 };
     if replicas != 3 {
-        scenario.params.insert("replicas".to_owned(), replicas.into());
+        scenario.params.insert("replicas".owned(), replicas.into());
     }
     let count = servers / replicas;
     for node in (0..servers).map(NodeId::server) {

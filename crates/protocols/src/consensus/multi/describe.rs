@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, Vie
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::raft::{Command, Index, Outcome};
 
 /// How many entries of a long log, and how many keys, are shown.
@@ -27,7 +28,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
         State::Server(server) => server_view(server, stable),
         State::Client(client) => View::default()
             .durable("serial", stable.serial)
-            .field("request", or_dash(client.request.as_ref().map(|request| &request.op)))
+            .field("request", client.request.as_ref().map(|request| &request.op).text_or("–"))
             .field("asks", client.calls.server())
             .field("waiting", client.calls.waiting()),
     }
@@ -37,24 +38,17 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     let accepted = stable.accepted.iter().take(SHOWN);
     let accepted =
         accepted.map(|(slot, proposal)| format!("{slot}: {} ({})", text(&proposal.command), proposal.ballot));
-    let view = View::default().durable("promised", or_dash(stable.promised)).durable(
-        "accepted",
-        or_dash(Some(accepted.collect::<Vec<_>>().join(", ")).filter(|text| !text.is_empty())),
-    );
+    let view = View::default()
+        .durable("promised", stable.promised.text_or("–"))
+        .durable("accepted", accepted.join_or(", ", "–"));
     let view = match &server.role {
-        Role::Follower { leader } => view.field("leader", or_dash(*leader)),
-        Role::Preparing { promises, .. } => {
-            view.field("promises", promises.keys().map(ToString::to_string).collect::<Vec<_>>().join(" "))
-        }
-        Role::Leader { pending, .. } => {
-            let slots = pending.keys().map(|slot| slot.to_string()).collect::<Vec<_>>();
-            view.field("proposed", or_dash(Some(slots.join(" ")).filter(|slots| !slots.is_empty())))
-        }
+        Role::Follower { leader } => view.field("leader", leader.text_or("–")),
+        Role::Preparing { promises, .. } => view.field("promises", promises.keys().join(" ")),
+        Role::Leader { pending, .. } => view.field("proposed", pending.keys().join_or(" ", "–")),
     };
     let values = server.machine.values().take(SHOWN).map(|(key, value)| format!("{key}={value}"));
-    let values = Some(values.collect::<Vec<_>>().join(" ")).filter(|values| !values.is_empty());
     let before = stable.chosen.last_index().0.saturating_sub(SHOWN as u64);
-    let view = view.field("state machine", or_dash(values));
+    let view = view.field("state machine", values.join_or(" ", "–"));
     View { log: items(stable, before, SHOWN as u64), log_before: before, ..view }
 }
 
@@ -71,18 +65,14 @@ fn items(stable: &Stable, before: u64, count: u64) -> Vec<LogItem> {
         let entry = stable.chosen.get(Index(index))?;
         Some(LogItem { index, epoch: None, text: text(&entry.command), committed: true })
     };
-    (before + 1..=last).filter_map(item).collect()
-}
-
-fn or_dash(value: Option<impl ToString>) -> String {
-    value.map_or_else(|| "–".to_owned(), |value| value.to_string())
+    (before + 1..=last).filter_map(item).collect_vec()
 }
 
 pub(crate) fn text(command: &Command) -> String {
     match command {
         Command::Client(request) => request.op.short(),
         Command::Record(record) => record.to_string(),
-        Command::NoOp | Command::Members(_) => "no-op".to_owned(),
+        Command::NoOp | Command::Members(_) => "no-op".owned(),
     }
 }
 
@@ -93,8 +83,7 @@ fn promise_text(promise: &Promise) -> String {
     });
     let chosen = (!promise.chosen.is_empty())
         .then(|| format!("you lack {} commands that are chosen", promise.chosen.len()));
-    let told: Vec<String> = chosen.into_iter().chain(accepted).collect();
-    if told.is_empty() { "I have accepted nothing that you lack".to_owned() } else { told.join("; ") }
+    chosen.into_iter().chain(accepted).join_or("; ", "I have accepted nothing that you lack")
 }
 
 pub(crate) fn message(multi: &Multi, msg: &Msg) -> MsgView {
@@ -119,7 +108,7 @@ pub(crate) fn message(multi: &Multi, msg: &Msg) -> MsgView {
         ),
         Msg::Promise { ballot, promise } => (
             "Promise",
-            "promise".to_owned(),
+            "promise".owned(),
             format!("I promise ballot {ballot}; {}.", promise_text(promise)),
             Some(*ballot),
         ),
@@ -135,15 +124,15 @@ pub(crate) fn message(multi: &Multi, msg: &Msg) -> MsgView {
             Some(*ballot),
         ),
         Msg::Nack { promised } => {
-            ("Nack", "no".to_owned(), format!("I have promised ballot {promised}."), Some(*promised))
+            ("Nack", "no".owned(), format!("I have promised ballot {promised}."), Some(*promised))
         }
         Msg::Heartbeat { ballot, chosen, .. } => {
             let sentence = format!("I lead with ballot {ballot}; all up to slot {chosen} is chosen.");
-            ("Heartbeat", "heartbeat".to_owned(), sentence, Some(*ballot))
+            ("Heartbeat", "heartbeat".owned(), sentence, Some(*ballot))
         }
         Msg::Following { ballot, .. } => {
             let sentence = format!("I follow ballot {ballot}, and help nobody else to lead for a while.");
-            ("Following", "following".to_owned(), sentence, Some(*ballot))
+            ("Following", "following".owned(), sentence, Some(*ballot))
         }
         Msg::Ask { from } => {
             ("Ask", format!("{from}?"), format!("What was chosen in slot {from} and after it?"), None)
@@ -161,11 +150,11 @@ fn answer(answer: &Answer) -> (String, String) {
     match answer {
         Answer::Outcome(Outcome::Done(ret)) => (ret.to_string(), format!("chosen and executed: {ret}.")),
         Answer::Outcome(Outcome::Stale { latest }) => {
-            ("stale".to_owned(), format!("too old, {latest} were executed."))
+            ("stale".owned(), format!("too old, {latest} were executed."))
         }
         Answer::NotLeader { hint: Some(leader) } => {
             (format!("ask {leader}"), format!("{leader} leads, not I."))
         }
-        Answer::NotLeader { hint: None } => ("no leader".to_owned(), "I know of no leader.".to_owned()),
+        Answer::NotLeader { hint: None } => ("no leader".owned(), "I know of no leader.".owned()),
     }
 }

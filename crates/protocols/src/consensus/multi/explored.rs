@@ -8,6 +8,7 @@ use lightcone_sim::single_step::Local;
 
 use super::describe::text;
 use super::{Multi, Role, State};
+use crate::lean::IterExt;
 use crate::raft::{Index, store};
 
 /// Only one command is chosen in each slot (§2.1).
@@ -32,13 +33,13 @@ impl Explored for Multi {
             let text = format!("{me} has learned that {} was chosen in slot {slot}", text(command));
             Some(Milestone { property: ONE_COMMAND, about: slot, is: hasher.finish(), text })
         };
-        (1..=log.last_index().0).filter_map(milestone).collect()
+        (1..=log.last_index().0).filter_map(milestone).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Multi>) -> Vec<&'static str> {
         let leads =
             matches!(&local.state, Some(State::Server(server)) if matches!(server.role, Role::Leader { .. }));
         let chosen = (local.stable.chosen.last_index() > Index(0)).then_some(CHOSEN);
-        leads.then_some(ELECTED).into_iter().chain(chosen).collect()
+        leads.then_some(ELECTED).into_iter().chain(chosen).collect_vec()
     }
 }

@@ -8,6 +8,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::Variant;
 use super::messages::{Answer, Msg, Promise, Proposal, Timer};
 use super::server::Step;
+use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Index, Request, Sent, Serial};
 
@@ -74,8 +75,7 @@ impl Step<'_, '_> {
         // Its own promise; and no ballot of this server is ever used twice.
         self.ctx.persist(|disk| disk.promised = Some(ballot));
         let own = self.what_it_knows(from);
-        self.server.role =
-            Role::Preparing { ballot, first: from, promises: [(me, own)].into_iter().collect() };
+        self.server.role = Role::Preparing { ballot, first: from, promises: Map::from([(me, own)]) };
         self.wait_for_leader();
         for peer in self.multi.peers(self.ctx.me()) {
             self.ctx.send(peer, Msg::Prepare { ballot, from });
@@ -201,8 +201,10 @@ impl Step<'_, '_> {
         let open = self.first_open();
         let Role::Leader { ballot, pending, .. } = &mut self.server.role else { return };
         // Others may have told it that a slot is chosen.
-        let chosen: Vec<Index> = pending.keys().copied().take_while(|&slot| slot < open).collect();
-        chosen.iter().for_each(|slot| _ = pending.remove(slot));
+        let chosen = pending.keys().copied().take_while(|&slot| slot < open).collect_vec();
+        for slot in chosen.iter() {
+            pending.remove(slot);
+        }
         let (ballot, mut again) = (*ballot, Vec::new());
         for (slot, pending) in pending.iter_mut() {
             if std::mem::replace(&mut pending.overdue, true) {

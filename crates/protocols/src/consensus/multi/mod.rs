@@ -64,6 +64,7 @@ use serde::{Deserialize, Serialize};
 
 use super::quorum::{Quorum, majority};
 use crate::consensus::record::Record;
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Op, Ret};
 pub use client::Client;
@@ -173,7 +174,7 @@ impl Multi {
 
     /// The other servers.
     fn peers(&self, me: NodeId) -> Vec<NodeId> {
-        self.members().filter(|&node| node != me).collect()
+        self.members().filter(|&node| node != me).collect_vec()
     }
 
     /// The same server in a group that begins with A.
@@ -248,7 +249,7 @@ impl Multi {
             ("client_timeout", params.client_timeout),
         ];
         if servers == 0 {
-            return Err("Multi-Paxos needs at least one server".to_owned());
+            return Err("Multi-Paxos needs at least one server".owned());
         }
         if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
             return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
@@ -284,7 +285,7 @@ impl Multi {
     fn check_grid(&self) -> Result<(), String> {
         let (params, servers) = (&self.params, self.servers);
         if params.prepare_quorum > 0 || params.accept_quorum > 0 {
-            return Err("grid says who is a quorum: leave prepare_quorum and accept_quorum out".to_owned());
+            return Err("grid says who is a quorum: leave prepare_quorum and accept_quorum out".owned());
         }
         if !servers.is_multiple_of(usize::from(params.grid)) {
             return Err(format!("{servers} servers do not fill a grid with {} in each row", params.grid));
@@ -398,7 +399,7 @@ impl Protocol for Multi {
             Timer::Heartbeat => "heartbeat",
             Timer::Retry => "ask again",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Multi>>> {

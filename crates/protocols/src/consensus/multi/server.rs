@@ -6,6 +6,7 @@ use lightcone_sim::protocol::Ctx;
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 use super::{Lease, Multi, Variant};
+use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Sent, Serial, Term};
 use crate::tree::TreeMap;
@@ -101,7 +102,7 @@ impl Step<'_, '_> {
             }
             Msg::Ask { from: first } => {
                 let entries = self.disk().chosen.entries_from(*first, MOST_AT_ONCE);
-                let commands: Vec<Command> = entries.into_iter().map(|entry| entry.command).collect();
+                let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
                 if !commands.is_empty() {
                     self.ctx.send(from, Msg::Chosen { from: *first, commands });
                 }
@@ -155,8 +156,8 @@ impl Step<'_, '_> {
         let chosen = disk.chosen.entries_from(first, u32::MAX).into_iter().map(|entry| entry.command);
         let accepted = disk.accepted.iter().filter(|(slot, _)| **slot >= first);
         Promise {
-            chosen: chosen.collect(),
-            accepted: accepted.map(|(slot, proposal)| (*slot, proposal.clone())).collect(),
+            chosen: chosen.collect_vec(),
+            accepted: accepted.map(|(slot, proposal)| (*slot, proposal.clone())).collect_vec(),
         }
     }
 
@@ -201,7 +202,7 @@ impl Step<'_, '_> {
             (*slot <= chosen && proposal.ballot == ballot).then(|| proposal.command.clone())
         };
         let slots = std::iter::successors(Some(self.first_open()), |slot| Some(slot.next()));
-        let commands: Vec<Command> = slots.map_while(|slot| known(&slot)).collect();
+        let commands = slots.map_while(|slot| known(&slot)).collect_vec();
         self.learn(self.first_open(), &commands);
         let from = self.first_open();
         if from <= chosen {

@@ -1,12 +1,11 @@
 //! Paxos: text for lanes, arrows and the inspector.
 
-use std::fmt::Display;
-
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Proposal};
 use super::proposer::Phase;
 use super::{Paxos, Server, Stable, State, Variant};
+use crate::lean::{IterExt, OptionExt, StrExt};
 
 pub(super) fn status(paxos: &Paxos, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -30,15 +29,11 @@ pub(super) fn status(paxos: &Paxos, state: &State, stable: &Stable) -> Status {
     Status { role, weight, epoch: own.or(promised).or(accepted).map(|ballot| paxos.number(ballot)) }
 }
 
-fn or_none(value: Option<impl Display>) -> String {
-    value.map_or_else(|| "none".to_owned(), |value| value.to_string())
-}
-
 pub(super) fn view(paxos: &Paxos, state: &State, stable: &Stable) -> View {
     match state {
         State::Client(client) => View::default()
             .field("asks", client.calls.server())
-            .field("call", or_none(client.calls.current().map(|call| &call.op)))
+            .field("call", client.calls.current().map(|call| &call.op).text_or("none"))
             .field("waiting", client.calls.waiting()),
         State::Server(server) => server_view(paxos, server, stable),
     }
@@ -48,34 +43,32 @@ fn server_view(paxos: &Paxos, server: &Server, stable: &Stable) -> View {
     let mut view = View::default();
     if let Some(proposer) = &server.proposer {
         let phase = match &proposer.phase {
-            Phase::Idle => "idle".to_owned(),
+            Phase::Idle => "idle".owned(),
             Phase::Prepare { ballot, promises } => {
-                let from: Vec<String> = promises.keys().map(ToString::to_string).collect();
-                format!("phase 1 of {ballot}: promises from [{}]", from.join(" "))
+                format!("phase 1 of {ballot}: promises from [{}]", promises.keys().join(" "))
             }
             Phase::Accept { proposal: Proposal { ballot, value } } => {
                 format!("phase 2 of {ballot}: proposed {value}")
             }
-            Phase::BackOff => "backing off".to_owned(),
+            Phase::BackOff => "backing off".owned(),
         };
         view = view
             .durable("round", stable.round)
             .field("proposer", phase)
-            .field("wants", or_none(proposer.wish.as_ref()));
+            .field("wants", proposer.wish.as_ref().text_or("none"));
     }
     if let Some(acceptor) = &server.acceptor {
-        let promised = or_none(acceptor.promised);
+        let promised = acceptor.promised.text_or("none");
         view = match paxos.params.variant {
             Variant::PromiseNotPersisted => view.field("promised", promised),
             _ => view.durable("promised", promised),
         };
-        view = view.durable("accepted", or_none(stable.accepted.as_ref()));
+        view = view.durable("accepted", stable.accepted.as_ref().text_or("none"));
     }
     for (proposal, who) in &server.learner.heard {
-        let who: Vec<String> = who.iter().map(ToString::to_string).collect();
-        view = view.field("heard", format!("{proposal} from [{}]", who.join(" ")));
+        view = view.field("heard", format!("{proposal} from [{}]", who.iter().join(" ")));
     }
-    view.field("learned", or_none(server.learner.learned.as_ref()))
+    view.field("learned", server.learner.learned.as_ref().text_or("none"))
 }
 
 pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {
@@ -124,7 +117,7 @@ pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {
             format!("Too late for {ballot}: I have promised {promised} to accept nothing below it."),
         ),
         Msg::Ask => {
-            ("ask", "chosen?".to_owned(), "What have you accepted? I do not know what is chosen.".to_owned())
+            ("ask", "chosen?".owned(), "What have you accepted? I do not know what is chosen.".owned())
         }
         Msg::Chosen { value } => {
             ("chosen", format!("chosen {value}"), format!("{value} is chosen, for good."))

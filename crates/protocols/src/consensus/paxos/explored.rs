@@ -9,6 +9,7 @@ use super::messages::{Op, Ret, Value};
 use super::proposer::Phase;
 use super::{Paxos, State};
 use crate::digest::digest;
+use crate::lean::IterExt;
 
 /// *Only a single value is chosen.*
 const AGREEMENT: &str = "agreement";
@@ -50,7 +51,7 @@ impl Explored for Paxos {
             is: digest(value),
             text: format!("{me} learned that {value} was chosen"),
         });
-        accepted.into_iter().chain(learned).collect()
+        accepted.into_iter().chain(learned).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Paxos>) -> Vec<&'static str> {
@@ -58,7 +59,7 @@ impl Explored for Paxos {
             Some(State::Server(server)) => server.learner.learned.is_some(),
             _ => false,
         };
-        learned.then_some(CHOSEN).into_iter().collect()
+        learned.then_some(CHOSEN).into_iter().collect_vec()
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {
@@ -104,9 +105,8 @@ impl Explored for Paxos {
     fn always(&self, world: &World<'_, Paxos>) -> Result<(), Broken> {
         let accepted = || world.milestones.iter().filter(|milestone| milestone.about != LEARNED);
         // A proposal is chosen once a majority has accepted it, whatever becomes of these acceptors.
-        let is_chosen = |proposal: &&&Milestone| {
-            accepted().filter(|other| other.is == proposal.is).count() >= self.majority()
-        };
+        let is_chosen =
+            |proposal: &&&Milestone| accepted().count_if(|other| other.is == proposal.is) >= self.majority();
         let mut chosen = accepted().filter(is_chosen);
         let Some(first) = chosen.next() else { return Ok(()) };
         match chosen.find(|other| other.text != first.text) {

@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use lightcone_sim::ids::NodeId;
 
+use crate::lean::{IterExt, StrExt};
+
 /// A proposal's number: rounds first, and the proposer to make it no one else's (§2.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ballot {
@@ -115,7 +117,7 @@ impl Msg {
             Msg::Ask => (None, None),
         };
         let value = value.and_then(|value| value.0.parse().ok()).map(|value| ("value", value));
-        ballot.map(|ballot| ("ballot", i64::from(ballot.round))).into_iter().chain(value).collect()
+        ballot.map(|ballot| ("ballot", i64::from(ballot.round))).into_iter().chain(value).collect_vec()
     }
 
     /// The message with another round in its ballot, or another number as its value.
@@ -175,7 +177,7 @@ impl FromStr for Op {
     fn from_str(text: &str) -> Result<Op, String> {
         let value = text.trim().strip_prefix("propose ").map(str::trim).unwrap_or_default();
         if value.is_empty() {
-            return Err("write `propose` and a value, such as `propose tea`".to_owned());
+            return Err("write `propose` and a value, such as `propose tea`".owned());
         }
         if value.chars().count() > VALUE_CHARS_MAX {
             return Err(format!("the value to propose is longer than {VALUE_CHARS_MAX} characters"));

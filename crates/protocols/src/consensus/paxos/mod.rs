@@ -61,6 +61,8 @@ use learner::Learner;
 use messages::{Ballot, Msg, Op, Proposal, Ret, Timer};
 use proposer::Proposer;
 
+use crate::lean::StrExt;
+
 /// What a person can set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -271,7 +273,7 @@ impl Protocol for Paxos {
     fn new(params: Params, nodes: Nodes) -> Result<Paxos, String> {
         let servers = nodes.servers;
         if servers == 0 {
-            return Err("Paxos needs at least one server".to_owned());
+            return Err("Paxos needs at least one server".owned());
         }
         let proposers = role("proposers", params.proposers, 0, servers)?;
         let acceptors = role("acceptors", params.acceptors, proposers.end, servers)?;
@@ -358,7 +360,7 @@ impl Protocol for Paxos {
             Timer::Ask => "inquiry",
             Timer::Resend => "client timeout",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Paxos>>> {

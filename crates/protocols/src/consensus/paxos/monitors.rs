@@ -6,6 +6,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Op, Proposal, Value};
 use super::{Paxos, Stable, State};
+use crate::lean::IterExt;
 
 /// *Only a single value is chosen*: at most one value is ever accepted by a majority in one ballot, or learned.
 ///
@@ -49,16 +50,15 @@ impl Agreement {
         if who.len() < seen.protocol.majority() {
             return None;
         }
-        let names: Vec<String> = who.keys().map(ToString::to_string).collect();
         Some(Decision {
             value: proposal.value.clone(),
             how: format!(
                 "{} was chosen in ballot {} by {}",
                 proposal.value,
                 proposal.ballot,
-                names.join(", ")
+                who.keys().join(", ")
             ),
-            evidence: who.values().copied().collect(),
+            evidence: who.values().copied().collect_vec(),
         })
     }
 

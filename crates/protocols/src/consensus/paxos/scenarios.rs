@@ -9,6 +9,7 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, W
 use lightcone_sim::time::Ns;
 
 use super::{Paxos, Variant};
+use crate::lean::{IterExt, StrExt};
 
 const A: NodeId = NodeId::server(0);
 const B: NodeId = NodeId::server(1);
@@ -24,7 +25,7 @@ pub(super) fn default(nodes: Option<u16>) -> Scenario {
         mode: WorkloadMode::Open,
         every: Ns::s(3),
         start: Ns::s(3),
-        ops: vec![WeightedOp { op: "propose v{c}".to_owned(), weight: 1 }],
+        ops: vec![WeightedOp { op: "propose v{c}".owned(), weight: 1 }],
         ..scenario.workload
     };
     scenario
@@ -51,7 +52,7 @@ fn steady(tea_ms: u64, coffee_ms: u64, until: Ns) -> Scenario {
 }
 
 fn set(scenario: &mut Scenario, name: &str, value: impl Into<serde_json::Value>) {
-    scenario.params.insert(name.to_owned(), value.into());
+    scenario.params.insert(name.owned(), value.into());
 }
 
 fn with(mut scenario: Scenario, variant: Variant) -> Scenario {
@@ -60,7 +61,7 @@ fn with(mut scenario: Scenario, variant: Variant) -> Scenario {
 }
 
 fn part(scenario: &mut Scenario, at_ms: u64, groups: &[&[NodeId]], until_ms: u64) {
-    let groups = groups.iter().map(|group| group.to_vec()).collect();
+    let groups = groups.iter().map(|group| group.to_vec()).collect_vec();
     let until = Some(Ns::ms(until_ms));
     scenario.push(Ns::ms(at_ms), Action::Partition { groups, until, one_way: false });
 }

@@ -5,6 +5,7 @@ use lightcone_sim::ids::NodeId;
 
 use super::messages::{Msg, Proposal, digest};
 use super::replica::Step;
+use crate::lean::IterExt;
 use crate::raft::{Command, Digest, Index};
 
 /// So many numbers at most are repeated at a time.
@@ -24,7 +25,7 @@ impl Step<'_, '_> {
             return;
         }
         self.replica.checkpoints.insert(from, (n, digest));
-        let same = self.replica.checkpoints.values().filter(|known| **known == (n, digest)).count();
+        let same = self.replica.checkpoints.values().count_if(|known| **known == (n, digest));
         if n <= self.disk().checkpoint || same < self.pbft.quorum() {
             return;
         }
@@ -60,7 +61,7 @@ impl Step<'_, '_> {
         let (mine, is_changing) = (disk.view, disk.is_changing);
         if executed < disk.executed.last_index() {
             let entries = disk.executed.entries_from(executed.next(), MOST_AT_ONCE);
-            let commands: Vec<Command> = entries.into_iter().map(|entry| entry.command).collect();
+            let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
             self.commit_done(from, view, executed.next(), &commands);
             self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
         }
@@ -93,7 +94,7 @@ impl Step<'_, '_> {
     fn say_again(&mut self, to: NodeId, view: u64, executed: Index) {
         let said = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
         let said = said.filter(|(_, proposal)| proposal.view == view);
-        let said: Vec<(Index, Proposal)> = said.map(|(n, proposal)| (*n, proposal.clone())).collect();
+        let said = said.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
         let was_primary = self.pbft.primary(view) == self.ctx.me();
         for (n, Proposal { digest, command, .. }) in said {
             let is_prepared = self.disk().prepared.get(&n).is_some_and(|known| known.view == view);
@@ -125,8 +126,8 @@ impl Step<'_, '_> {
     /// What f + 1 replicas say that they have executed under a number: one of them is honest.
     pub(super) fn vouched(&self, n: Index) -> Option<Command> {
         let reports = self.replica.reports.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
-        let reports: Vec<&Command> = reports.map(|(_, command)| command).collect();
-        let count = |command: &Command| reports.iter().filter(|other| **other == command).count();
+        let reports = reports.map(|(_, command)| command).collect_vec();
+        let count = |command: &Command| reports.iter().count_if(|other| **other == command);
         reports.iter().find(|command| count(command) > self.pbft.faulty()).map(|command| (*command).clone())
     }
 }

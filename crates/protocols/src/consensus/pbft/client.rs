@@ -11,6 +11,7 @@ use super::messages::{Msg, Timer};
 use super::{Pbft, Variant};
 use crate::client::{Call, Calls};
 use crate::consensus::quorum::reached_by;
+use crate::lean::{IterExt, StrExt};
 use crate::raft::{Op, Outcome, Request, Serial};
 
 /// A client's memory.
@@ -61,10 +62,8 @@ impl Client {
     /// Too few replies: the primary may be down, or lie.
     pub(super) fn on_timeout(&mut self, pbft: &Pbft, ctx: &mut Ctx<'_, Pbft>) {
         let Some(request) = self.request.clone() else { return };
-        ctx.note(|| {
-            "Too few replies: I ask all replicas. Then the others know of the request, too.".to_owned()
-        });
-        for server in ctx.servers().collect::<Vec<_>>() {
+        ctx.note(|| "Too few replies: I ask all replicas. Then the others know of the request, too.".owned());
+        for server in ctx.servers().collect_vec() {
             ctx.send(server, Msg::Request(request.clone()));
         }
         ctx.set_timer(Timer::Retry, pbft.params.client_timeout, pbft.params.client_timeout);
@@ -80,7 +79,7 @@ impl Client {
         let Some(request) = self.request.clone().filter(|request| request.serial == serial) else { return };
         self.replies.insert(from, (view, outcome.clone()));
         let same = self.replies.values().filter(|(_, other)| other == outcome);
-        let views: Vec<u64> = same.map(|(view, _)| *view).collect();
+        let views = same.map(|(view, _)| *view).collect_vec();
         // The deviation: one reply is enough.
         let enough = if pbft.is(Variant::FirstReply) { 1 } else { pbft.faulty() + 1 };
         let Some(view) = reached_by(views, enough) else {

@@ -4,6 +4,7 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, Vie
 
 use super::messages::Msg;
 use super::{Pbft, Proposal, Replica, Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Digest, Index, Outcome};
 use crate::tree::TreeMap;
@@ -29,7 +30,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
                 client.replies.iter().map(|(node, (_, outcome))| format!("{node}: {}", answer(outcome)));
             View::default()
                 .durable("serial", stable.serial)
-                .field("request", or_dash(client.request.as_ref().map(|request| request.op.to_string())))
+                .field("request", client.request.as_ref().map(|request| &request.op).text_or("–"))
                 .field("replies", or_dash(join(replies)))
         }
     }
@@ -53,11 +54,11 @@ fn replica_view(replica: &Replica, stable: &Stable) -> View {
 }
 
 fn join(parts: impl Iterator<Item = String>) -> Option<String> {
-    Some(parts.collect::<Vec<_>>().join(", ")).filter(|text| !text.is_empty())
+    Some(parts.join(", ")).filter(|text| !text.is_empty())
 }
 
 fn or_dash(text: Option<String>) -> String {
-    text.unwrap_or_else(|| "–".to_owned())
+    text.unwrap_or_else(|| "–".owned())
 }
 
 /// A stretch of what a replica has executed.
@@ -67,7 +68,7 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
         let entry = stable.executed.get(Index(index))?;
         Some(LogItem { index, epoch: None, text: text(&entry.command), committed: true })
     };
-    let items = (before + 1..=length.min(before.saturating_add(count))).filter_map(item).collect();
+    let items = (before + 1..=length.min(before.saturating_add(count))).filter_map(item).collect_vec();
     LogView { items, length, shared: Some(SharedUpTo { committed: length, applied: length }) }
 }
 
@@ -79,7 +80,7 @@ fn short(digest: Digest) -> String {
 fn answer(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Done(ret) => ret.to_string(),
-        Outcome::Stale { .. } => "stale".to_owned(),
+        Outcome::Stale { .. } => "stale".owned(),
     }
 }
 
@@ -121,7 +122,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::ViewChange(change) => {
             let prepared =
                 change.prepared.iter().map(|(n, proposal)| format!("{n}: {}", text(&proposal.command)));
-            let prepared = join(prepared).map_or("I have prepared nothing.".to_owned(), |prepared| {
+            let prepared = join(prepared).map_or("I have prepared nothing.".owned(), |prepared| {
                 format!("I have prepared {prepared}.")
             });
             let sentence = format!("I want view {}. {prepared}", change.view);
@@ -129,7 +130,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::NewView(new) => {
             let commands = join(new.commands.iter().map(|(n, command)| format!("{n}: {}", text(command))));
-            let commands = commands.map_or("No number is taken over.".to_owned(), |commands| {
+            let commands = commands.map_or("No number is taken over.".owned(), |commands| {
                 format!("These numbers are taken over: {commands}.")
             });
             let sentence = format!("View {} begins. {} want it. {commands}", new.view, new.proofs.len());

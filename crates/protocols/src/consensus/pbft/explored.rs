@@ -5,6 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, Pbft, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Index, store};
 
@@ -27,11 +28,11 @@ impl Explored for Pbft {
             let text = format!("{me} has executed {command} as number {n}");
             Some(Milestone { property: ONE_COMMAND, about: n, is, text })
         };
-        (1..=log.last_index().0).filter_map(milestone).collect()
+        (1..=log.last_index().0).filter_map(milestone).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Pbft>) -> Vec<&'static str> {
-        (local.stable.executed.last_index() > Index(0)).then_some(EXECUTED).into_iter().collect()
+        (local.stable.executed.last_index() > Index(0)).then_some(EXECUTED).into_iter().collect_vec()
     }
 }
 
@@ -50,11 +51,11 @@ impl Modelled for Pbft {
             0 => Variant::Correct,
             1 => Variant::NoCommit,
             2 => Variant::TrustNewPrimary,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
-        let faulty = u16::try_from(set("faulty")).map_err(|_| "so many replicas cannot lie".to_owned())?;
+        let faulty = u16::try_from(set("faulty")).map_err(|_| "so many replicas cannot lie".owned())?;
         let params = Params { variant, faulty, ..Params::default() };
-        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect();
+        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

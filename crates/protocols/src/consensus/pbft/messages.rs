@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use lightcone_sim::ids::NodeId;
 
+use crate::lean::IterExt;
 use crate::raft::{Command, Digest, Entry, Index, Outcome, Request, Ret, Serial, Term};
 
 /// The digest of a request.
@@ -139,7 +140,7 @@ pub(super) fn facts(msg: &Msg) -> Vec<(&'static str, i64)> {
             vec![("n", number(*n)), ("view", *view as i64), ("digest", digest.0 as i64)]
         }
         Msg::Reply { outcome: Outcome::Done(Ret::Value(Some(value))), .. } => {
-            value.parse().map(|value| ("result", value)).into_iter().collect()
+            value.parse().map(|value| ("result", value)).into_iter().collect_vec()
         }
         Msg::Checkpoint { n, digest } => vec![("n", number(*n)), ("digest", digest.0 as i64)],
         // Certificates can be left out.

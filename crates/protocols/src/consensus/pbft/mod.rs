@@ -57,6 +57,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::common::waits;
+use crate::lean::StrExt;
 use crate::multi::OneCommandASlot;
 use crate::raft::{Op, Ret};
 pub use client::Client;
@@ -171,7 +172,7 @@ impl Protocol for Pbft {
     fn new(params: Params, nodes: Nodes) -> Result<Pbft, String> {
         let servers = nodes.servers;
         if servers == 0 {
-            return Err("PBFT needs at least one replica".to_owned());
+            return Err("PBFT needs at least one replica".owned());
         }
         if 2 * u32::from(params.faulty) >= u32::from(servers) && params.faulty > 0 {
             return Err(format!(
@@ -254,7 +255,7 @@ impl Protocol for Pbft {
             Timer::Repeat => "say it again",
             Timer::Retry => "ask all",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Pbft>>> {

@@ -8,6 +8,7 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::{CHECKPOINT, Pbft, Variant, WINDOW};
+use crate::lean::{IterExt, StrExt};
 use crate::raft::{Command, Digest, Entry, Index, Log, Machine, Outcome, Request, Serial, Term};
 use crate::tree::TreeMap;
 
@@ -103,7 +104,7 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn broadcast(&mut self, msg: &Msg) {
-        for peer in self.ctx.peers().collect::<Vec<_>>() {
+        for peer in self.ctx.peers().collect_vec() {
             self.ctx.send(peer, msg.clone());
         }
     }
@@ -225,14 +226,14 @@ impl Step<'_, '_> {
                 |proposal: &Proposal| matches!(&proposal.command, Command::Client(other) if other == request);
             disk.accepted.values().any(is_same)
         };
-        let fresh: Vec<Arc<Request>> =
-            self.replica.waiting.values().filter(|request| !is_numbered(request)).cloned().collect();
+        let fresh =
+            self.replica.waiting.values().filter(|request| !is_numbered(request)).cloned().collect_vec();
         for request in fresh {
             n = n.next();
             if !self.is_in_window(n) {
                 return self
                     .ctx
-                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".to_owned());
+                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".owned());
             }
             let command = Command::Client(request);
             let proposal = Proposal { view, digest: digest(&command), command };
@@ -248,7 +249,7 @@ impl Step<'_, '_> {
     fn pre_prepare(&mut self, from: NodeId, n: Index, proposal: Proposal) {
         let view = proposal.view;
         if self.view() != Some(view) || from != self.pbft.primary(view) || !self.is_in_window(n) {
-            return self.ctx.note(|| "That is not for this view, or not from its primary.".to_owned());
+            return self.ctx.note(|| "That is not for this view, or not from its primary.".owned());
         }
         if digest(&proposal.command) != proposal.digest {
             return self.ctx.note(|| format!("{from} lies: the digest does not fit the request."));
@@ -283,8 +284,7 @@ impl Step<'_, '_> {
         let is_known = disk.prepared.get(&n).is_some_and(|known| known.view == proposal.view);
         let (view, digest) = (proposal.view, proposal.digest);
         let primary = self.pbft.primary(view);
-        let others =
-            self.votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
+        let others = self.votes(&self.replica.prepares, n, (view, digest)).count_if(|node| *node != primary);
         // What it has executed is committed, and no view can change it. It may be the only one that others can ask.
         let is_done =
             disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);

@@ -6,10 +6,11 @@ use lightcone_sim::scenario::{Action, How, Scenario, WeightedOp, Workload, Workl
 use lightcone_sim::time::Ns;
 
 use super::Pbft;
+use crate::lean::StrExt;
 
 /// One client that writes and reads.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
     Scenario {
         until: Ns::s(3),
         workload: Workload {
@@ -30,7 +31,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
         node: NodeId::server(0),
         how: How::Lie,
         to: Some(NodeId::server(to)),
-        field: Some("n".to_owned()),
+        field: Some("n".owned()),
         value: Some(n),
         until: None,
     };

@@ -10,6 +10,7 @@ use super::Variant;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::replica::Step;
 use crate::consensus::quorum::reached_by;
+use crate::lean::IterExt;
 use crate::raft::{Command, Index};
 
 /// The longest that waiting is doubled.
@@ -27,13 +28,13 @@ pub(super) fn outcome(proofs: &[(NodeId, Arc<ViewChange>)]) -> (Index, Vec<(Inde
     }
     let last = found.keys().last().copied().unwrap_or(checkpoint);
     let command = |n| found.get(&n).map_or(Command::NoOp, |proposal| proposal.command.clone());
-    (checkpoint, (checkpoint.0 + 1..=last.0).map(Index).map(|n| (n, command(n))).collect())
+    (checkpoint, (checkpoint.0 + 1..=last.0).map(Index).map(|n| (n, command(n))).collect_vec())
 }
 
 impl Step<'_, '_> {
     /// How many replicas want this view, or a later one.
     fn wanting(&self, view: u64) -> usize {
-        self.replica.view_changes.values().filter(|change| change.view >= view).count()
+        self.replica.view_changes.values().count_if(|change| change.view >= view)
     }
 
     /// Sets or stops the timers, as the state wants it.
@@ -77,7 +78,7 @@ impl Step<'_, '_> {
     pub(super) fn own_view_change(&self, view: u64) -> Arc<ViewChange> {
         let disk = self.disk();
         let prepared = disk.prepared.iter().filter(|(n, _)| **n > disk.checkpoint);
-        let prepared = prepared.map(|(n, proposal)| (*n, proposal.clone())).collect();
+        let prepared = prepared.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
         Arc::new(ViewChange { view, checkpoint: disk.checkpoint, prepared })
     }
 
@@ -106,7 +107,7 @@ impl Step<'_, '_> {
         self.replica.view_changes.insert(from, change.clone());
         // One of f + 1 is honest: the replica joins them, though its own timer still runs (§4.5.2).
         let later = self.replica.view_changes.values().map(|change| change.view);
-        let later: Vec<u64> = later.filter(|view| *view > self.disk().view).collect();
+        let later = later.filter(|view| *view > self.disk().view).collect_vec();
         if let Some(view) = reached_by(later, self.pbft.faulty() + 1) {
             self.ctx.note(|| format!("More than f want view {view}: one of them is honest. I join them."));
             self.change_to(view);
@@ -121,7 +122,7 @@ impl Step<'_, '_> {
             return;
         }
         let proofs = self.replica.view_changes.iter().filter(|(_, change)| change.view == view);
-        let proofs: Vec<_> = proofs.map(|(node, change)| (*node, change.clone())).collect();
+        let proofs = proofs.map(|(node, change)| (*node, change.clone())).collect_vec();
         if proofs.len() >= quorum {
             let (_, commands) = outcome(&proofs);
             let new = Arc::new(NewView { view, proofs, commands });
@@ -166,7 +167,7 @@ impl Step<'_, '_> {
         self.ctx.note(|| {
             format!("View {view} begins, with {primary} as its primary. {kept} numbers are taken over.")
         });
-        let numbers: Vec<_> = new.commands.iter().map(|(n, command)| (*n, digest(command))).collect();
+        let numbers = new.commands.iter().map(|(n, command)| (*n, digest(command))).collect_vec();
         for (n, digest) in numbers {
             if self.is_primary() { self.advance(n) } else { self.prepare(view, n, digest) }
         }

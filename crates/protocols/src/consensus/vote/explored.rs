@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::monitors::{AGREEMENT, DECIDABLE, NONTRIVIALITY, split};
 use super::{Client, State, Vote};
+use crate::lean::IterExt;
 
 fn client(local: &Local<Vote>) -> Option<&Client> {
     match &local.state {
@@ -26,7 +27,7 @@ impl Explored for Vote {
             is: value as u64,
             text: format!("{me} has learned {value}"),
         };
-        learned.map(of).into_iter().collect()
+        learned.map(of).into_iter().collect_vec()
     }
 
     fn always(&self, world: &World<'_, Vote>) -> Result<(), Broken> {

@@ -19,9 +19,11 @@ use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::sorted::Map;
+use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
+
+use crate::lean::{IterExt, StrExt};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -121,7 +123,7 @@ impl FromStr for Op {
         match known {
             Some(value) => Ok(Op::Propose(value)),
             None if text == "recover" => Ok(Op::Recover),
-            None => Err("write `propose` and tea, coffee, milk or water; or `recover`".to_owned()),
+            None => Err("write `propose` and tea, coffee, milk or water; or `recover`".owned()),
         }
     }
 }
@@ -239,7 +241,7 @@ impl Vote {
 
     fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
         if !ctx.stable().is_closed {
-            ctx.note(|| "From now on I vote no more, so that what I report stays true.".to_owned());
+            ctx.note(|| "From now on I vote no more, so that what I report stays true.".owned());
             ctx.persist(|disk| disk.is_closed = true);
         }
         let vote = ctx.stable().votes.first().copied();
@@ -252,9 +254,8 @@ impl Vote {
         }
         client.votes.push((from, value));
         // In an order that says nothing of when they came.
-        client.votes.sort_unstable();
-        let (votes, quorum) =
-            (client.votes.iter().filter(|(_, other)| *other == value).count(), self.quorum());
+        sort(&mut client.votes);
+        let (votes, quorum) = (client.votes.iter().count_if(|(_, other)| *other == value), self.quorum());
         if votes < quorum {
             return ctx.note(|| format!("{votes} of {quorum} votes for {value}."));
         }
@@ -278,9 +279,9 @@ impl Vote {
             return;
         }
         let unheard = usize::from(self.nodes.servers) - reports.len();
-        let votes = |value: Value| reports.iter().filter(|(_, vote)| **vote == Some(value)).count();
+        let votes = |value: Value| reports.iter().count_if(|(_, vote)| **vote == Some(value));
         let may_be = |value: &Value| votes(*value) > 0 && votes(*value) + unheard >= self.quorum();
-        let candidates: Vec<Value> = Value::ALL.into_iter().filter(may_be).collect();
+        let candidates = Value::ALL.into_iter().filter(may_be).collect_vec();
         let any = Value::ALL.into_iter().find(|value| votes(*value) > 0);
         client.reports = None;
         let heard = usize::from(self.nodes.servers) - unheard;
@@ -427,18 +428,15 @@ impl Protocol for Vote {
     }
 
     fn view(&self, state: &State, stable: &Stable) -> View {
-        let list = |values: &mut dyn Iterator<Item = String>| -> String {
-            let words: Vec<String> = values.collect();
-            if words.is_empty() { "none".to_owned() } else { words.join(", ") }
-        };
         match state {
             State::Acceptor => {
-                let voted = list(&mut stable.votes.iter().map(Value::to_string));
+                let voted = stable.votes.iter().join_or(", ", "none");
                 let view = View::default().durable("voted", voted);
                 if stable.is_closed { view.durable("votes", "no more") } else { view }
             }
             State::Client(client) => {
-                let votes = list(&mut client.votes.iter().map(|(from, value)| format!("{from} {value}")));
+                let votes =
+                    client.votes.iter().map(|(from, value)| format!("{from} {value}")).join_or(", ", "none");
                 let learned = client.learned.map_or("nothing", Value::name);
                 View::default().field("votes", votes).field("learned", learned)
             }
@@ -451,12 +449,9 @@ impl Protocol for Vote {
                 ("propose", format!("{value}?"), format!("I propose {value}."), Some(value))
             }
             Msg::Vote(value) => ("vote", value.to_string(), format!("I voted for {value}."), Some(value)),
-            Msg::Ask => (
-                "ask",
-                "how did you vote?".to_owned(),
-                "Vote no more, and tell me how you voted.".to_owned(),
-                None,
-            ),
+            Msg::Ask => {
+                ("ask", "how did you vote?".owned(), "Vote no more, and tell me how you voted.".owned(), None)
+            }
             Msg::Report(Some(value)) => (
                 "report",
                 format!("voted {value}"),
@@ -464,7 +459,7 @@ impl Protocol for Vote {
                 Some(value),
             ),
             Msg::Report(None) => {
-                ("report", "did not vote".to_owned(), "I have not voted, and shall not.".to_owned(), None)
+                ("report", "did not vote".owned(), "I have not voted, and shall not.".owned(), None)
             }
         };
         MsgView { kind, label, sentence, epoch: value.map(|value| value as u64 + 1), routine: false }

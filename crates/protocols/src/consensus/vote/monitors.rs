@@ -5,6 +5,7 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Op, State, Value, Variant, Vote};
+use crate::lean::IterExt;
 
 /// No two learners learn different values.
 pub(super) const AGREEMENT: &str = "agreement";
@@ -36,8 +37,8 @@ pub(super) fn split<'a>(protocol: &Vote, votes: impl Iterator<Item = &'a [Value]
         return None;
     }
     let words = Value::ALL.into_iter().filter(|value| counts[*value as usize] > 0);
-    let words: Vec<String> = words.map(|value| format!("{} for {value}", counts[value as usize])).collect();
-    let (words, quorum) = (words.join(", "), protocol.quorum());
+    let words = words.map(|value| format!("{} for {value}", counts[value as usize])).join(", ");
+    let quorum = protocol.quorum();
     Some(format!("No value can get {quorum} votes any more: there are {words}, and {open} to come."))
 }
 

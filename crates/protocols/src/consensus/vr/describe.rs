@@ -6,6 +6,7 @@ use lightcone_sim::protocol::{MsgView, View, Weight};
 use super::messages::{Body, Held, Msg};
 use super::{Stable, State, Status};
 use crate::consensus::one_log;
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::raft::{Index, Outcome, command_text};
 
 /// How many entries of a long log are shown.
@@ -27,16 +28,14 @@ pub(super) fn status(state: &State) -> lightcone_sim::protocol::Status {
 }
 
 fn names<'a>(nodes: impl Iterator<Item = &'a NodeId>) -> String {
-    let names: Vec<String> = nodes.map(ToString::to_string).collect();
-    if names.is_empty() { "–".to_owned() } else { names.join(" ") }
+    nodes.join_or(" ", "–")
 }
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     let replica = match state {
         State::Replica(replica) => replica,
         State::Client(client) => {
-            let request =
-                client.request.as_ref().map_or_else(|| "–".to_owned(), |request| request.op.to_string());
+            let request = client.request.as_ref().map(|request| &request.op).text_or("–");
             return View::default()
                 .durable("request-number", stable.serial)
                 .field("request", request)
@@ -51,7 +50,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     let view = match &replica.status {
         Status::Normal if replica.is_primary() => {
             let prepared = replica.prepared.iter().map(|(node, op)| format!("{node}:{op}"));
-            view.field("prepared", prepared.collect::<Vec<_>>().join(" "))
+            view.field("prepared", prepared.join(" "))
         }
         Status::Normal => view,
         Status::ViewChange { started, held, .. } => view
@@ -76,7 +75,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Reply { view, serial, outcome: Outcome::Stale { latest } } => {
             let sentence = format!("Request {serial} is too old: {latest} were executed.");
-            ("Reply", "stale".to_owned(), sentence, Some(*view))
+            ("Reply", "stale".owned(), sentence, Some(*view))
         }
         Msg::Replica { body, .. } => between_replicas(body),
     };
@@ -135,17 +134,17 @@ fn change_or_recovery(body: &Body) -> Words {
         }
         Body::AskRestarts { .. } => {
             let sentence = "I have lost my memory. How often has that happened, as far as you know?";
-            ("AskRestarts", "how often?".to_owned(), sentence.to_owned(), None)
+            ("AskRestarts", "how often?".owned(), sentence.owned(), None)
         }
         Body::KnownRestarts { .. } => (
             "KnownRestarts",
-            "known".to_owned(),
-            "This is what I know of who has lost its memory.".to_owned(),
+            "known".owned(),
+            "This is what I know of who has lost its memory.".owned(),
             None,
         ),
         Body::Recovery { .. } => {
             let sentence = "I have lost my memory. What is the view, and what has its primary?";
-            ("Recovery", "recover?".to_owned(), sentence.to_owned(), None)
+            ("Recovery", "recover?".owned(), sentence.owned(), None)
         }
         Body::RecoveryResponse { view, state, .. } => {
             let (label, sentence) = match state {

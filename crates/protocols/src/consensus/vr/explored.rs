@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Params, State, Status, Variant, Vr};
 use crate::consensus::one_log::{self, NOTHING_LOST, ONE_ORDER};
+use crate::lean::IterExt;
 use crate::raft::{Index, store};
 
 /// Some schedule executes an operation.
@@ -31,7 +32,7 @@ impl Explored for Vr {
         let Some(State::Replica(replica)) = &local.state else { return Vec::new() };
         let executed = (replica.commit > Index(0)).then_some(EXECUTED);
         let began = (replica.view > 0 && replica.status == Status::Normal).then_some(NEW_VIEW);
-        executed.into_iter().chain(began).collect()
+        executed.into_iter().chain(began).collect_vec()
     }
 }
 
@@ -52,7 +53,7 @@ impl Modelled for Vr {
         let variant = usize::try_from(set("variant")).ok().and_then(|number| Variant::ALL.get(number));
         let variant =
             *variant.ok_or_else(|| format!("there are variants 0 to {}", Variant::ALL.len() - 1))?;
-        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect();
+        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params: Params { variant, ..Params::default() }, servers: set("nodes"), calls })
     }
 }

@@ -10,6 +10,7 @@ use super::messages::{Body, Held, Msg, Restarts, Timer};
 use super::recovery::Recovering;
 use super::{Variant, Vr};
 use crate::consensus::quorum::{majority, reached_by};
+use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Term};
 
 /// All that a replica knows (Figure 2). None of it is on a disk.
@@ -90,7 +91,7 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn tell_others(&mut self, body: &Body) {
-        for peer in self.ctx.peers().collect::<Vec<_>>() {
+        for peer in self.ctx.peers().collect_vec() {
             self.tell(peer, body.clone());
         }
     }
@@ -250,7 +251,7 @@ impl Step<'_, '_> {
     /// ones) to be committed" (§4.1, step 5).
     pub(super) fn commit_prepared(&mut self) {
         let f = self.f();
-        let prepared: Vec<Index> = self.replica.prepared.values().copied().collect();
+        let prepared = self.replica.prepared.values().copied().collect_vec();
         let committed = if f == 0 { Some(self.replica.log.last_index()) } else { reached_by(prepared, f) };
         self.execute_to(committed.unwrap_or_default());
     }

@@ -8,6 +8,7 @@ use super::leader::{Leading, Phase};
 use super::messages::{Answer, Held, Msg};
 use super::{Role, Server, Stable, State};
 use crate::consensus::one_log;
+use crate::lean::{IterExt, StrExt};
 use crate::raft::{Index, Outcome, command_text};
 
 /// How many entries of a long history are shown.
@@ -29,15 +30,14 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
 }
 
 fn names<'a>(nodes: impl Iterator<Item = &'a NodeId>) -> String {
-    let names: Vec<String> = nodes.map(ToString::to_string).collect();
-    if names.is_empty() { "–".to_owned() } else { names.join(" ") }
+    nodes.join_or(" ", "–")
 }
 
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Server(server) => server_view(server, stable),
         State::Client(client) => {
-            let asked = client.asked.as_ref().map_or_else(|| "–".to_owned(), |(_, ask)| client::text(ask));
+            let asked = client.asked.as_ref().map_or_else(|| "–".owned(), |(_, ask)| client::text(ask));
             View::default()
                 .durable("number", stable.serial)
                 .field("request", asked)
@@ -61,7 +61,7 @@ fn server_view(server: &Server, stable: &Stable) -> View {
             .field("histories", names(leading.held.keys())),
         Role::Leading(leading) => {
             let accepted = leading.accepted.iter().map(|(node, upto)| format!("{node}:{upto}"));
-            view.field("accepted", accepted.collect::<Vec<_>>().join(" "))
+            view.field("accepted", accepted.join(" "))
         }
     };
     let before = stable.history.last_index().0.saturating_sub(SHOWN);
@@ -96,7 +96,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Sync(syncing) => {
             let sentence = format!("{} wants to see all that is committed. How far is that?", syncing.client);
-            ("Sync", "sync".to_owned(), sentence, None)
+            ("Sync", "sync".owned(), sentence, None)
         }
         Msg::Synced { syncing, upto } => {
             let sentence = format!("{} sees all if you have delivered number {upto}.", syncing.client);
@@ -112,18 +112,16 @@ fn reply(answer: &Answer) -> Words {
     let (label, sentence) = match answer {
         Answer::Done(Outcome::Done(ret)) => (ret.to_string(), format!("{ret}.")),
         Answer::Done(Outcome::Stale { latest }) => {
-            ("stale".to_owned(), format!("Too old: {latest} were executed."))
+            ("stale".owned(), format!("Too old: {latest} were executed."))
         }
-        Answer::Elsewhere => ("not here".to_owned(), "I cannot help: ask another server.".to_owned()),
+        Answer::Elsewhere => ("not here".owned(), "I cannot help: ask another server.".owned()),
     };
     ("Reply", label, sentence, None)
 }
 
 fn between_servers(msg: &Msg) -> Words {
     match msg {
-        Msg::Lead => {
-            ("Lead", "I can lead".to_owned(), "I hear no leader. I am ready to lead.".to_owned(), None)
-        }
+        Msg::Lead => ("Lead", "I can lead".owned(), "I hear no leader. I am ready to lead.".owned(), None),
         Msg::CEpoch { promised } => {
             let sentence = format!("I follow you. The last epoch that I have promised is {promised}.");
             ("CEpoch", format!("epoch {promised}"), sentence, None)
@@ -161,14 +159,11 @@ fn between_servers(msg: &Msg) -> Words {
         }
         Msg::Ping { epoch, upto } => {
             let sentence = format!("I lead epoch {epoch}. Deliver all up to {upto}.");
-            ("Ping", "ping".to_owned(), sentence, Some(*epoch))
+            ("Ping", "ping".owned(), sentence, Some(*epoch))
         }
-        Msg::Pong { epoch, upto } => (
-            "Pong",
-            "pong".to_owned(),
-            format!("I am here, and have accepted all up to {upto}."),
-            Some(*epoch),
-        ),
+        Msg::Pong { epoch, upto } => {
+            ("Pong", "pong".owned(), format!("I am here, and have accepted all up to {upto}."), Some(*epoch))
+        }
         _ => ("Message", String::new(), String::new(), None),
     }
 }

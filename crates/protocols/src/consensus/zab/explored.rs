@@ -8,6 +8,7 @@ use lightcone_sim::sorted::Set;
 
 use super::{Params, Role, Stable, State, Variant, Zab};
 use crate::consensus::one_log::{self, NOTHING_LOST, ONE_ORDER, OneLog};
+use crate::lean::IterExt;
 use crate::raft::Index;
 
 /// A primary delivers all of earlier epochs before it broadcasts (*primary integrity*).
@@ -76,7 +77,7 @@ impl Explored for Zab {
         let Some(shown) = Zab::shown(local.state.as_ref(), &local.stable) else { return Vec::new() };
         let broadcasts = shown.leads.map(|_| BROADCASTS);
         let delivered = (shown.executed > Index(0)).then_some(DELIVERED);
-        broadcasts.into_iter().chain(delivered).collect()
+        broadcasts.into_iter().chain(delivered).collect_vec()
     }
 }
 
@@ -97,7 +98,7 @@ impl Modelled for Zab {
         let variant = usize::try_from(set("variant")).ok().and_then(|number| Variant::ALL.get(number));
         let variant =
             *variant.ok_or_else(|| format!("there are variants 0 to {}", Variant::ALL.len() - 1))?;
-        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect();
+        let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params: Params { variant, ..Params::default() }, servers: set("nodes"), calls })
     }
 }

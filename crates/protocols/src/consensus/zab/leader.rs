@@ -9,6 +9,7 @@ use super::Variant;
 use super::messages::{Held, Msg, Syncing, Timer};
 use super::server::{Role, Step};
 use crate::consensus::quorum::{majority, reached_by};
+use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Request, Term};
 
 /// So many proposals at most are sent again at a time.
@@ -83,7 +84,7 @@ impl Step<'_, '_> {
     fn try_to_lead(&mut self) {
         let (me, promised) = (self.ctx.me(), self.disk().promised);
         self.ctx.note(|| format!("{me} has heard no leader, and is ready to lead."));
-        let promised = [(me, promised)].into_iter().collect();
+        let promised = Map::from([(me, promised)]);
         self.server.role = Role::Leading(Leading { promised, ..Leading::default() });
         self.patience();
         self.on_ping_timer();
@@ -134,13 +135,15 @@ impl Step<'_, '_> {
         }
         let epoch = leading.promised.values().max().copied().unwrap_or_default() + 1;
         leading.epoch = epoch;
-        leading.held = [(me, held)].into_iter().collect();
-        let followers: Vec<NodeId> = leading.promised.keys().copied().filter(|node| *node != me).collect();
+        leading.held = Map::from([(me, held)]);
+        let followers = leading.promised.keys().copied().filter(|node| *node != me).collect_vec();
         self.ctx.persist(|disk| disk.promised = epoch);
         self.ctx.note(|| {
             format!("{me} is followed by a quorum. Its epoch is {epoch}, later than all that they know.")
         });
-        followers.into_iter().for_each(|follower| self.ctx.send(follower, Msg::NewEpoch { epoch }));
+        for follower in followers {
+            self.ctx.send(follower, Msg::NewEpoch { epoch });
+        }
         self.count_held();
     }
 
@@ -180,8 +183,8 @@ impl Step<'_, '_> {
         let Some((&who, held)) = leading.held.iter().max_by_key(rank) else { return };
         let (epoch, history) = (leading.epoch, held.history.clone());
         leading.phase = Phase::Synchronisation;
-        leading.accepted = [(me, history.last_index())].into_iter().collect();
-        let followers: Vec<NodeId> = leading.held.keys().copied().filter(|node| *node != me).collect();
+        leading.accepted = Map::from([(me, history.last_index())]);
+        let followers = leading.held.keys().copied().filter(|node| *node != me).collect_vec();
         self.ctx.note(|| {
             format!(
                 "{me} has seen a quorum's histories. Epoch {epoch} begins with {who}'s, of length {}.",
@@ -189,7 +192,9 @@ impl Step<'_, '_> {
             )
         });
         self.ctx.persist(|disk| (disk.accepted, disk.history) = (epoch, history));
-        followers.into_iter().for_each(|follower| self.send_history(follower));
+        for follower in followers {
+            self.send_history(follower);
+        }
         self.count_accepted();
     }
 
@@ -219,15 +224,17 @@ impl Step<'_, '_> {
     fn count_accepted(&mut self) {
         let (quorum, me) = (self.quorum(), self.ctx.me());
         let Role::Leading(leading) = &mut self.server.role else { return };
-        let Some(upto) = reached_by(leading.accepted.values().copied().collect(), quorum) else { return };
+        let Some(upto) = reached_by(leading.accepted.values().copied().collect_vec(), quorum) else { return };
         let epoch = leading.epoch;
         let is_new = leading.phase != Phase::Broadcast;
         if !is_new && upto <= self.server.delivered {
             return;
         }
         leading.phase = Phase::Broadcast;
-        let followers: Vec<NodeId> = leading.accepted.keys().copied().filter(|node| *node != me).collect();
-        followers.into_iter().for_each(|follower| self.ctx.send(follower, Msg::Commit { epoch, upto }));
+        let followers = leading.accepted.keys().copied().filter(|node| *node != me).collect_vec();
+        for follower in followers {
+            self.ctx.send(follower, Msg::Commit { epoch, upto });
+        }
         self.deliver(upto);
         self.answer_syncs();
         if is_new {
@@ -256,7 +263,7 @@ impl Step<'_, '_> {
         let epoch = leading.epoch;
         let entry = Entry { term: Term(epoch), command };
         leading.accepted.insert(me, index);
-        let followers: Vec<NodeId> = leading.accepted.keys().copied().filter(|node| *node != me).collect();
+        let followers = leading.accepted.keys().copied().filter(|node| *node != me).collect_vec();
         self.ctx.persist(|disk| disk.history.append(entry.clone()));
         for follower in followers {
             self.ctx.send(follower, Msg::Propose { epoch, index, entry: entry.clone() });
@@ -304,11 +311,13 @@ impl Step<'_, '_> {
             Phase::Discovery => leading.promised.contains_key(node) && !leading.held.contains_key(node),
             _ => leading.held.contains_key(node) && !leading.accepted.contains_key(node),
         };
-        let silent: Vec<NodeId> = self.ctx.peers().filter(is_silent).collect();
+        let silent = self.ctx.peers().filter(is_silent).collect_vec();
         match phase {
             Phase::Discovery => {
                 let question = if epoch == 0 { Msg::Lead } else { Msg::NewEpoch { epoch } };
-                silent.into_iter().for_each(|node| self.ctx.send(node, question.clone()));
+                for node in silent {
+                    self.ctx.send(node, question.clone());
+                }
             }
             Phase::Synchronisation => silent.into_iter().for_each(|node| self.send_history(node)),
             Phase::Broadcast => self.ping_followers(),
@@ -322,19 +331,19 @@ impl Step<'_, '_> {
         let (upto, last) = (self.server.delivered, self.last());
         let Role::Leading(leading) = &mut self.server.role else { return };
         let (epoch, pinged) = (leading.epoch, std::mem::replace(&mut leading.pinged, last));
-        let behind: Vec<(NodeId, Index)> = leading
+        let behind = leading
             .accepted
             .iter()
             .filter(|(_, upto)| **upto < pinged)
             .map(|(node, upto)| (*node, *upto))
-            .collect();
+            .collect_vec();
         for (follower, accepted) in behind {
             let missing = self.disk().history.entries_from(accepted.next(), MOST_AT_ONCE);
             for (index, entry) in (accepted.0 + 1..).map(Index).zip(missing) {
                 self.ctx.send(follower, Msg::Propose { epoch, index, entry });
             }
         }
-        for peer in self.ctx.peers().collect::<Vec<_>>() {
+        for peer in self.ctx.peers().collect_vec() {
             self.ctx.send(peer, Msg::Ping { epoch, upto });
         }
     }

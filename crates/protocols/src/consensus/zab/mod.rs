@@ -56,6 +56,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::one_log::{self, OneLog, Shown};
+use crate::lean::StrExt;
 use crate::raft::Ret;
 pub use client::Client;
 pub use leader::{Leading, Phase};
@@ -161,7 +162,7 @@ impl Zab {
             ("client_timeout", params.client_timeout),
         ];
         if self.servers == 0 {
-            return Err("Zab needs at least one server".to_owned());
+            return Err("Zab needs at least one server".owned());
         }
         if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
             return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
@@ -313,7 +314,7 @@ impl Protocol for Zab {
             Timer::Ping => "ping",
             Timer::Retry => "ask again",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Zab>>> {

@@ -10,6 +10,7 @@ use lightcone_sim::time::Ns;
 use super::leader::Leading;
 use super::messages::{Answer, Ask, Held, Msg, Syncing, Timer};
 use super::{Variant, Zab};
+use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Ret, Serial};
 
 /// What survives a crash.
@@ -157,7 +158,9 @@ impl Step<'_, '_> {
             if self.zab.is(Variant::KeepTail) {
                 // The deviation: what the follower has beyond that history stays.
                 let tail = self.disk().history.entries_from(history.last_index().next(), u32::MAX);
-                tail.into_iter().for_each(|entry| history.append(entry));
+                for entry in tail {
+                    history.append(entry);
+                }
             }
             self.ctx.persist(|disk| (disk.promised, disk.accepted, disk.history) = (epoch, epoch, history));
         }
@@ -216,7 +219,7 @@ impl Step<'_, '_> {
         }
         let delivered = self.server.delivered;
         let ready = self.server.syncs.iter().filter(|(_, upto)| **upto <= delivered);
-        for syncing in ready.map(|(syncing, _)| *syncing).collect::<Vec<_>>() {
+        for syncing in ready.map(|(syncing, _)| *syncing).collect_vec() {
             self.server.syncs.remove(&syncing);
             self.reply(syncing.client, syncing.serial, Answer::Done(Outcome::Done(Ret::Ok)));
         }

@@ -6,6 +6,7 @@ use ecow::EcoString;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{LogItem, LogView, SharedUpTo};
 
+use crate::lean::IterExt;
 use crate::list::List;
 use crate::register::{Answer, Ret};
 use crate::tree::TreeSet;
@@ -88,6 +89,6 @@ impl Log {
         };
         let items = self.entries.iter().zip(1..).skip(before as usize).take(count as usize);
         let shared = Some(SharedUpTo { committed, applied: self.len() });
-        LogView { items: items.map(item).collect(), length: self.len(), shared }
+        LogView { items: items.map(item).collect_vec(), length: self.len(), shared }
     }
 }

@@ -33,6 +33,7 @@ pub mod monitors;
 mod primary;
 mod scenarios;
 
+use crate::lean::{IterExt, StrExt};
 use crate::list::List;
 use log::{Disk, Log, Version};
 use primary::{Primary, primary_of};
@@ -152,7 +153,7 @@ impl Protocol for Backup {
     fn new(params: Params, nodes: Nodes) -> Result<Backup, String> {
         let (least, failover) = (Ns(BEAT.0 * 2), params.failover);
         if nodes.servers == 0 {
-            return Err("somebody must be the primary: there is no server".to_owned());
+            return Err("somebody must be the primary: there is no server".owned());
         }
         if failover > Ns::ZERO && failover < least || failover > Ns::s(3_600) {
             return Err(format!("`failover` is 0 (by hand), or from {least} to an hour"));
@@ -193,7 +194,7 @@ impl Protocol for Backup {
             (_, Event::Message { msg: Msg::Ask(id, Op::Put(..)) | Msg::PassedOn(id, Op::Put(..)), .. })
                 if ctx.stable().asked.contains(id) =>
             {
-                ctx.note(|| "I was asked for this before.".to_owned());
+                ctx.note(|| "I was asked for this before.".owned());
             }
             (State::Primary(primary), Event::Message { from, msg }) => match msg {
                 Msg::Ask(id, Op::Get(key)) | Msg::PassedOn(id, Op::Get(key)) => {
@@ -227,8 +228,7 @@ impl Protocol for Backup {
             State::Client(client) => return client.view(),
             State::Backup => view,
             State::Primary(primary) => {
-                let away: Vec<String> = primary.away().map(|node| node.to_string()).collect();
-                let away = if away.is_empty() { "none".to_owned() } else { away.join(", ") };
+                let away = primary.away().join_or(", ", "none");
                 view.field("do not answer", away).field("answers that wait", primary.waiting.len())
             }
         };
@@ -258,9 +258,7 @@ impl Protocol for Backup {
                 Some(entry) => {
                     ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
                 }
-                None => {
-                    ("beat", "here".to_owned(), "I am here, and this is all I have.".to_owned(), log.epoch)
-                }
+                None => ("beat", "here".owned(), "I am here, and this is all I have.".owned(), log.epoch),
             },
             Msg::Has(epoch, count) => {
                 ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
@@ -276,7 +274,7 @@ impl Protocol for Backup {
             Timer::Beat => "sign of life",
             Timer::TakeOver => "take over",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Backup>>> {
@@ -338,7 +336,7 @@ impl Backup {
     fn on_backup(&self, msg: &Msg, ctx: &mut Ctx<'_, Backup>) {
         match msg {
             Msg::Ask(id, Op::Get(key)) if self.params.reads == Reads::Any => {
-                ctx.note(|| "I answer from my own copy, which may lag behind.".to_owned());
+                ctx.note(|| "I answer from my own copy, which may lag behind.".owned());
                 ctx.send(id.client, Msg::Answer(ctx.stable().log.read(*id, key)));
             }
             Msg::Ask(id, op) => {
@@ -347,7 +345,7 @@ impl Backup {
                 remember(*id, op, ctx);
                 ctx.send(to, Msg::PassedOn(*id, op.clone()));
             }
-            Msg::PassedOn(id, op) => refuse(*id, op, "I am not the primary".to_owned(), ctx),
+            Msg::PassedOn(id, op) => refuse(*id, op, "I am not the primary".owned(), ctx),
             Msg::Copy(..) | Msg::Has(..) | Msg::Answer(_) => {}
         }
     }

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 
 use super::log::{Log, Version};
 use super::{Backup, State};
+use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// *No acknowledged write is lost*: who becomes primary has every write that a client was told is written, and nobody who was
@@ -56,13 +57,13 @@ impl NoLostWrite {
     fn on_takeover(&mut self, node: NodeId, report: &mut Report<'_>) {
         let acknowledged = self.acknowledged.clone();
         let lost = acknowledged.iter().filter(|(version, _)| !self.latest.has(**version));
-        let lost: Vec<(&Version, &(String, EventId))> = lost.collect();
+        let lost = lost.collect_vec();
         for (version, _) in &lost {
             self.acknowledged.remove(version);
         }
         if !lost.is_empty() {
-            let texts: Vec<&str> = lost.iter().map(|(_, (what, _))| what.as_str()).collect();
-            let text = format!("{node} takes over without {}, which was acknowledged.", texts.join(", "));
+            let texts = lost.iter().map(|(_, (what, _))| what.as_str()).join(", ");
+            let text = format!("{node} takes over without {texts}, which was acknowledged.");
             report.violated(text, lost.iter().map(|(_, (_, event))| *event));
         }
     }

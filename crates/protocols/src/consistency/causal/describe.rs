@@ -3,12 +3,12 @@
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Context, Disk, Msg, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::register::{describe_answer, describe_ask};
 
 /// What something depends on: `question (A:1)`.
 fn listed(context: &Context) -> String {
-    let all: Vec<String> = context.iter().map(|(id, key)| format!("{key} ({id})")).collect();
-    if all.is_empty() { "nothing".to_owned() } else { all.join(", ") }
+    context.iter().map(|(id, key)| format!("{key} ({id})")).join_or(", ", "nothing")
 }
 
 pub(super) fn status(state: &State, disk: &Disk) -> Status {
@@ -24,7 +24,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     let asked = match state {
         State::Replica(asked) => asked,
         State::Client(client) => {
-            let call = client.calls.current().map_or("none".to_owned(), |call| call.op.to_string());
+            let call = client.calls.current().map(|call| &call.op).text_or("none");
             return View::default()
                 .field("asks", client.calls.server())
                 .field("call", call)
@@ -61,7 +61,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         },
         Msg::Heard(id) => MsgView {
             kind: "heard",
-            label: "heard".to_owned(),
+            label: "heard".owned(),
             sentence: format!("I have heard of {id}."),
             epoch: None,
             routine: true,

@@ -42,6 +42,7 @@ mod examples;
 pub mod monitors;
 pub mod replica;
 
+use crate::lean::StrExt;
 use crate::register::{Op, Ret};
 use crate::tree::TreeSet;
 use client::Client;
@@ -221,10 +222,10 @@ impl Protocol for Causal {
 
     fn new(params: Params, nodes: Nodes) -> Result<Causal, String> {
         if nodes.servers == 0 {
-            return Err("somebody must keep the values: there is no server".to_owned());
+            return Err("somebody must keep the values: there is no server".owned());
         }
         if params.resend < Ns::ms(1) {
-            return Err("`resend` is a millisecond at least".to_owned());
+            return Err("`resend` is a millisecond at least".owned());
         }
         Ok(Causal { params })
     }
@@ -235,7 +236,7 @@ impl Protocol for Causal {
         scenario.network.latency = Latency::LogNormal { median: Ns::ms(15), p99: Ns::ms(250) };
         scenario.workload.clients = 3;
         scenario.workload.every = Ns::ms(120);
-        let op = |op: &str| WeightedOp { op: op.to_owned(), weight: 1 };
+        let op = |op: &str| WeightedOp { op: op.owned(), weight: 1 };
         scenario.workload.ops = ["put x {c}.{n}", "put y {c}.{n}", "get x", "get y"].map(op).to_vec();
         scenario
     }
@@ -276,7 +277,7 @@ impl Protocol for Causal {
             Timer::Patience => "the client's patience",
             Timer::Resend => "time to tell again",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Causal>>> {

@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::stamp::version::Dot;
 
 use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId};
+use crate::lean::{IterExt, StrExt};
 use crate::register::{Op, Ret};
 
 /// A client's request that waits for what it depends on.
@@ -48,7 +49,9 @@ pub(super) fn on(
                 .partition(|request| ctx.stable().applied.lacks(&request.context).is_none());
             *asked = later;
             let now: Vec<WaitingRequest> = now;
-            now.into_iter().for_each(|request| answer(params, request, ctx));
+            for request in now {
+                answer(params, request, ctx);
+            }
         }
         Event::Message { from, msg: Msg::Heard(id) } => heard(from, *id, ctx),
         Event::Timer(Timer::Resend) => {
@@ -81,12 +84,12 @@ fn answer(
         }
     };
     if ctx.stable().taken.contains(&id) {
-        return ctx.note(|| "I have written that already.".to_owned());
+        return ctx.note(|| "I have written that already.".owned());
     }
     let (me, disk) = (ctx.me(), ctx.stable());
     let number = Dot { by: me, count: disk.applied.all.count(me) + 1 };
     let write = Write { id: number, time: disk.time + 1, key, value, after: context };
-    let peers: Vec<NodeId> = ctx.peers().collect();
+    let peers = ctx.peers().collect_vec();
     if ctx.stable().unheard.is_empty() && !peers.is_empty() {
         ctx.set_timer(Timer::Resend, params.resend, params.resend);
     }

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Dynamo, Msg, Params, Stamp, Timer, Written, replica};
+use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Op, Ret};
 
 /// All servers, beginning with the key's place on the ring. The first n are its preference list.
@@ -101,7 +102,7 @@ impl Coordinator {
             Op::Put(_, value) => Some(Written { stamp: Stamp(ctx.now(), id), value: value.clone() }),
         };
         if ctx.stable().taken.contains(&id) || self.requests.contains_key(&id) {
-            return ctx.note(|| "I was asked for that before.".to_owned());
+            return ctx.note(|| "I was asked for that before.".owned());
         }
         if written.is_some() {
             ctx.persist(|disk| {
@@ -125,16 +126,16 @@ impl Coordinator {
         let is_away = |node: &NodeId| {
             params.sloppy && self.silent.get(node).is_some_and(|&until| ctx.monotonic() < until)
         };
-        let list: Vec<NodeId> = ring(key, ctx.server_count()).take(n).collect();
+        let list = ring(key, ctx.server_count()).take(n).collect_vec();
         let healthy = ring(key, ctx.server_count()).filter(|node| !is_away(node));
         // Where there are not enough, those who were silent are asked all the same.
         let rest = ring(key, ctx.server_count()).filter(is_away);
-        let targets: Vec<NodeId> = healthy.chain(rest).take(n).collect();
+        let targets = healthy.chain(rest).take(n).collect_vec();
         let mut absent = list.iter().filter(|node| !targets.contains(node));
         let home = |node: NodeId| {
             if list.contains(&node) { node } else { absent.next().copied().unwrap_or(node) }
         };
-        targets.iter().copied().zip(targets.iter().copied().map(home)).collect()
+        targets.iter().copied().zip(targets.iter().copied().map(home)).collect_vec()
     }
 
     /// A server has stored it, or said what it has.
@@ -180,9 +181,9 @@ impl Coordinator {
         self.silent.extend(missing.values().map(|&node| (node, until)));
         // A read that has enough answers needs no more replicas. A write is to have its n copies.
         let is_enough = request.is_told && request.written.is_none();
-        let others: Vec<NodeId> = ring(&request.key, ctx.server_count())
+        let others = ring(&request.key, ctx.server_count())
             .filter(|node| params.sloppy && !is_enough && !request.asked.contains_key(node))
-            .collect();
+            .collect_vec();
         if others.is_empty() {
             return self.finish(params, id, ctx);
         }

@@ -6,6 +6,7 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Dynamo;
+use crate::lean::{IterExt, StrExt};
 
 const A: NodeId = NodeId::server(0);
 const C1: NodeId = NodeId::client(0);
@@ -29,7 +30,7 @@ fn quiet(until: Ns) -> Scenario {
 
 fn ask(scenario: &mut Scenario, at: Ns, client: NodeId, op: &str, node: u16) {
     let node = Some(NodeId::server(node));
-    scenario.push(at, Action::Op { client, op: op.to_owned(), node });
+    scenario.push(at, Action::Op { client, op: op.owned(), node });
 }
 
 /// A keeps x and is down: D takes its copy, and hands it over.
@@ -47,7 +48,7 @@ fn sloppy() -> Scenario {
     let mut scenario = quiet(Ns::ms(1_400));
     ask(&mut scenario, Ns::ms(50), C1, "put x old", 3);
     let other = vec![NodeId::server(3), NodeId::server(4), C1];
-    let groups = vec![scenario.node_set().iter().filter(|node| !other.contains(node)).collect(), other];
+    let groups = vec![scenario.node_set().iter().filter(|node| !other.contains(node)).collect_vec(), other];
     scenario.push(Ns::ms(200), Action::Partition { groups, until: Some(Ns::ms(800)), one_way: false });
     ask(&mut scenario, Ns::ms(250), C1, "put x new", 3);
     ask(&mut scenario, Ns::ms(600), C2, "get x", 0);
@@ -59,9 +60,9 @@ fn sloppy() -> Scenario {
 fn overtaken() -> Scenario {
     let mut scenario = quiet(Ns::ms(400));
     for (name, value) in [("r", 1), ("w", 1)] {
-        scenario.params.insert(name.to_owned(), value.into());
+        scenario.params.insert(name.owned(), value.into());
     }
-    scenario.params.insert("sloppy".to_owned(), false.into());
+    scenario.params.insert("sloppy".owned(), false.into());
     let (d, e) = (NodeId::server(3), NodeId::server(4));
     let slow = |from, to| {
         let latency = Some(Latency::Constant(Ns::ms(80)));

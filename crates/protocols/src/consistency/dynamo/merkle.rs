@@ -12,6 +12,7 @@ use lightcone_sim::sorted::Map;
 
 use super::coordinator::ring;
 use super::{Stamp, Written};
+use crate::lean::IterExt;
 use crate::raft::Digest;
 
 /// How many children a place has that is no leaf.
@@ -65,11 +66,11 @@ impl Trees {
             *hash = hash.text(key).word(*time as u64).text(value);
         }
         for depth in (1..=DEPTH).rev() {
-            let level: Vec<(Place, Digest)> = hashes
+            let level = hashes
                 .iter()
                 .filter(|(place, _)| place.depth == depth)
                 .map(|(p, hash)| (*p, *hash))
-                .collect();
+                .collect_vec();
             for (place, child) in level {
                 let hash = hashes.or_default(place.parent());
                 *hash = hash.word(place.number).word(child.0);
@@ -89,7 +90,7 @@ impl Trees {
         let keeps = |range: u16, node: NodeId| (node.number() + count - range) % count < n;
         let common = (0..count).filter(|&range| keeps(range, one) && keeps(range, other));
         let root = |range| Place { range: NodeId::server(range), depth: 0, number: 0 };
-        common.map(root).map(|place| (place, self.hash(place))).collect()
+        common.map(root).map(|place| (place, self.hash(place))).collect_vec()
     }
 
     /// Where these hashes of another server differ: the places one level further down, with the hashes here; and the leaves.
@@ -98,7 +99,7 @@ impl Trees {
             theirs.iter().filter(|(place, hash)| self.hash(*place) != *hash).map(|(place, _)| *place);
         let (leaves, others): (Vec<Place>, Vec<Place>) = differ.partition(|place| place.is_leaf());
         let below = others.into_iter().flat_map(Place::children).map(|place| (place, self.hash(place)));
-        (below.collect(), leaves)
+        (below.collect_vec(), leaves)
     }
 }
 

@@ -41,6 +41,7 @@ pub mod merkle;
 pub mod monitors;
 pub mod replica;
 
+use crate::lean::StrExt;
 use crate::raft::Digest;
 use crate::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
 use crate::tree::TreeSet;
@@ -244,7 +245,7 @@ impl Protocol for Dynamo {
             return Err(format!("`r` is {r} and `w` is {w}: each is from 1 to `n`, which is {n}"));
         }
         if timeout < Ns::ms(1) || retry < Ns::ms(1) || exchange > Ns::ZERO && exchange < Ns::ms(1) {
-            return Err("`timeout`, `retry` and `exchange` are a millisecond at least".to_owned());
+            return Err("`timeout`, `retry` and `exchange` are a millisecond at least".owned());
         }
         Ok(Dynamo { params })
     }

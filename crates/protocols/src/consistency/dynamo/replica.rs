@@ -9,6 +9,7 @@ use lightcone_sim::time::Ns;
 use super::coordinator::ring;
 use super::merkle::{Place, Trees};
 use super::{Dynamo, Msg, Params, Timer, Written};
+use crate::lean::{IterExt, StrExt};
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Dynamo>) {
     if params.exchange > Ns::ZERO {
@@ -42,15 +43,17 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
             }
         }
         Msg::Exchange(theirs) => {
-            theirs.iter().for_each(|(key, written)| keep(params, key, written, me, ctx));
+            for (key, written) in theirs.iter() {
+                keep(params, key, written, me, ctx);
+            }
         }
         Msg::Hashes(theirs) => {
             let (below, leaves) = Trees::of(&ctx.stable().store, ctx.server_count()).differences(theirs);
             if below.is_empty() && leaves.is_empty() {
-                ctx.note(|| "All hashes are equal, so we have the same.".to_owned());
+                ctx.note(|| "All hashes are equal, so we have the same.".owned());
             }
             if !below.is_empty() {
-                ctx.note(|| "Our hashes differ: I compare those below.".to_owned());
+                ctx.note(|| "Our hashes differ: I compare those below.".owned());
                 ctx.send(from, Msg::Hashes(below));
             }
             if !leaves.is_empty() {
@@ -62,7 +65,9 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
             let ours = at_leaves(leaves, ctx).into_iter();
             let ours: Map<EcoString, Written> =
                 ours.filter(|(key, mine)| theirs.get(key).is_none_or(|other| other < mine)).collect();
-            theirs.iter().for_each(|(key, written)| keep(params, key, written, me, ctx));
+            for (key, written) in theirs.iter() {
+                keep(params, key, written, me, ctx);
+            }
             if !ours.is_empty() {
                 ctx.send(from, Msg::Exchange(ours));
             }
@@ -125,7 +130,7 @@ pub(super) fn on_timer(params: &Params, timer: Timer, ctx: &mut Ctx<'_, Dynamo>)
         }
         Timer::Exchange => {
             ctx.set_timer(Timer::Exchange, Ns(params.exchange.0 / 2), params.exchange);
-            let peers: Vec<NodeId> = ctx.peers().collect();
+            let peers = ctx.peers().collect_vec();
             let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize) else { return };
             let (servers, n) = (ctx.server_count(), usize::from(params.n));
             if params.merkle {

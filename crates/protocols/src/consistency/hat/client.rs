@@ -8,6 +8,7 @@ use lightcone_sim::sorted::Map;
 use super::language::{Op, Step};
 use super::{Did, Guarantee, Hat, Msg, Params, Ret, Stamp, Timer, Version, Write};
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::register::PATIENCE;
 use crate::transactions::items::{Items, Key};
 
@@ -141,7 +142,7 @@ impl Client {
     fn install(&mut self, guarantee: Guarantee, ctx: &mut Ctx<'_, Hat>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let stamp = *running.stamp.get_or_insert((self.clock, call.id));
-        let keys: Vec<Key> = running.kept.iter().map(|write| write.key.clone()).collect();
+        let keys = running.kept.iter().map(|write| write.key.clone()).collect_vec();
         let mut writes = std::mem::take(&mut self.unsure);
         for mut write in std::mem::take(&mut running.kept) {
             write.version.0 = stamp;
@@ -179,7 +180,7 @@ impl Client {
         let Some(running) = &mut self.running else { return };
         running.silent += 1;
         let all = running.silent >= ctx.server_count();
-        ctx.note(|| "No answer: I ask the next server.".to_owned());
+        ctx.note(|| "No answer: I ask the next server.".owned());
         self.calls.try_next_server(ctx.server_count());
         let is_reading = matches!(running.waits, Waits::Read(_));
         if all {
@@ -267,7 +268,7 @@ impl Client {
 
     /// Its memory for the inspector.
     pub(super) fn view(&self) -> View {
-        let call = self.calls.current().map_or("none".to_owned(), |call| call.op.to_string());
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
         let view = View::default()
             .field("asks", self.calls.server())
             .field("call", call)
@@ -308,5 +309,5 @@ fn as_before(seen: &[(Items, Vec<Write>)], items: &Items, found: &[Write]) -> Ve
     let is_new = |write: &&Write| !seen.iter().any(|(before, _)| before.has(&write.key));
     let before = seen.iter().flat_map(|(_, writes)| writes).filter(|write| items.has(&write.key));
     let all = before.chain(found.iter().filter(is_new)).map(|write| (write.key.clone(), write.clone()));
-    all.collect::<Map<Key, Write>>().values().cloned().collect()
+    all.collect::<Map<Key, Write>>().values().cloned().collect_vec()
 }

@@ -6,6 +6,7 @@ use std::str::FromStr;
 use ecow::EcoString;
 use lightcone_sim::time::Ns;
 
+use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::{Items, Key};
 use crate::transactions::language::{self, Amount, How};
 
@@ -47,7 +48,7 @@ impl FromStr for Op {
                 let steps = text.parse::<language::Op>()?.steps.into_iter().map(Step::of);
                 Ok(Op { steps: steps.collect::<Result<_, String>>()?, is_single: false })
             }
-            _ => Err("write `get x`, `put x 1`, or a transaction such as `txn r x, w y 2`".to_owned()),
+            _ => Err("write `get x`, `put x 1`, or a transaction such as `txn r x, w y 2`".owned()),
         }
     }
 }
@@ -72,8 +73,7 @@ impl fmt::Display for Op {
             [Step::Read(items)] if self.is_single => write!(f, "get {items}"),
             [Step::Write(key, value)] if self.is_single => write!(f, "put {key} {value}"),
             steps => {
-                let steps: Vec<String> = steps.iter().map(Step::to_string).collect();
-                write!(f, "txn {}", steps.join(", "))
+                write!(f, "txn {}", steps.iter().join(", "))
             }
         }
     }

@@ -36,6 +36,7 @@ pub mod client;
 pub mod language;
 pub mod replica;
 
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::items::{Items, Key};
 use client::Client;
 use language::Op;
@@ -160,10 +161,9 @@ pub enum Did {
 impl fmt::Display for Ret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let read = |items: &Items, seen: &Map<Key, EcoString>| match items {
-            Items::One(key) => seen.get(key).map_or("nil".to_owned(), EcoString::to_string),
+            Items::One(key) => seen.get(key).text_or("nil"),
             Items::All(_) => {
-                let words: Vec<String> = seen.iter().map(|(key, value)| format!("{key}={value}")).collect();
-                format!("[{}]", words.join(" "))
+                format!("[{}]", seen.iter().map(|(key, value)| format!("{key}={value}")).join(" "))
             }
         };
         match self {
@@ -178,7 +178,7 @@ impl fmt::Display for Ret {
                     Did::Read(seen) => format!("r {items} {}", read(items, seen)),
                     Did::Write(value) => format!("w {items} {value}"),
                 });
-                f.write_str(&words.collect::<Vec<_>>().join(", "))
+                f.write_str(&words.join(", "))
             }
         }
     }
@@ -212,9 +212,9 @@ impl Protocol for Hat {
 
     fn new(params: Params, nodes: Nodes) -> Result<Hat, String> {
         match params.resend {
-            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".to_owned()),
+            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".owned()),
             resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
-                Err("`resend` must be from 1 ms to an hour".to_owned())
+                Err("`resend` must be from 1 ms to an hour".owned())
             }
             _ => Ok(Hat { params }),
         }
@@ -225,14 +225,14 @@ impl Protocol for Hat {
         scenario.workload.clients = 3;
         scenario.workload.every = Ns::ms(200);
         let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.owned(), weight: 1 }).to_vec();
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let cut = |guarantee: &str| {
             let mut cut = Self::scenario(None);
-            cut.params.insert("guarantee".to_owned(), guarantee.into());
+            cut.params.insert("guarantee".owned(), guarantee.into());
             let [a, b, c] = [0, 1, 2].map(NodeId::server);
             let [c1, c2, c3] = [0, 1, 2].map(NodeId::client);
             let groups = vec![vec![a, c1], vec![b, c2], vec![c, c3]];
@@ -276,16 +276,15 @@ impl Protocol for Hat {
         let (kind, label, sentence) = match msg {
             Msg::Read(_, _, items, _) => ("read", format!("{items}?"), format!("What is {items}?")),
             Msg::Found(_, _, found) => {
-                let words: Vec<String> = found.iter().map(Write::to_string).collect();
-                let text = if words.is_empty() { "nil".to_owned() } else { words.join(" ") };
+                let text = found.iter().join_or(" ", "nil");
                 ("found", text.clone(), format!("I have {text}."))
             }
             Msg::Install(write) => ("install", write.to_string(), format!("Please keep {write}.")),
-            Msg::Installed(_) => ("installed", "ok".to_owned(), "I have it.".to_owned()),
+            Msg::Installed(_) => ("installed", "ok".owned(), "I have it.".owned()),
             Msg::Tell(write) => ("tell", write.to_string(), format!("I have {write}.")),
-            Msg::Heard(_) => ("heard", "heard".to_owned(), "I have it, too.".to_owned()),
+            Msg::Heard(_) => ("heard", "heard".owned(), "I have it, too.".owned()),
             Msg::Everywhere(_) => {
-                ("everywhere", "everywhere".to_owned(), "All servers have that write.".to_owned())
+                ("everywhere", "everywhere".owned(), "All servers have that write.".owned())
             }
         };
         MsgView {
@@ -303,7 +302,7 @@ impl Protocol for Hat {
             Timer::Patience => crate::register::DESCRIBE_PATIENCE,
             Timer::Resend => "tell it again",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Hat>>> {
@@ -320,10 +319,10 @@ impl fmt::Display for Write {
 /// A server hears of one half of a transaction, and misses the other for a while.
 fn half() -> Scenario {
     let mut half = Scenario { until: Ns::s(1), ..Hat::scenario(None) };
-    half.params.insert("guarantee".to_owned(), "read-committed".into());
+    half.params.insert("guarantee".owned(), "read-committed".into());
     half.network.latency = Latency::Constant(Ns::ms(10));
     half.workload.ops.clear();
-    let ask = |client, node, op: &str| Action::Op { client, node: Some(node), op: op.to_owned() };
+    let ask = |client, node, op: &str| Action::Op { client, node: Some(node), op: op.owned() };
     half.push(Ns::ms(200), ask(NodeId::client(0), NodeId::server(0), "txn w x 1, w y 1"));
     half.push(Ns::ms(215), Action::Drop { message: MsgId::new(NodeId::server(0), 4) });
     half.push(Ns::ms(300), ask(NodeId::client(1), NodeId::server(1), "txn r x, r y"));

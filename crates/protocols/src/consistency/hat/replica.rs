@@ -5,6 +5,7 @@ use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
+use crate::lean::IterExt;
 use crate::transactions::items::{Items, Key};
 
 /// What a server has, on its disk.
@@ -120,7 +121,7 @@ impl Replica {
                 found.insert(write.key.clone(), write.clone());
             }
         }
-        found.values().cloned().collect()
+        found.values().cloned().collect_vec()
     }
 
     /// Takes a write, and shows it and what waited for it as soon as the guarantee allows.
@@ -131,11 +132,13 @@ impl Replica {
             // A transaction is shown as a whole.
             let of_one: Vec<Version> = match guarantee {
                 Guarantee::MonotonicAtomicView => {
-                    self.hidden.keys().filter(|other| other.0 == version.0).copied().collect()
+                    self.hidden.keys().filter(|other| other.0 == version.0).copied().collect_vec()
                 }
                 _ => vec![version],
             };
-            of_one.into_iter().for_each(|version| self.show(version));
+            for version in of_one {
+                self.show(version);
+            }
         }
     }
 
@@ -147,7 +150,7 @@ impl Replica {
         match guarantee {
             Guarantee::MonotonicReads => false,
             Guarantee::MonotonicAtomicView => {
-                self.hidden.keys().filter(|other| other.0 == write.version.0).count() == write.beside.len()
+                self.hidden.keys().count_if(|other| other.0 == write.version.0) == write.beside.len()
             }
             _ => write
                 .after

@@ -10,6 +10,7 @@ use super::language::How;
 use super::levels::Mode;
 use super::messages::{Answer, Body, Msg, Outcome, Request, Timer, listed, shown};
 use super::store::{Open, Store};
+use crate::lean::{IterExt, StrExt};
 
 /// A client has one transaction at a time: its colour is its client's.
 fn epoch(client: NodeId) -> u64 {
@@ -54,15 +55,15 @@ fn view_of_store(store: &Store, disk: &Disk) -> View {
             view = view.field("written by", format!("{by}: {key} = {value}"));
         }
     }
-    let locked = |open: &Open| -> Vec<String> {
+    let locked = |open: &Open| {
         let lock = |(items, mode): (&Items, &Mode)| match mode {
             Mode::Read => format!("read {items}"),
             Mode::Write => format!("write {items}"),
         };
-        open.locks.iter().map(lock).collect()
+        open.locks.iter().map(lock).join(", ")
     };
     for (client, open) in store.open.iter().filter(|(_, open)| !open.locks.is_empty()) {
-        view = view.field("locked by", format!("{client}: {}", locked(open).join(", ")));
+        view = view.field("locked by", format!("{client}: {}", locked(open)));
     }
     let waiting = |view: View, (client, request): &(NodeId, Request)| {
         view.field("waits for a lock", format!("{client}: {}", label(request)))
@@ -76,8 +77,8 @@ fn label(request: &Request) -> String {
         Request::Read(how, items) => format!("{} {items}", how.verb()),
         Request::Write(key, value) => format!("w {key} {value}"),
         Request::Append(key, element) => format!("append {key} {element}"),
-        Request::Commit => "commit".to_owned(),
-        Request::Abort => "abort".to_owned(),
+        Request::Commit => "commit".owned(),
+        Request::Abort => "abort".owned(),
     }
 }
 
@@ -100,8 +101,8 @@ pub(super) fn message(msg: &Msg) -> MsgView {
                 Request::Read(_, items) => ("read", format!("What is {items}?")),
                 Request::Write(key, value) => ("write", format!("Let {key} be {value}.")),
                 Request::Append(key, element) => ("write", format!("Put {element} at the end of {key}.")),
-                Request::Commit => ("commit", "I am done: keep what I wrote.".to_owned()),
-                Request::Abort => ("abort", "I give up: take back what I wrote.".to_owned()),
+                Request::Commit => ("commit", "I am done: keep what I wrote.".owned()),
+                Request::Abort => ("abort", "I give up: take back what I wrote.".owned()),
             };
             (kind, label(request), sentence)
         }
@@ -114,13 +115,13 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ("value", said.clone(), format!("It is {said}."))
         }
         Body::Answer(Answer::Written) => {
-            ("written", "ok".to_owned(), "It is written, until you commit or abort.".to_owned())
+            ("written", "ok".owned(), "It is written, until you commit or abort.".owned())
         }
         Body::Answer(Answer::Ended(Outcome::Committed)) => {
-            ("committed", "committed".to_owned(), "It is committed.".to_owned())
+            ("committed", "committed".owned(), "It is committed.".owned())
         }
         Body::Answer(Answer::Ended(Outcome::Aborted(why))) => {
-            ("aborted", "aborted".to_owned(), format!("Your transaction is aborted: {why}."))
+            ("aborted", "aborted".owned(), format!("Your transaction is aborted: {why}."))
         }
     };
     MsgView { kind, label, sentence, epoch: Some(epoch(msg.txn.client)), routine: false }
@@ -128,8 +129,8 @@ pub(super) fn message(msg: &Msg) -> MsgView {
 
 pub(super) fn timer(timer: &Timer) -> String {
     match timer {
-        Timer::Think => "thinking".to_owned(),
-        Timer::Again => "ask again".to_owned(),
+        Timer::Think => "thinking".owned(),
+        Timer::Again => "ask again".owned(),
         Timer::Silence(client) => format!("silence of {client}"),
     }
 }

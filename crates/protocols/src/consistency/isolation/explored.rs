@@ -7,6 +7,7 @@ use lightcone_sim::single_step::Local;
 use super::messages::Outcome;
 use super::monitors::CONSTRAINT;
 use super::{STORE, State, TxnStore};
+use crate::lean::IterExt;
 
 /// Some schedule commits a transaction.
 const COMMITTED: &str = "a transaction commits";
@@ -32,7 +33,7 @@ impl Explored for TxnStore {
 
     fn sometimes(&self, _: NodeId, local: &Local<TxnStore>) -> Vec<&'static str> {
         let is_committed = local.stable.ended.values().any(|(_, outcome)| *outcome == Outcome::Committed);
-        is_committed.then_some(COMMITTED).into_iter().collect()
+        is_committed.then_some(COMMITTED).into_iter().collect_vec()
     }
 
     /// Every client was told how its transaction ended.

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use crate::lean::IterExt;
 use crate::list::List;
 use crate::tree::TreeMap;
 use ecow::EcoString;
@@ -36,8 +37,8 @@ impl Items {
     /// What these are, of all that there is.
     pub fn among(&self, all: &TreeMap<Key, Value>) -> Seen {
         let found: Vec<(&Key, &Value)> = match self {
-            Items::One(key) => all.get(key).map(|value| (key, value)).into_iter().collect(),
-            Items::All(_) => all.iter().filter(|(key, _)| self.has(key)).collect(),
+            Items::One(key) => all.get(key).map(|value| (key, value)).into_iter().collect_vec(),
+            Items::All(_) => all.iter().filter(|(key, _)| self.has(key)).collect_vec(),
         };
         found.into_iter().map(|(key, value)| (key.clone(), value.clone())).collect()
     }
@@ -142,8 +143,7 @@ impl fmt::Display for Value {
         match self {
             Value::Number(number) => number.fmt(f),
             Value::List(list) => {
-                let words: Vec<String> = list.iter().map(i64::to_string).collect();
-                write!(f, "[{}]", words.join(" "))
+                write!(f, "[{}]", list.iter().join(" "))
             }
         }
     }

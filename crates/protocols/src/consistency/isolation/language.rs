@@ -22,6 +22,7 @@ use std::str::FromStr;
 use lightcone_sim::time::Ns;
 
 use super::items::{Constraint, Items, Key};
+use crate::lean::IterExt;
 
 /// How long the text of a transaction is at most.
 const LONGEST: usize = 400;
@@ -128,7 +129,7 @@ impl Step {
     fn looks_at(&self) -> Vec<Items> {
         match self {
             Step::Write(key, Amount::By(_)) => vec![Items::One(key.clone())],
-            Step::If(constraint) => constraint.items().cloned().collect(),
+            Step::If(constraint) => constraint.items().cloned().collect_vec(),
             _ => Vec::new(),
         }
     }
@@ -174,8 +175,7 @@ impl FromStr for Step {
 
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let steps: Vec<String> = self.steps.iter().map(Step::to_string).collect();
-        write!(f, "txn {}", steps.join(", "))
+        write!(f, "txn {}", self.steps.iter().join(", "))
     }
 }
 

@@ -6,6 +6,7 @@ use lightcone_sim::ids::NodeId;
 
 use super::items::{Items, Key, Seen, Value};
 use super::language::How;
+use crate::lean::{IterExt, OptionExt};
 use crate::tree::TreeMap;
 
 /// What a transaction asks the store for.
@@ -172,13 +173,12 @@ impl fmt::Display for Did {
 
 /// A value as clients are told it: `nil`, if there is none.
 pub fn shown(value: Option<&Value>) -> String {
-    value.map_or("nil".to_owned(), Value::to_string)
+    value.text_or("nil")
 }
 
 /// What there is of a predicate's items: `[t1=4 t2=3]`.
 pub fn listed(seen: &Seen) -> String {
-    let words: Vec<String> = seen.iter().map(|(key, value)| format!("{key}={value}")).collect();
-    format!("[{}]", words.join(" "))
+    format!("[{}]", seen.iter().map(|(key, value)| format!("{key}={value}")).join(" "))
 }
 
 impl fmt::Display for Ret {
@@ -186,10 +186,7 @@ impl fmt::Display for Ret {
         match self {
             Ret::Aborted(why) => write!(f, "aborted: {why}"),
             Ret::Committed(did) if did.is_empty() => f.write_str("ok"),
-            Ret::Committed(did) => {
-                let words: Vec<String> = did.iter().map(Did::to_string).collect();
-                f.write_str(&words.join(", "))
-            }
+            Ret::Committed(did) => f.write_str(&did.iter().join(", ")),
         }
     }
 }

@@ -49,6 +49,8 @@ pub use levels::Level;
 use messages::{Body, Msg, Ret, Timer};
 use store::Store;
 
+use crate::lean::StrExt;
+
 /// The store.
 pub const STORE: NodeId = NodeId::server(0);
 
@@ -141,7 +143,7 @@ impl Protocol for TxnStore {
 
     fn new(params: Params, nodes: Nodes) -> Result<TxnStore, String> {
         if nodes.servers == 0 {
-            return Err("somebody must be the store: there is no server".to_owned());
+            return Err("somebody must be the store: there is no server".owned());
         }
         let constraint = match params.constraint.trim() {
             "" => None,

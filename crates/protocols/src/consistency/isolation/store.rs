@@ -9,6 +9,7 @@ use super::language::How;
 use super::levels::{Duration, Level, Mode, Need};
 use super::messages::{Answer, Body, Msg, Outcome, Request, Timer, Txn, Why};
 use super::{Params, TxnStore};
+use crate::lean::IterExt;
 
 /// The store's memory. A crash ends all transactions that are open.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -135,11 +136,8 @@ impl Store {
 
     /// A request waits for others' locks; but if one of those waits for this very transaction, they would wait for ever.
     fn wait(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
-        let others: Vec<NodeId> = self.in_the_way(params.level, client, &request).collect();
-        ctx.note(|| {
-            let others: Vec<String> = others.iter().map(NodeId::to_string).collect();
-            format!("{client} has to wait: {} holds a lock.", others.join(" and "))
-        });
+        let others = self.in_the_way(params.level, client, &request).collect_vec();
+        ctx.note(|| format!("{client} has to wait: {} holds a lock.", others.iter().join(" and ")));
         self.waiting.push((client, request));
         if let Some(other) = others.into_iter().find(|&other| self.waits_for(params.level, other, client)) {
             ctx.note(|| format!("{client} and {other} would wait for each other for ever: a deadlock."));
@@ -271,7 +269,9 @@ impl Store {
 
     /// A transaction ends, and what it wrote is gone. Its client is told if it waits for an answer.
     fn abort(&mut self, params: &Params, client: NodeId, why: Why, tells: bool, ctx: &mut Ctx<'_, TxnStore>) {
-        self.written.iter_mut().for_each(|(_, written)| written.retain(|(by, _)| *by != client));
+        for (_, written) in self.written.iter_mut() {
+            written.retain(|(by, _)| *by != client);
+        }
         self.waiting.retain(|(waiting, _)| *waiting != client);
         let Some(open) = self.open.remove(&client) else { return };
         let outcome = Outcome::Aborted(why);
@@ -291,7 +291,7 @@ impl Store {
         ctx: &mut Ctx<'_, TxnStore>,
     ) {
         let written = self.written.iter().filter(|(_, written)| written.is_empty());
-        let nobody_writes: Vec<Key> = written.map(|(key, _)| key.clone()).collect();
+        let nobody_writes = written.map(|(key, _)| key.clone()).collect_vec();
         nobody_writes.iter().for_each(|key| {
             self.written.remove(key);
         });

@@ -8,6 +8,7 @@ use lightcone_sim::time::Ns;
 use super::database::{Vector, Wid, in_words, join};
 use super::{Msg, Params, Session, Timer, Which};
 use crate::client::{Call, Calls};
+use crate::lean::{OptionExt, StrExt};
 use crate::register::{Op, PATIENCE, Ret};
 
 /// When no server was far enough, a client waits so long before it asks them again.
@@ -102,7 +103,7 @@ impl Client {
         self.calls.try_next_server(servers);
         self.asked.1 = false;
         if self.asked.0.is_multiple_of(servers as u32) {
-            ctx.note(|| "No server has all that I have seen: I give them time.".to_owned());
+            ctx.note(|| "No server has all that I have seen: I give them time.".owned());
             return ctx.set_timer(Timer::Again, PAUSE, PAUSE);
         }
         ctx.note(|| format!("{from} is behind what I have seen: I ask {}.", self.calls.server()));
@@ -131,7 +132,7 @@ impl Client {
     pub(super) fn view(&self) -> View {
         View::default()
             .field("asks", self.calls.server())
-            .field("call", self.calls.current().map_or("none".to_owned(), |call| call.op.to_string()))
+            .field("call", self.calls.current().map(|call| &call.op).text_or("none"))
             .field("waiting calls", self.calls.waiting())
             .field("has read", in_words(&self.read))
             .field("has written", in_words(&self.written))

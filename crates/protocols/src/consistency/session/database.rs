@@ -6,6 +6,7 @@ use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
 use super::{Msg, Session, Which};
+use crate::lean::{IterExt, StrExt};
 use crate::register::{Op, Ret};
 use crate::tree::TreeSet;
 
@@ -62,14 +63,14 @@ impl Database {
 /// A vector in words: `A's first 3, B's first 1`.
 pub(super) fn in_words(vector: &Vector) -> String {
     let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
-    if vector.is_empty() { "nothing".to_owned() } else { counts.collect::<Vec<String>>().join(", ") }
+    counts.join_or(", ", "nothing")
 }
 
 /// A server does at once what it is asked, if it has what it must have.
 pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
     let is_write = matches!(op, Op::Put(..));
     if is_write && ctx.stable().settled.contains(&which) {
-        return ctx.note(|| "This has come before.".to_owned());
+        return ctx.note(|| "This has come before.".owned());
     }
     let had = ctx.stable().has.clone();
     if !has_all(&had, needs) {
@@ -104,7 +105,7 @@ pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx
 
 /// Another server, picked at random, is told all that this one has.
 pub(super) fn tell(ctx: &mut Ctx<'_, Session>) {
-    let peers: Vec<NodeId> = ctx.peers().collect();
+    let peers = ctx.peers().collect_vec();
     let all = Database { settled: TreeSet::new(), ..ctx.stable().clone() };
     if let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize).filter(|_| all.clock > 0) {
         ctx.send(peer, Msg::All(all));

@@ -27,6 +27,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::lean::StrExt;
 use crate::register::{self, Op, Ret};
 
 pub mod client;
@@ -134,9 +135,9 @@ impl Protocol for Session {
 
     fn new(params: Params, nodes: Nodes) -> Result<Session, String> {
         match params.exchange {
-            _ if nodes.servers == 0 => Err("somebody must keep the values: there is no server".to_owned()),
+            _ if nodes.servers == 0 => Err("somebody must keep the values: there is no server".owned()),
             exchange if exchange < Ns::ms(1) || exchange > Ns::s(3_600) => {
-                Err("`exchange` must be from 1 ms to an hour".to_owned())
+                Err("`exchange` must be from 1 ms to an hour".owned())
             }
             _ => Ok(Session { params }),
         }
@@ -150,7 +151,7 @@ impl Protocol for Session {
         let with = |names: &[&str]| {
             let mut scenario = Self::scenario(None);
             for name in names {
-                scenario.params.insert((*name).to_owned(), true.into());
+                scenario.params.insert((*name).owned(), true.into());
             }
             scenario
         };
@@ -208,8 +209,8 @@ impl Protocol for Session {
                 return view;
             }
             Msg::Done(_, ret, ..) => return register::describe_answer(ret),
-            Msg::Behind(_) => ("behind", "behind".to_owned(), "I do not have all that yet.".to_owned()),
-            Msg::All(all) => ("all", "all".to_owned(), format!("I have {}.", in_words(&all.has))),
+            Msg::Behind(_) => ("behind", "behind".owned(), "I do not have all that yet.".owned()),
+            Msg::All(all) => ("all", "all".owned(), format!("I have {}.", in_words(&all.has))),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
     }
@@ -220,7 +221,7 @@ impl Protocol for Session {
             Timer::Again => "ask the servers again",
             Timer::Exchange => "exchange with another server",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Session>>> {

@@ -6,12 +6,13 @@ use lightcone_sim::sorted::Map;
 
 use super::client::Done;
 use super::{Session, State};
+use crate::lean::IterExt;
 use crate::register::Op;
 
 /// All four.
 pub(super) fn all() -> Vec<Box<dyn Monitor<Session>>> {
     let monitor = |guarantee| Box::new(Kept { guarantee, sessions: Map::new() }) as Box<dyn Monitor<Session>>;
-    GUARANTEES.iter().map(monitor).collect()
+    GUARANTEES.iter().map(monitor).collect_vec()
 }
 
 /// One of the four: a later operation of a session is done where the earlier ones' writes are.

@@ -20,6 +20,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::connection::Connected;
+use crate::lean::{IterExt, StrExt};
 use crate::list::List;
 
 /// Deposits, over connections or datagrams.
@@ -61,7 +62,7 @@ impl FromStr for Deposit {
     fn from_str(text: &str) -> Result<Deposit, String> {
         let amount =
             text.trim().strip_prefix("deposit ").and_then(|amount| amount.trim().parse::<u32>().ok());
-        amount.map(|amount| Deposit(amount.into())).ok_or_else(|| "write `deposit 10`".to_owned())
+        amount.map(|amount| Deposit(amount.into())).ok_or_else(|| "write `deposit 10`".owned())
     }
 }
 
@@ -174,7 +175,7 @@ impl Protocol for Deposits {
         scenario.workload.every = Ns::ms(150);
         scenario.workload.mode = WorkloadMode::Open;
         scenario.workload.count = Some(20);
-        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".to_owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".owned(), weight: 1 }];
         scenario.network.loss_ppm = 50_000;
         // Deposit 6 has come by then, and that it has come is cut off.
         let groups = vec![vec![NodeId::server(0)], vec![NodeId::client(0)]];
@@ -215,8 +216,7 @@ impl Protocol for Deposits {
     fn view(&self, state: &State, disk: &Disk) -> View {
         match state {
             State::Sender(unanswered) => {
-                let numbers: Vec<String> = unanswered.keys().map(u32::to_string).collect();
-                let numbers = if numbers.is_empty() { "none".to_owned() } else { numbers.join(", ") };
+                let numbers = unanswered.keys().join_or(", ", "none");
                 View::default().durable("deposits", disk.numbered).field("unanswered", numbers)
             }
             State::Receiver => {
@@ -257,5 +257,5 @@ fn log(disk: &Disk, before: u64, count: u64) -> Vec<LogItem> {
         let Applied { from, number, amount } = applied;
         LogItem { index, epoch: None, text: format!("{from} {number}: +{amount}"), committed: true }
     };
-    wanted.map(item).collect()
+    wanted.map(item).collect_vec()
 }

@@ -7,6 +7,7 @@ use super::server::{Answer, Question};
 use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::messages::{Ret, listed};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::shards::items;
 
 pub(super) fn status(state: &State) -> Status {
@@ -34,7 +35,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
         }
         State::Client(client) => {
             let view = View::default().durable("transactions begun", disk.begun);
-            let current = client.calls.current().map_or("–".to_owned(), |call| call.op.to_string());
+            let current = client.calls.current().map(|call| &call.op).text_or("–");
             view.field("transaction", current).field("waiting", client.calls.waiting())
         }
     }
@@ -42,16 +43,15 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 
 pub(super) fn question(question: &Question) -> Words {
     match question {
-        Question::Run(op) => ("run", "run".to_owned(), format!("Put this in order, and run it: {op}.")),
+        Question::Run(op) => ("run", "run".owned(), format!("Put this in order, and run it: {op}.")),
         Question::Open(epoch) => (
             "open",
             format!("epoch {epoch}"),
             format!("There will be transactions in epoch {epoch}. Close it in time."),
         ),
         Question::Batches(_, batches) => {
-            let words: Vec<String> = batches.iter().map(ToString::to_string).collect();
-            let label = batches.first().map_or("batch".to_owned(), |batch| format!("epoch {}", batch.epoch));
-            ("batch", label, format!("My group has agreed on this order. {}.", words.join("; ")))
+            let label = batches.first().map_or("batch".owned(), |batch| format!("epoch {}", batch.epoch));
+            ("batch", label, format!("My group has agreed on this order. {}.", batches.iter().join("; ")))
         }
         Question::Reads(seen) => {
             let seen = listed(seen);
@@ -59,18 +59,18 @@ pub(super) fn question(question: &Question) -> Words {
         }
         Question::MissBatches(known) => (
             "missing",
-            "batches?".to_owned(),
+            "batches?".owned(),
             format!("I know {known} batches of your group. What has it agreed on since?"),
         ),
         Question::MissReads => {
-            ("missing", "reads?".to_owned(), "What has your group read for this transaction?".to_owned())
+            ("missing", "reads?".owned(), "What has your group read for this transaction?".owned())
         }
     }
 }
 
 pub(super) fn answer(Answer(ret): &Answer) -> Words {
     match ret {
-        Ret::Committed(_) => ("done", "done".to_owned(), format!("It has run: {ret}.")),
-        Ret::Aborted(_) => ("done", "gave up".to_owned(), format!("It has run, and was {ret}.")),
+        Ret::Committed(_) => ("done", "done".owned(), format!("It has run: {ret}.")),
+        Ret::Aborted(_) => ("done", "gave up".owned(), format!("It has run, and was {ret}.")),
     }
 }

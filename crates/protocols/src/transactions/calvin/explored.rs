@@ -7,6 +7,7 @@ use lightcone_sim::single_step::Local;
 use super::{Calvin, Params, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// All servers put all transactions in the same order.
 const ONE_ORDER: &str = "one order";
@@ -23,8 +24,7 @@ impl Explored for Calvin {
         if me.is_client() {
             return Vec::new();
         }
-        let mut milestones: Vec<Milestone> =
-            milestone(&self.groups, me, &local.stable.log).into_iter().collect();
+        let mut milestones = milestone(&self.groups, me, &local.stable.log).into_iter().collect_vec();
         if let (count, Some(call)) = local.stable.schedule.count {
             let text = format!("{me} has transaction {} of {} at place {count}", call.txn, call.client);
             milestones.push(Milestone { property: ONE_ORDER, about: count, is: digest(call), text });
@@ -39,7 +39,7 @@ impl Explored for Calvin {
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Calvin>) -> Vec<&'static str> {
-        (!local.stable.schedule.ended.is_empty()).then_some(RUN).into_iter().collect()
+        (!local.stable.schedule.ended.is_empty()).then_some(RUN).into_iter().collect_vec()
     }
 }
 
@@ -59,13 +59,13 @@ impl Modelled for Calvin {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::AsTheyCome,
-            _ => return Err("there are variants 0 and 1".to_owned()),
+            _ => return Err("there are variants 0 and 1".owned()),
         };
         let params = Params { variant, replicas: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 2 {
             1 => vec![format!("txn r x, append x {client}, append y {client}")],
             _ => vec![format!("txn append y {client}")],
         });
-        Ok(System { params, servers: set("nodes"), calls: calls.collect() })
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }
 }

@@ -36,6 +36,7 @@ use crate::consensus::groups::{self, Grouped, Groups, Logged};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::StrExt;
 
 pub mod client;
 mod describe;
@@ -242,7 +243,7 @@ impl Protocol for Calvin {
             Timer::Epoch => "the epoch ends",
             Timer::Patience => "no answer",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calvin>>> {

@@ -8,6 +8,7 @@ use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::items::{Key, Seen, Value};
 use crate::consistency::isolation::language::{Op, Step};
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::IterExt;
 use crate::list::List;
 use crate::tree::TreeMap;
 
@@ -126,7 +127,9 @@ impl Schedule {
             let queued = self.queued.get(&group).copied().unwrap_or(0);
             let batches = self.batches.get(&group).into_iter().flat_map(List::iter).skip(queued);
             let batches = batches.take_while(|batch| is_hasty || batch.epoch <= closed);
-            next.extend(batches.map(|batch| (batch.epoch, group, batch.clone())));
+            for batch in batches {
+                next.push((batch.epoch, group, batch.clone()));
+            }
         }
         let is_any = !next.is_empty();
         sort_by_key(&mut next, |(epoch, group, _)| (*epoch, *group));
@@ -162,11 +165,11 @@ impl Schedule {
         let (mut read, mut written): (Set<Key>, Set<Key>) = (Set::default(), Set::default());
         let mut free = Vec::new();
         for (place, waiting) in self.queue.iter().enumerate() {
-            let mine: Vec<(Key, bool)> = footprint(&waiting.task.op)
+            let mine = footprint(&waiting.task.op)
                 .iter()
                 .filter(|(key, _)| is_mine(key))
                 .map(|(key, writes)| (key.clone(), *writes))
-                .collect();
+                .collect_vec();
             if mine.iter().all(|(key, writes)| !(written.contains(key) || *writes && read.contains(key))) {
                 free.push(place);
             }

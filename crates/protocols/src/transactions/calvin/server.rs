@@ -14,6 +14,7 @@ use crate::consistency::isolation::items::{Key, Seen, Value};
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::{Outcome, Request, Ret, Txn, Why};
 use crate::consistency::isolation::progress::{Next, Progress};
+use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// What nodes ask and tell one another.
@@ -39,13 +40,8 @@ pub struct Answer(pub Ret);
 
 impl fmt::Display for Batch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let clients: Vec<String> = self.tasks.iter().map(|task| task.call.client.to_string()).collect();
-        write!(
-            f,
-            "epoch {}: {}",
-            self.epoch,
-            if clients.is_empty() { "–".to_owned() } else { clients.join(" ") }
-        )
+        let clients = self.tasks.iter().map(|task| task.call.client).join_or(" ", "–");
+        write!(f, "epoch {}: {clients}", self.epoch)
     }
 }
 
@@ -254,7 +250,7 @@ impl Step<'_, '_> {
     fn groups(&self, op: &Op) -> Vec<u16> {
         let all = footprint(op);
         let count = self.calvin.groups.count();
-        (0..count).filter(|group| all.keys().any(|key| key.shard(count) == *group)).collect()
+        (0..count).filter(|group| all.keys().any(|key| key.shard(count) == *group)).collect_vec()
     }
 
     fn can_go_on(&self, place: usize) -> bool {
@@ -320,7 +316,7 @@ impl Step<'_, '_> {
     fn send_batches(&mut self, to: NodeId, known: usize) {
         let mine = self.mine();
         let all = self.ctx.stable().schedule.batches.get(&mine);
-        let batches: Vec<Batch> = all.into_iter().flat_map(|all| all.iter()).skip(known).cloned().collect();
+        let batches = all.into_iter().flat_map(|all| all.iter()).skip(known).cloned().collect_vec();
         if let Some(first) = batches.first() {
             let call = about(first);
             self.ctx.send(to, GroupMsg::Ask(call, Question::Batches(known, batches)));

@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Cerberus, Params, State, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
+use crate::lean::{IterExt, StrExt};
 
 /// Who has seen an effect in one store has not missed its cause in another.
 const CAUSES: &str = "no effect without its cause";
@@ -22,7 +23,7 @@ impl Explored for Cerberus {
 
     fn milestones(&self, me: NodeId, local: &Local<Cerberus>) -> Vec<Milestone> {
         let log = (!me.is_client()).then(|| milestone(&self.groups, me, &local.stable.log));
-        log.flatten().into_iter().collect()
+        log.flatten().into_iter().collect_vec()
     }
 
     fn always(&self, world: &World<'_, Cerberus>) -> Result<(), Broken> {
@@ -56,7 +57,7 @@ impl Explored for Cerberus {
     fn sometimes(&self, _: NodeId, local: &Local<Cerberus>) -> Vec<&'static str> {
         let is_written =
             matches!(&local.state, Some(State::Server(server)) if !server.items.update.is_empty());
-        is_written.then_some(WRITTEN).into_iter().collect()
+        is_written.then_some(WRITTEN).into_iter().collect_vec()
     }
 }
 
@@ -82,16 +83,16 @@ impl Modelled for Cerberus {
             0 => Variant::Correct,
             1 => Variant::Unchecked,
             2 => Variant::ForgetReaders,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let params = Params { variant, restarts: 1, ..Params::default() };
         let posts = set("posts") > 0;
         let calls = (1..=set("clients")).map(|client| match (client, posts) {
-            (1, true) => vec!["txn w a1 1".to_owned(), "txn w a2 1".to_owned()],
-            (1, false) => vec!["txn w a1 1".to_owned(), "txn r a2".to_owned()],
-            (_, true) => vec!["txn r a1, r a2".to_owned()],
+            (1, true) => vec!["txn w a1 1".owned(), "txn w a2 1".owned()],
+            (1, false) => vec!["txn w a1 1".owned(), "txn r a2".owned()],
+            (_, true) => vec!["txn r a1, r a2".owned()],
             (_, false) => vec![format!("txn r a1, w a2 {client}")],
         });
-        Ok(System { params, servers: set("nodes"), calls: calls.collect() })
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }
 }

@@ -33,6 +33,7 @@ use crate::consensus::groups::{self, Disk, Grouped, Groups};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::StrExt;
 use crate::transactions::runner;
 
 pub mod client;
@@ -142,7 +143,7 @@ impl Protocol for Cerberus {
         let groups = Groups::new(nodes.servers, 1, HEARTBEAT)?;
         waits::check(&[("patience", params.patience)])?;
         match groups.count() {
-            0 | 1 => Err("there must be somebody who keeps the vectors, and a store beside it".to_owned()),
+            0 | 1 => Err("there must be somebody who keeps the vectors, and a store beside it".owned()),
             _ => Ok(Cerberus { params, groups }),
         }
     }
@@ -203,7 +204,7 @@ impl Protocol for Cerberus {
             Timer::Log(_) => "heartbeat",
             Timer::Client(timer) => timer.name(),
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cerberus>>> {

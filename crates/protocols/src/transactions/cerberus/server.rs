@@ -12,6 +12,7 @@ use crate::consensus::groups::asking::GroupMsg;
 use crate::consensus::groups::machine::{self, Serves};
 use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::messages::shown;
+use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// How often each representation of an entity was written, by the number of its store.
@@ -137,7 +138,7 @@ impl Cerberus {
     pub(super) fn stores(&self, items: &Items) -> Vec<u16> {
         match items {
             Items::One(key) => vec![self.store(key)],
-            Items::All(_) => (KEEPER + 1..self.groups.count()).collect(),
+            Items::All(_) => (KEEPER + 1..self.groups.count()).collect_vec(),
         }
     }
 

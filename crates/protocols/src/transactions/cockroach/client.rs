@@ -11,6 +11,7 @@ use crate::consensus::groups::asking::{self, GroupMsg};
 use crate::consistency::isolation::items::{Items, Seen};
 use crate::consistency::isolation::messages::{Outcome, Why};
 use crate::hybrid::Hybrid;
+use crate::lean::{IterExt, StrExt};
 use crate::transactions::program::Program;
 use crate::transactions::runner::{self, Parts, Runner, Runs};
 
@@ -90,7 +91,8 @@ impl<'c> Runs<'c, Cockroach, Question, Answer> for Step<'_, 'c> {
         let Txn { at, limit, age, .. } = self.client.txn;
         let age = age.filter(|_| !self.client.txn.written.is_empty());
         let groups = self.cockroach.groups.having(&items).into_iter();
-        let questions = groups.map(|group| (group, Question::Read(items.clone(), at, limit, age))).collect();
+        let questions =
+            groups.map(|group| (group, Question::Read(items.clone(), at, limit, age))).collect_vec();
         self.ask(questions);
     }
 
@@ -103,18 +105,18 @@ impl<'c> Runs<'c, Cockroach, Question, Answer> for Step<'_, 'c> {
         for (key, value) in self.client.runner.program.iter().flat_map(|program| program.writes.iter()) {
             parts.or_default(key.shard(groups.count())).insert(key.clone(), value.clone());
         }
-        let written: Vec<u16> = parts.keys().copied().collect();
+        let written = parts.keys().copied().collect_vec();
         let (Some(&anchor), Some(age)) = (written.first(), age) else { return self.committed_at(at) };
         (self.client.txn.anchor, self.client.txn.written) = (anchor, written);
         let write = |(&group, writes): (&u16, &Writes)| {
             (group, Question::Write { age, at, anchor, writes: writes.clone() })
         };
-        let questions = parts.iter().map(write).collect();
+        let questions = parts.iter().map(write).collect_vec();
         self.ask(questions);
     }
 
     fn gives_up(&mut self) {
-        let why = Why::Other("its client gave it up".to_owned());
+        let why = Why::Other("its client gave it up".owned());
         self.resolve(&Fate::Aborted(why), true);
     }
 
@@ -147,7 +149,7 @@ impl Step<'_, '_> {
                 }
             }
             Answer::Uncertain(newer) => {
-                self.restart(*newer, Why::Other("its clock was behind".to_owned()), false)
+                self.restart(*newer, Why::Other("its clock was behind".owned()), false)
             }
             Answer::Written(at) => {
                 self.client.txn.commit = self.client.txn.commit.max(*at);
@@ -158,7 +160,7 @@ impl Step<'_, '_> {
             Answer::Refreshed(true) if is_over => self.finish(),
             Answer::Refreshed(true) => {}
             Answer::Refreshed(false) => {
-                let why = Why::Other("others have changed what it has read".to_owned());
+                let why = Why::Other("others have changed what it has read".owned());
                 self.restart(self.client.txn.commit, why, false);
             }
             Answer::Ended(Fate::Committed(at)) => {
@@ -186,7 +188,7 @@ impl Step<'_, '_> {
             .note(|| format!("I have read at {at} and can only commit at {commit}: has anything changed?"));
         let refresh =
             |(&group, items): (&u16, &Vec<Items>)| (group, Question::Refresh(items.clone(), at, commit));
-        let questions = parts.iter().map(refresh).collect();
+        let questions = parts.iter().map(refresh).collect_vec();
         self.ask(questions);
     }
 

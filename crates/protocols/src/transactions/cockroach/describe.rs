@@ -5,8 +5,9 @@ use lightcone_sim::protocol::View;
 use super::messages::{Answer, Fate, Question};
 use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
-use crate::consistency::isolation::items::{Items, Key};
+use crate::consistency::isolation::items::Key;
 use crate::consistency::isolation::messages::{listed, shown};
+use crate::lean::{IterExt, StrExt};
 
 /// How many versions are shown.
 const SHOWN: usize = 6;
@@ -21,7 +22,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
         }
         State::Server(server) => {
             let view = View::default().durable("log", disk.log.chosen.last_index());
-            let versions: Vec<_> = server.store.versions.iter().collect();
+            let versions = server.store.versions.iter().collect_vec();
             let view = versions.into_iter().rev().take(SHOWN).fold(view, |view, (key, at, value)| {
                 view.field("version", format!("{key} = {value} since {at}"))
             });
@@ -37,12 +38,10 @@ fn fate(fate: &Fate) -> Words {
     match fate {
         Fate::Committed(at) => (
             "committed",
-            "committed".to_owned(),
+            "committed".owned(),
             format!("The transaction is committed, with the timestamp {at}."),
         ),
-        Fate::Aborted(why) => {
-            ("aborted", "aborted".to_owned(), format!("The transaction is aborted: {why}."))
-        }
+        Fate::Aborted(why) => ("aborted", "aborted".owned(), format!("The transaction is aborted: {why}.")),
     }
 }
 
@@ -57,26 +56,26 @@ pub(super) fn question(question: &Question) -> Words {
         ),
         Question::Write { at, writes, .. } => {
             let word = |(key, value): (&Key, &Option<_>)| format!("{key}={}", shown(value.as_ref()));
-            let words = writes.iter().map(word).collect::<Vec<_>>().join(" ");
+            let words = writes.iter().map(word).join(" ");
             ("write", format!("w {words}"), format!("Lay intents at {at} or later: {words}."))
         }
         Question::Refresh(all, since, at) => {
-            let all = all.iter().map(Items::to_string).collect::<Vec<_>>().join(" ");
+            let all = all.iter().join(" ");
             let sentence = format!("I have read {all} at {since}. Is it the same at {at}?");
             ("refresh", format!("{all} same?"), sentence)
         }
         Question::End(Fate::Committed(at)) => {
-            ("commit", "commit".to_owned(), format!("Commit my transaction at {at}."))
+            ("commit", "commit".owned(), format!("Commit my transaction at {at}."))
         }
-        Question::End(Fate::Aborted(_)) => ("abort", "abort".to_owned(), "Abort my transaction.".to_owned()),
+        Question::End(Fate::Aborted(_)) => ("abort", "abort".owned(), "Abort my transaction.".owned()),
         Question::Push(true) => (
             "push",
-            "ended?".to_owned(),
+            "ended?".owned(),
             "An older transaction meets an intent of this one. How has it ended? If it has not, abort it."
-                .to_owned(),
+                .owned(),
         ),
         Question::Push(false) => {
-            ("push", "ended?".to_owned(), "Somebody waits for this transaction. How has it ended?".to_owned())
+            ("push", "ended?".owned(), "Somebody waits for this transaction. How has it ended?".owned())
         }
         Question::Resolve(ended) => fate(ended),
     }
@@ -94,15 +93,15 @@ pub(super) fn answer(answer: &Answer) -> Words {
         }
         Answer::Uncertain(newer) => (
             "uncertain",
-            "uncertain".to_owned(),
+            "uncertain".owned(),
             format!(
                 "There is a value from {newer}. It may have been there when you began: begin again above it."
             ),
         ),
-        Answer::Written(at) => ("written", "ok".to_owned(), format!("The intents stand, at {at}.")),
-        Answer::Refreshed(true) => ("refreshed", "same".to_owned(), "Nothing has changed.".to_owned()),
+        Answer::Written(at) => ("written", "ok".owned(), format!("The intents stand, at {at}.")),
+        Answer::Refreshed(true) => ("refreshed", "same".owned(), "Nothing has changed.".owned()),
         Answer::Refreshed(false) => {
-            ("refreshed", "changed".to_owned(), "Others have changed it, or are about to.".to_owned())
+            ("refreshed", "changed".owned(), "Others have changed it, or are about to.".owned())
         }
         Answer::Ended(ended) => fate(ended),
     }

@@ -12,6 +12,7 @@ use crate::consensus::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::consistency::isolation::items::{Items, Key, Seen};
 use crate::consistency::isolation::messages::shown;
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// What a committed transaction has read is what there is just before its timestamp, also in the end.
 const SERIAL: &str = "as if at one moment";
@@ -78,8 +79,7 @@ impl Explored for Cockroach {
 
     fn milestones(&self, me: NodeId, local: &Local<Cockroach>) -> Vec<Milestone> {
         let Some(State::Server(server)) = &local.state else { return Vec::new() };
-        let mut milestones: Vec<Milestone> =
-            milestone(&self.groups, me, &local.stable.log).into_iter().collect();
+        let mut milestones = milestone(&self.groups, me, &local.stable.log).into_iter().collect_vec();
         if let Some((txn, fate)) = &server.store.last {
             let committed = match fate {
                 Fate::Committed(at) => Some(digest(at)),
@@ -97,7 +97,7 @@ impl Explored for Cockroach {
     fn sometimes(&self, _: NodeId, local: &Local<Cockroach>) -> Vec<&'static str> {
         let Some(State::Server(server)) = &local.state else { return Vec::new() };
         let mut fates = server.store.records.values();
-        fates.any(|fate| matches!(fate, Fate::Committed(_))).then_some(COMMITTED).into_iter().collect()
+        fates.any(|fate| matches!(fate, Fate::Committed(_))).then_some(COMMITTED).into_iter().collect_vec()
     }
 }
 
@@ -124,13 +124,13 @@ impl Modelled for Cockroach {
             1 => Variant::NoUncertainty,
             2 => Variant::NoTimestampCache,
             3 => Variant::NoRefresh,
-            _ => return Err("there are variants 0 to 3".to_owned()),
+            _ => return Err("there are variants 0 to 3".owned()),
         };
         let params = Params { variant, replicas: 1, restarts: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {
             let (read, write) = if client % 2 == 1 { ('x', 'y') } else { ('y', 'x') };
             vec![format!("txn r {read}, w {write} {client}")]
         });
-        Ok(System { params, servers: set("nodes"), calls: calls.collect() })
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }
 }

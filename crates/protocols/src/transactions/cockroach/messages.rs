@@ -10,6 +10,7 @@ use crate::consensus::groups::asking::GroupMsg;
 use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::messages::{Txn, Why};
 use crate::hybrid::Hybrid;
+use crate::lean::IterExt;
 
 /// How old a transaction is: the clock of its client when it first began, and the client. Less is older.
 pub type Age = (LocalNs, NodeId);
@@ -101,8 +102,7 @@ impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Entry::Write(intents) => {
-                let keys: Vec<String> = intents.keys().map(Key::to_string).collect();
-                write!(f, "intents on {}", keys.join(" "))
+                write!(f, "intents on {}", intents.keys().join(" "))
             }
             Entry::Record(txn, Fate::Committed(_)) => write!(f, "commit {}", txn.client),
             Entry::Record(txn, Fate::Aborted(_)) => write!(f, "abort {}", txn.client),

@@ -37,6 +37,7 @@ use crate::consensus::groups::{self, Disk, Grouped, Groups};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::StrExt;
 use crate::transactions::runner;
 
 pub mod client;
@@ -233,7 +234,7 @@ impl Protocol for Cockroach {
             Timer::Push => "ask how others have ended",
             Timer::Client(timer) => timer.name(),
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cockroach>>> {

@@ -14,6 +14,7 @@ use crate::consensus::record::Record;
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::{Txn, Why};
 use crate::hybrid::Hybrid;
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 
 /// A server's memory.
@@ -279,7 +280,7 @@ impl Step<'_, '_> {
     ) -> bool {
         let (txn, server) = (call.txn(), &*self.server);
         if server.store.resolved.contains_key(&txn) {
-            let why = Why::Other("an older transaction was in the way".to_owned());
+            let why = Why::Other("an older transaction was in the way".owned());
             return self.reply(from, call, Answer::Ended(Fate::Aborted(why)));
         }
         // Where the transaction begins again, its intents stay, so that nobody gets ahead of it. They get other values.
@@ -291,7 +292,7 @@ impl Step<'_, '_> {
         if let Some(at) = laid.and_then(|laid| laid.into_iter().max()) {
             return self.reply(from, call, Answer::Written(at));
         }
-        let keys: Vec<Key> = writes.keys().cloned().collect();
+        let keys = writes.keys().cloned().collect_vec();
         if keys.iter().any(|key| server.lease.is_under_way(&Items::One(key.clone()))) {
             return false;
         }
@@ -328,7 +329,9 @@ impl Step<'_, '_> {
         };
         let is_fresh = !all.iter().any(is_changed);
         if is_fresh {
-            all.iter().for_each(|items| self.server.lease.reads(items, at, txn));
+            for items in all.iter() {
+                self.server.lease.reads(items, at, txn);
+            }
         }
         self.reply(from, call, Answer::Refreshed(is_fresh))
     }
@@ -391,7 +394,7 @@ impl Step<'_, '_> {
         if is_older || now >= first + self.cockroach.params.idle {
             let why =
                 if is_older { "an older transaction was in the way" } else { "it took too long to commit" };
-            self.write(txn, Vec::new(), Entry::Record(txn, Fate::Aborted(Why::Other(why.to_owned()))));
+            self.write(txn, Vec::new(), Entry::Record(txn, Fate::Aborted(Why::Other(why.owned()))));
             return false;
         }
         true

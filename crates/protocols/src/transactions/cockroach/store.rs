@@ -6,6 +6,7 @@ use super::messages::{Entry, Fate, Intent};
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::Txn;
 use crate::hybrid::Hybrid;
+use crate::lean::IterExt;
 use crate::transactions::versions::Versions;
 use crate::tree::TreeMap;
 
@@ -52,8 +53,12 @@ impl Store {
         }
         self.resolved.insert(txn, fate.clone());
         self.last = Some((txn, fate.clone()));
-        let mine: Vec<Key> =
-            self.intents.iter().filter(|(_, intent)| intent.txn == txn).map(|(key, _)| key.clone()).collect();
+        let mine = self
+            .intents
+            .iter()
+            .filter(|(_, intent)| intent.txn == txn)
+            .map(|(key, _)| key.clone())
+            .collect_vec();
         for key in mine {
             if let Some(Intent { value: Some(value), .. }) = self.intents.remove(&key)
                 && let Fate::Committed(at) = fate

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Timestamp};
 use super::{ORACLE, Percolator, Variant};
 use crate::client::{self, Calls};
+use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::{Items, Key, Seen};
 use crate::transactions::language::Op;
 use crate::transactions::messages::{Outcome, Why};
@@ -116,10 +117,10 @@ impl Running {
             Phase::Start | Phase::CommitTimestamp => vec![(ORACLE, Request::Timestamp)],
             Phase::Read(items @ Items::One(key)) => vec![at(key, Request::Get(items.clone(), self.start))],
             Phase::Read(items) => {
-                percolator.tablets().map(|node| (node, Request::Get(items.clone(), self.start))).collect()
+                percolator.tablets().map(|node| (node, Request::Get(items.clone(), self.start))).collect_vec()
             }
             Phase::Check(part) => {
-                writes(*part).map(|(key, _)| at(key, Request::Check(key.clone(), self.start))).collect()
+                writes(*part).map(|(key, _)| at(key, Request::Check(key.clone(), self.start))).collect_vec()
             }
             Phase::Prewrite(part) => {
                 let Some(primary) = self.primary().cloned() else { return Vec::new() };
@@ -127,13 +128,13 @@ impl Running {
                 let prewrite = |(key, value): (&Key, &Option<_>)| {
                     at(key, Request::Prewrite(key.clone(), value.clone(), lock.clone()))
                 };
-                writes(*part).map(prewrite).collect()
+                writes(*part).map(prewrite).collect_vec()
             }
             Phase::Commit => {
                 let fate = Fate::Committed(self.commit);
                 writes(Part::Primary)
                     .map(|(key, _)| at(key, Request::Finish(key.clone(), self.start, fate)))
-                    .collect()
+                    .collect_vec()
             }
             Phase::Status(_, lock, _) => {
                 vec![at(&lock.primary, Request::Status(lock.primary.clone(), lock.start))]
@@ -255,7 +256,7 @@ impl Step<'_, '_> {
                 self.ctx.cancel(Timer::Again);
                 self.on_commit_point();
             }
-            _ => self.give_up(Why::Other("others took its client for dead".to_owned())),
+            _ => self.give_up(Why::Other("others took its client for dead".owned())),
         }
     }
 
@@ -314,7 +315,7 @@ impl Step<'_, '_> {
     /// The primary is committed, and so is the transaction. If the client crashed here, others would finish the rest.
     fn on_commit_point(&mut self) {
         let Some(running) = &self.client.running else { return };
-        let keys: Vec<Key> = running.program.writes.keys().cloned().collect();
+        let keys = running.program.writes.keys().cloned().collect_vec();
         let (start, commit) = (running.start, running.commit);
         self.ctx.note(|| format!("The primary is committed at {commit}, and so is the transaction."));
         self.finish_others(&keys[1..], Fate::Committed(commit));
@@ -341,7 +342,7 @@ impl Step<'_, '_> {
             phase = then;
         }
         if !matches!(phase, Phase::Read(_) | Phase::Start | Phase::Think) {
-            let keys: Vec<Key> = running.program.writes.keys().cloned().collect();
+            let keys = running.program.writes.keys().cloned().collect_vec();
             self.finish_others(&keys, Fate::RolledBack);
         }
         self.ctx.cancel(Timer::Again);

@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
+use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::Key;
 use crate::transactions::messages::shown;
 
@@ -83,7 +84,7 @@ impl Explored for Percolator {
         let cells = || local.stable.cells.values();
         let committed = cells().any(|cell| !cell.write.is_empty()).then_some(COMMITTED);
         let cleaned = cells().any(|cell| !cell.rolled_back.is_empty()).then_some(CLEANED);
-        committed.into_iter().chain(cleaned).collect()
+        committed.into_iter().chain(cleaned).collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<Percolator>, other: &Local<Percolator>) -> bool {
@@ -122,13 +123,13 @@ impl Modelled for Percolator {
             3 => Variant::ReadPastLocks,
             4 => Variant::EarlyCommitTimestamp,
             5 => Variant::ForgetfulOracle,
-            _ => return Err("there are variants 0 to 5".to_owned()),
+            _ => return Err("there are variants 0 to 5".owned()),
         };
         let params = Params { variant, lock_ttl: Ns::ZERO, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {
             let read = if client % 2 == 1 { 'x' } else { 'y' };
             vec![format!("txn r {read}, w x {client}, w y {client}")]
         });
-        Ok(System { params, servers: set("nodes"), calls: calls.collect() })
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }
 }

@@ -5,6 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{COORDINATOR, Params, Phase, Ret, Saga, Step, Variant};
+use crate::lean::{IterExt, StrExt};
 
 /// Where the coordinator says that a saga has ended, all its steps are done, or none is.
 const ATOMICITY: &str = "all or nothing in the end";
@@ -39,7 +40,7 @@ impl Explored for Saga {
             Phase::Ended(ret) => Some(if *ret == Ret::Booked { BOOKED } else { UNDONE }),
             _ => None,
         });
-        ended.collect()
+        ended.collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<Saga>, other: &Local<Saga>) -> bool {
@@ -64,13 +65,13 @@ impl Modelled for Saga {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::ForgetUndone,
-            _ => return Err("there are variants 0 and 1".to_owned()),
+            _ => return Err("there are variants 0 and 1".owned()),
         };
         let servers = set("nodes");
         let name = |number: u64| NodeId::server(number as u16).to_string();
         let final_step = if set("final") == 0 { String::new() } else { name(set("final")) };
         let params = Params { final_step, variant, ..Params::default() };
         let no = format!("book no={}", name(servers.max(2) - 1));
-        Ok(System { params, servers, calls: vec![vec!["book".to_owned()], vec![no]] })
+        Ok(System { params, servers, calls: vec![vec!["book".owned()], vec![no]] })
     }
 }

@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Params, Shards, State, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
+use crate::lean::{IterExt, StrExt};
 
 /// No shard runs a piece twice.
 const RUN_ONCE: &str = "run once";
@@ -19,7 +20,7 @@ impl Explored for Shards {
 
     fn milestones(&self, me: NodeId, local: &Local<Shards>) -> Vec<Milestone> {
         let log = (!me.is_client()).then(|| milestone(&self.groups, me, &local.stable.log));
-        log.flatten().into_iter().collect()
+        log.flatten().into_iter().collect_vec()
     }
 
     fn always(&self, world: &World<'_, Shards>) -> Result<(), Broken> {
@@ -37,7 +38,7 @@ impl Explored for Shards {
 
     fn sometimes(&self, _: NodeId, local: &Local<Shards>) -> Vec<&'static str> {
         let has_run = matches!(&local.state, Some(State::Server(server)) if !server.ended.is_empty());
-        has_run.then_some(RUN).into_iter().collect()
+        has_run.then_some(RUN).into_iter().collect_vec()
     }
 }
 
@@ -59,10 +60,10 @@ impl Modelled for Shards {
             0 => Variant::Correct,
             1 => Variant::RunTwice,
             2 => Variant::ReadAtOnce,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let params = Params { variant, replicas: 1, ..Params::default() };
-        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x -1, r y, w y +1".to_owned()]).collect();
+        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x -1, r y, w y +1".owned()]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

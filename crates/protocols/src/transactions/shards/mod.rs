@@ -25,6 +25,7 @@ use crate::consensus::groups::{self, Disk, Grouped, Groups};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::StrExt;
 
 pub mod client;
 mod describe;
@@ -209,7 +210,7 @@ impl Protocol for Shards {
             Timer::Patience => "no answer",
             Timer::Think => "thinking",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {

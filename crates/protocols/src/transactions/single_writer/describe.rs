@@ -4,6 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{About, Database, Msg, Record, State};
+use crate::lean::{OptionExt, StrExt};
 
 pub(super) fn status(state: &State) -> Status {
     match state {
@@ -17,7 +18,7 @@ pub(super) fn status(state: &State) -> Status {
 }
 
 fn name(writer: Option<NodeId>) -> String {
-    writer.map_or("nobody".to_owned(), |writer| writer.to_string())
+    writer.text_or("nobody")
 }
 
 fn items(view: View, database: &Database, is_durable: bool) -> View {
@@ -66,16 +67,14 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         routine: false,
     };
     match msg {
-        Msg::Look(None) => routine("look", "?".to_owned(), "What is there?".to_owned()),
-        Msg::Look(Some(_)) => plain(
-            "sync",
-            "sync".to_owned(),
-            "I want to read all that is committed: what is there?".to_owned(),
-        ),
+        Msg::Look(None) => routine("look", "?".owned(), "What is there?".owned()),
+        Msg::Look(Some(_)) => {
+            plain("sync", "sync".owned(), "I want to read all that is committed: what is there?".owned())
+        }
         Msg::TakeOver(..) => plain(
             "take over",
-            "take over".to_owned(),
-            "The writer is silent. If it has not shown up since, I write from here on.".to_owned(),
+            "take over".owned(),
+            "The writer is silent. If it has not shown up since, I write from here on.".owned(),
         ),
         Msg::Store(next) => plain(
             "store",

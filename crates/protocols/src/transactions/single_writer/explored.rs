@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// The n-th transaction is the same one, wherever somebody has heard of it.
 const ONE_HISTORY: &str = "one history";
@@ -65,7 +66,7 @@ impl Explored for SingleWriter {
         let record = Some(&local.stable).filter(|_| me == STORAGE);
         let stored = record.filter(|record| record.database.t > 0).map(|_| STORED);
         let replaced = record.filter(|record| record.epoch > 1).map(|_| REPLACED);
-        stored.into_iter().chain(replaced).collect()
+        stored.into_iter().chain(replaced).collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<SingleWriter>, other: &Local<SingleWriter>) -> bool {
@@ -101,10 +102,10 @@ impl Modelled for SingleWriter {
             2 => Variant::AnswerEarly,
             3 => Variant::RunTwice,
             4 => Variant::AnySnapshot,
-            _ => return Err("there are variants 0 to 4".to_owned()),
+            _ => return Err("there are variants 0 to 4".owned()),
         };
         let params = Params { variant, missed: 1, ..Params::default() };
-        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".to_owned()]).collect();
+        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".owned()]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

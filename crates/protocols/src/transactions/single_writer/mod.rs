@@ -30,6 +30,7 @@ use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::consistency::isolation::progress::Progress;
+use crate::lean::StrExt;
 use crate::tree::TreeMap;
 
 pub mod client;
@@ -223,9 +224,9 @@ impl Protocol for SingleWriter {
 
     fn new(params: Params, nodes: Nodes) -> Result<SingleWriter, String> {
         match () {
-            () if nodes.servers < 2 => Err("there must be a storage and a writer: 2 nodes".to_owned()),
+            () if nodes.servers < 2 => Err("there must be a storage and a writer: 2 nodes".owned()),
             () if params.heartbeat == Ns::ZERO || params.patience == Ns::ZERO => {
-                Err("`heartbeat` and `patience` must be more than 0".to_owned())
+                Err("`heartbeat` and `patience` must be more than 0".owned())
             }
             () => Ok(SingleWriter { params, nodes }),
         }
@@ -279,7 +280,7 @@ impl Protocol for SingleWriter {
             Timer::Work => "work",
             Timer::Patience => "no answer",
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<SingleWriter>>> {

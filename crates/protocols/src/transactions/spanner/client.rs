@@ -12,6 +12,7 @@ use crate::consensus::groups::Groups;
 use crate::consensus::groups::asking::{self, GroupMsg, Leaders};
 use crate::consistency::isolation::items::{Items, Seen};
 use crate::consistency::isolation::messages::Outcome;
+use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::transactions::runner::{self, Parts, Phase, Runner, Runs};
 
@@ -51,7 +52,7 @@ impl Client {
         // Each place has a replica of each group. The first client is where the first replicas are, and so on.
         let mut others = Leaders::default();
         for group in 0..groups.count() {
-            let members: Vec<NodeId> = groups.members(group).collect();
+            let members = groups.members(group).collect_vec();
             others.learn(members[usize::from(me.number()) % members.len()], groups);
         }
         let (runner, txn) = (Runner::new(me), Txn::default());
@@ -103,7 +104,7 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
             (at, _) => Question::ReadAt(items.clone(), at.unwrap_or_default()),
         };
         let questions = groups.having(&items).into_iter().map(|group| (group, question(group)));
-        let questions = questions.collect();
+        let questions = questions.collect_vec();
         self.ask(questions);
     }
 
@@ -118,13 +119,13 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
         for (key, value) in program.writes.iter() {
             parts.or_default(key.shard(groups.count())).insert(key.clone(), value.clone());
         }
-        let all: Vec<u16> = parts.keys().copied().collect();
+        let all = parts.keys().copied().collect_vec();
         let Some(&coordinator) = all.first() else { return self.committed_at(None) };
         let commit = |(&group, writes): (&u16, &Writes)| {
             let (writes, again) = (writes.clone(), txn.touched.get(&group).copied());
             (group, Question::Commit(Commit { age, writes, again, coordinator, groups: all.clone() }))
         };
-        let questions = parts.iter().map(commit).collect();
+        let questions = parts.iter().map(commit).collect_vec();
         self.ask(questions);
     }
 

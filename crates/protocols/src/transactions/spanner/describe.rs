@@ -9,6 +9,7 @@ use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::Key;
 use crate::consistency::isolation::messages::{listed, shown};
+use crate::lean::{IterExt, StrExt};
 use crate::readings::ms;
 
 /// How many versions are shown.
@@ -31,7 +32,7 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 fn server_view(server: &Server, disk: &Disk) -> View {
     let Server { store, office, waiting, .. } = server;
     let view = View::default().durable("log", disk.log.chosen.last_index());
-    let versions = store.versions.iter().collect::<Vec<_>>();
+    let versions = store.versions.iter().collect_vec();
     let view = versions.into_iter().rev().take(SHOWN).fold(view, |view, (key, at, value)| {
         view.field("version", format!("{key} = {value} since {}", ms(at)))
     });
@@ -39,7 +40,7 @@ fn server_view(server: &Server, disk: &Disk) -> View {
         view.field("prepared", format!("{}'s transaction, at {}", txn.client, ms(prepared.at)))
     });
     let view = office.locks.0.iter().fold(view, |view, (txn, held)| {
-        let list = |items: &[_]| items.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
+        let list = |items: &[_]| items.iter().join(" ");
         let held = match (list(&held.reads), list(&held.writes)) {
             (reads, writes) if writes.is_empty() => format!("reads {reads}"),
             (reads, writes) if reads.is_empty() => format!("writes {writes}"),
@@ -64,7 +65,7 @@ fn client_view(client: &Client) -> View {
 
 fn written(writes: &Writes) -> String {
     let word = |(key, value): (&Key, &Option<_>)| format!("{key}={}", shown(value.as_ref()));
-    writes.iter().map(word).collect::<Vec<_>>().join(" ")
+    writes.iter().map(word).join(" ")
 }
 
 fn fate(fate: &Fate) -> Words {
@@ -74,9 +75,7 @@ fn fate(fate: &Fate) -> Words {
             format!("committed {}", ms(*at)),
             format!("The transaction is committed, with the timestamp {}.", ms(*at)),
         ),
-        Fate::Aborted(why) => {
-            ("aborted", "aborted".to_owned(), format!("The transaction is aborted: {why}."))
-        }
+        Fate::Aborted(why) => ("aborted", "aborted".owned(), format!("The transaction is aborted: {why}.")),
     }
 }
 
@@ -90,21 +89,21 @@ pub(super) fn question(question: &Question) -> Words {
         }
         Question::Commit(commit) => commit_told(commit),
         Question::Abandon => {
-            ("abandon", "forget it".to_owned(), "My transaction has ended. Let its locks go.".to_owned())
+            ("abandon", "forget it".owned(), "My transaction has ended. Let its locks go.".owned())
         }
         Question::Vote(_, Ok(at)) => vote(*at),
         Question::Vote(_, Err(why)) => {
-            ("vote", "no".to_owned(), format!("My group cannot commit the transaction: {why}."))
+            ("vote", "no".owned(), format!("My group cannot commit the transaction: {why}."))
         }
         Question::Wound(by) => (
             "wound",
-            "give it up".to_owned(),
+            "give it up".owned(),
             format!("{by}'s transaction is older and waits for this one. Abort it, if you have not decided."),
         ),
         Question::End(ended) => fate(ended),
         Question::Advance(at) => (
             "advance",
-            "advance".to_owned(),
+            "advance".owned(),
             format!("Promise that nothing more will be committed up to {}, so that I can answer.", ms(*at)),
         ),
     }
@@ -112,20 +111,20 @@ pub(super) fn question(question: &Question) -> Words {
 
 fn vote(at: Timestamp) -> Words {
     let sentence = format!("My group is prepared. It can commit at {} or later.", ms(at));
-    ("vote", "prepared".to_owned(), sentence)
+    ("vote", "prepared".owned(), sentence)
 }
 
 fn commit_told(commit: &Commit) -> Words {
     let what = match written(&commit.writes) {
-        writes if writes.is_empty() => "You have only read.".to_owned(),
+        writes if writes.is_empty() => "You have only read.".owned(),
         writes => format!("Write {writes}."),
     };
     let others = commit.groups.len() - 1;
     let role = match others {
-        0 => "No other group takes part.".to_owned(),
+        0 => "No other group takes part.".owned(),
         _ => format!("Group {} coordinates, {} take part.", commit.coordinator + 1, others + 1),
     };
-    ("commit", "commit".to_owned(), format!("Commit my transaction. {what} {role}"))
+    ("commit", "commit".owned(), format!("Commit my transaction. {what} {role}"))
 }
 
 pub(super) fn answer(answer: &Answer) -> Words {

@@ -11,6 +11,7 @@ use super::{Params, Spanner, State, Variant};
 use crate::consensus::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::consistency::isolation::messages::shown;
 use crate::digest::digest;
+use crate::lean::{IterExt, StrExt};
 
 /// Nothing that was read at a timestamp changes later at that timestamp.
 const SNAPSHOT: &str = "snapshot";
@@ -65,8 +66,7 @@ impl Explored for Spanner {
 
     fn milestones(&self, me: NodeId, local: &Local<Spanner>) -> Vec<Milestone> {
         let Some(State::Server(server)) = &local.state else { return Vec::new() };
-        let mut milestones: Vec<Milestone> =
-            milestone(&self.groups, me, &local.stable.log).into_iter().collect();
+        let mut milestones = milestone(&self.groups, me, &local.stable.log).into_iter().collect_vec();
         if let Some((txn, fate)) = &server.store.last {
             let committed = match fate {
                 Fate::Committed(at) => Some(digest(at)),
@@ -85,7 +85,7 @@ impl Explored for Spanner {
         let Some(State::Server(server)) = &local.state else { return Vec::new() };
         let mut fates = server.store.ended.values();
         let is_any_committed = fates.any(|fate| matches!(fate, Fate::Committed(_)));
-        is_any_committed.then_some(COMMITTED).into_iter().collect()
+        is_any_committed.then_some(COMMITTED).into_iter().collect_vec()
     }
 
     fn looks_alike(&self, one: &Local<Spanner>, other: &Local<Spanner>) -> bool {
@@ -111,14 +111,14 @@ impl Modelled for Spanner {
             0 => Variant::Correct,
             1 => Variant::IgnorePrepared,
             2 => Variant::ReadPastPrepared,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let params = Params { variant, replicas: 1, commit_wait: false, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 3 {
             1 => vec![format!("txn w x {client}, w y {client}")],
-            2 => vec![format!("txn w y {client}"), "txn r y, r x".to_owned()],
-            _ => vec![format!("txn w x {client}"), "txn r y, r x".to_owned()],
+            2 => vec![format!("txn w y {client}"), "txn r y, r x".owned()],
+            _ => vec![format!("txn w x {client}"), "txn r y, r x".owned()],
         });
-        Ok(System { params, servers: set("nodes"), calls: calls.collect() })
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }
 }

@@ -11,6 +11,7 @@ use super::{Timer, Variant};
 use crate::consensus::groups::asking::{Call, GroupMsg};
 use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::messages::{Txn, Why};
+use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 
 /// What only a leader knows. Its successor begins with what the log says.
@@ -84,7 +85,7 @@ impl Step<'_, '_> {
         let held = |prepared: &Prepared| Held {
             age: prepared.age,
             reads: prepared.reads.clone(),
-            writes: prepared.writes.keys().cloned().map(Items::One).collect(),
+            writes: prepared.writes.keys().cloned().map(Items::One).collect_vec(),
         };
         let locks = store.prepared.iter().map(|(txn, prepared)| (*txn, held(prepared)));
         let locks = Locks(locks.filter(|_| ballot.is_some()).collect());
@@ -126,10 +127,10 @@ impl Step<'_, '_> {
         let office = &self.server.office;
         let is_gone = office.gone.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
         if again.is_some() && again != office.ballot {
-            Some(Why::Other("a group has another leader, which does not know its locks".to_owned()))
+            Some(Why::Other("a group has another leader, which does not know its locks".owned()))
         } else if is_gone || (again.is_some() && !office.locks.0.contains_key(&txn)) {
             Some(Why::Other(
-                "an older transaction has taken its locks, or it was silent for too long".to_owned(),
+                "an older transaction has taken its locks, or it was silent for too long".owned(),
             ))
         } else {
             None
@@ -143,7 +144,7 @@ impl Step<'_, '_> {
                 Lock::Held => break,
                 Lock::Wait => return false,
                 Lock::Wound(younger) => {
-                    let gone: Vec<bool> = younger.into_iter().map(|other| self.wound(other, txn)).collect();
+                    let gone = younger.into_iter().map(|other| self.wound(other, txn)).collect_vec();
                     if gone.contains(&false) {
                         return false;
                     }
@@ -217,7 +218,7 @@ impl Step<'_, '_> {
             self.tell(commit.coordinator, txn, Question::Vote(mine, Err(why)));
             return true;
         }
-        let keys: Vec<Items> = commit.writes.keys().cloned().map(Items::One).collect();
+        let keys = commit.writes.keys().cloned().map(Items::One).collect_vec();
         if !self.lock(txn, commit.age, &keys, true) {
             return false;
         }
@@ -286,7 +287,7 @@ impl Step<'_, '_> {
         self.server.office.last = self.server.office.last.max(latest).max(prepared.saturating_sub(1));
         let at = self.server.office.next_timestamp();
         self.ctx.note(|| {
-            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".to_owned()
+            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".owned()
         });
         self.server.office.written.insert(txn, at);
         self.write(Entry::End(txn, Fate::Committed(at), writes));
@@ -340,7 +341,7 @@ impl Step<'_, '_> {
     /// Tells the client and all participants how a transaction has ended.
     fn announce(&mut self, txn: Txn, fate: &Fate, deciding: &Deciding) {
         let mine = self.spanner.groups.of(self.ctx.me());
-        let mut groups: Vec<u16> = deciding.votes.keys().copied().collect();
+        let mut groups = deciding.votes.keys().copied().collect_vec();
         if let Some((call, commit)) = &deciding.commit {
             self.ctx.send(call.client, GroupMsg::Answer(*call, Answer::Ended(fate.clone())));
             groups.clone_from(&commit.groups);
@@ -380,8 +381,8 @@ impl Step<'_, '_> {
             (self.spanner.params.idle, self.spanner.params.patience, &self.server.office);
         let is_late = |txn: &Txn| office.heard.get(txn).is_none_or(|heard| now >= *heard + patience);
         let prepared = self.server.store.prepared.iter().filter(|(txn, _)| is_late(txn));
-        let prepared: Vec<(Txn, u16, Timestamp)> =
-            prepared.map(|(txn, prepared)| (*txn, prepared.coordinator, prepared.at)).collect();
+        let prepared =
+            prepared.map(|(txn, prepared)| (*txn, prepared.coordinator, prepared.at)).collect_vec();
         for (txn, coordinator, at) in prepared {
             // Its leader may have changed: ask all servers of the group.
             for server in self.spanner.groups.members(coordinator) {
@@ -391,13 +392,13 @@ impl Step<'_, '_> {
         let office = &self.server.office;
         let late = |since: Ns| now >= since + idle;
         let undecided = office.deciding.iter().filter(|(_, deciding)| late(deciding.since));
-        let undecided: Vec<Txn> = undecided.map(|(txn, _)| *txn).collect();
+        let undecided = undecided.map(|(txn, _)| *txn).collect_vec();
         let silent = office.heard.iter().filter(|(txn, heard)| {
             late(**heard) && !office.written.contains_key(txn) && !office.deciding.contains_key(txn)
         });
-        let silent: Vec<Txn> = silent.map(|(txn, _)| *txn).collect();
+        let silent = silent.map(|(txn, _)| *txn).collect_vec();
         for txn in undecided {
-            self.give_up(txn, Why::Other("not all groups were prepared in time".to_owned()));
+            self.give_up(txn, Why::Other("not all groups were prepared in time".owned()));
         }
         for txn in silent.into_iter().filter(|txn| !self.server.store.prepared.contains_key(txn)) {
             self.server.office.forget(txn);

@@ -6,6 +6,7 @@ use lightcone_sim::sorted::Map;
 use super::messages::Age;
 use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::messages::Txn;
+use crate::lean::IterExt;
 
 /// What a transaction has locked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -45,7 +46,7 @@ impl Locks {
     pub fn take(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> Lock {
         let in_the_way = |held: &Held| items.iter().any(|items| held.meets(items, to_write));
         let others = self.0.iter().filter(|(other, held)| **other != txn && in_the_way(held));
-        let others: Vec<(Txn, Age)> = others.map(|(other, held)| (*other, held.age)).collect();
+        let others = others.map(|(other, held)| (*other, held.age)).collect_vec();
         if others.is_empty() {
             let new = Held { age, reads: Vec::new(), writes: Vec::new() };
             let held = self.0.get_or_insert(txn, new);
@@ -57,8 +58,7 @@ impl Locks {
             }
             return Lock::Held;
         }
-        let younger: Vec<Txn> =
-            others.iter().filter(|(_, other)| *other > age).map(|(txn, _)| *txn).collect();
+        let younger = others.iter().filter(|(_, other)| *other > age).map(|(txn, _)| *txn).collect_vec();
         if younger.is_empty() { Lock::Wait } else { Lock::Wound(younger) }
     }
 }

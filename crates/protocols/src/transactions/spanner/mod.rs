@@ -40,6 +40,7 @@ use crate::consensus::groups::{self, Disk, Grouped, Groups};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
+use crate::lean::StrExt;
 use crate::transactions::runner;
 
 pub mod client;
@@ -232,7 +233,7 @@ impl Protocol for Spanner {
             Timer::Tidy => "look for forgotten transactions",
             Timer::Client(timer) => timer.name(),
         }
-        .to_owned()
+        .owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {

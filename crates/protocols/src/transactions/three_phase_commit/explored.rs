@@ -6,6 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, Phase, ThreePhaseCommit, Variant};
+use crate::lean::{IterExt, StrExt};
 
 /// No two servers decide differently, and no server changes its decision (AC1 and AC2, §7.3).
 const ATOMICITY: &str = "atomicity";
@@ -26,7 +27,7 @@ impl Explored for ThreePhaseCommit {
             let about = u64::from(txn.by.number()) << 32 | u64::from(txn.number);
             Milestone { property: ATOMICITY, about, is: u64::from(is_committed), text }
         };
-        decided.map(milestone).collect()
+        decided.map(milestone).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<ThreePhaseCommit>) -> Vec<&'static str> {
@@ -37,7 +38,7 @@ impl Explored for ThreePhaseCommit {
                 Phase::Aborted => Some(ABORTED),
                 _ => None,
             })
-            .collect()
+            .collect_vec()
     }
 }
 
@@ -62,9 +63,9 @@ impl Modelled for ThreePhaseCommit {
             0 => Variant::Correct,
             1 => Variant::DecideAlone,
             2 => Variant::NoPreCommit,
-            _ => return Err("there are variants 0 to 2".to_owned()),
+            _ => return Err("there are variants 0 to 2".owned()),
         };
         let params = Params { variant, ..Params::default() };
-        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".to_owned()]] })
+        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".owned()]] })
     }
 }

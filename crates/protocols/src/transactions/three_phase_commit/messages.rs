@@ -7,6 +7,7 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::{Map, Set};
 
 use crate::client::Calls;
+use crate::lean::IterExt;
 
 /// A transaction: the server that a client brought it to, and which of theirs it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -144,8 +145,7 @@ impl FromStr for Run {
 
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names: Vec<String> = self.0.iter().map(NodeId::to_string).collect();
-        if names.is_empty() { f.write_str("run") } else { write!(f, "run no={}", names.join(",")) }
+        if self.0.is_empty() { f.write_str("run") } else { write!(f, "run no={}", self.0.iter().join(",")) }
     }
 }
 

@@ -34,6 +34,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
+use crate::lean::{IterExt, StrExt};
 pub use messages::{Disk, Msg, Open, Outcome, Phase, Run, State, Timer, Txn, Waits};
 
 /// How long a client waits for the outcome.
@@ -295,8 +296,8 @@ impl Protocol for ThreePhaseCommit {
 
     fn new(params: Params, nodes: Nodes) -> Result<ThreePhaseCommit, String> {
         match () {
-            () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".to_owned()),
-            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
+            () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".owned()),
             () => Ok(ThreePhaseCommit { params }),
         }
     }
@@ -307,7 +308,7 @@ impl Protocol for ThreePhaseCommit {
         scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
         scenario.workload.clients = 1;
         let run =
-            || Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: Some(NodeId::server(0)) };
+            || Action::Op { client: NodeId::client(0), op: "run".owned(), node: Some(NodeId::server(0)) };
         scenario.push(Ns::ms(100), run());
         scenario.push(Ns::ms(500), run());
         scenario.push(Ns::ms(570), Action::Crash { node: NodeId::server(0) });
@@ -320,7 +321,7 @@ impl Protocol for ThreePhaseCommit {
         }
         let mut all = Map::new();
         let undecided = ctx.stable().phases.iter().filter(|(_, phase)| !phase.is_final());
-        for txn in undecided.map(|(txn, _)| *txn).collect::<Vec<_>>() {
+        for txn in undecided.map(|(txn, _)| *txn).collect_vec() {
             let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
             self.ask_how_it_ended(&mut open, txn, ctx);
             all.insert(txn, open);
@@ -355,7 +356,7 @@ impl Protocol for ThreePhaseCommit {
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
             Timer::Silence(txn) => format!("no answer about {txn}"),
-            Timer::Patience => "the client's patience".to_owned(),
+            Timer::Patience => "the client's patience".owned(),
         }
     }
 

@@ -6,6 +6,7 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Decision, Msg, Record, Timer, Txn, Vote};
 use super::{TwoPhaseCommit, Variant, log};
+use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// The coordinator's memory.
@@ -178,10 +179,9 @@ impl TwoPhaseCommit {
             return;
         };
         ctx.note(|| {
-            let names: Vec<String> = missing.iter().map(ToString::to_string).collect();
             format!(
                 "{} kept me waiting too long. Nobody can have committed {txn} yet: abort.",
-                names.join(", ")
+                missing.iter().join(", ")
             )
         });
         self.decide(coordinator, txn, Decision::Abort, ctx);

@@ -9,6 +9,7 @@ use super::coordinator::{Coordinator, Open};
 use super::messages::{Decision, Msg, Record, Txn, Vote};
 use super::participant::{Participant, Uncertain};
 use super::{Stable, State};
+use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::tree::TreeMap;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -51,7 +52,7 @@ const LOG_ITEMS_MAX: u64 = 50;
 pub(super) fn view(state: &State, stable: &Stable) -> View {
     let (view, decided) = match state {
         State::Client(client) => {
-            let call = client.calls.current().map_or_else(|| "none".to_owned(), |call| call.op.to_string());
+            let call = client.calls.current().map(|call| &call.op).text_or("none");
             return View::default().field("call", call).field("waiting", client.calls.waiting());
         }
         State::Coordinator(coordinator) => (coordinator_view(coordinator, stable), &coordinator.decided),
@@ -88,7 +89,7 @@ fn log_items(stable: &Stable, decided: &TreeMap<Txn, Decision>, before: u64, cou
         text: record.to_string(),
         committed: decided.get(&record.txn()) == Some(&Decision::Commit),
     };
-    (before + 1..).zip(shown).map(item).collect()
+    (before + 1..).zip(shown).map(item).collect_vec()
 }
 
 fn coordinator_view(coordinator: &Coordinator, stable: &Stable) -> View {
@@ -107,8 +108,7 @@ fn coordinator_view(coordinator: &Coordinator, stable: &Stable) -> View {
 }
 
 fn names(nodes: &Set<NodeId>) -> String {
-    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-    names.join(", ")
+    nodes.iter().join(", ")
 }
 
 fn participant_view(participant: &Participant) -> View {
@@ -136,7 +136,7 @@ fn clock(local: LocalNs) -> String {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, txn) = match *msg {
         Msg::Run { ref no, .. } if no.is_empty() => {
-            ("run", "run".to_owned(), "Please run a transaction.".to_owned(), None)
+            ("run", "run".owned(), "Please run a transaction.".owned(), None)
         }
         Msg::Run { ref no, .. } => {
             let no = names(&no.iter().copied().collect());

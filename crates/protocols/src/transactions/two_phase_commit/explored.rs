@@ -6,6 +6,7 @@ use lightcone_sim::single_step::Local;
 
 use super::messages::{Decision, Record};
 use super::{State, TwoPhaseCommit};
+use crate::lean::IterExt;
 
 /// AC1 and AC2: all processes that reach a decision reach the same one, and none reverses its own.
 const ATOMICITY: &str = "atomicity";
@@ -50,7 +51,7 @@ impl Explored for TwoPhaseCommit {
             _ => None,
         };
         let uncertain = uncertain.into_iter().flatten().map(|txn| yes(txn.0));
-        local.stable.dt_log.iter().filter_map(of).chain(uncertain).collect()
+        local.stable.dt_log.iter().filter_map(of).chain(uncertain).collect_vec()
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<TwoPhaseCommit>) -> Vec<&'static str> {
@@ -59,7 +60,7 @@ impl Explored for TwoPhaseCommit {
             Record::Decided { .. } => Some(ABORTED),
             _ => None,
         };
-        local.stable.dt_log.iter().filter_map(of).collect()
+        local.stable.dt_log.iter().filter_map(of).collect_vec()
     }
 
     // It looks at milestones alone.

@@ -5,6 +5,8 @@ use std::str::FromStr;
 
 use lightcone_sim::ids::{NodeId, OpId};
 
+use crate::lean::{IterExt, StrExt};
+
 /// A transaction's number, given by the coordinator, counted from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Txn(pub u64);
@@ -223,8 +225,7 @@ impl fmt::Display for Op {
         if no.is_empty() {
             return f.write_str("run");
         }
-        let names: Vec<String> = no.iter().map(ToString::to_string).collect();
-        write!(f, "run no={}", names.join(","))
+        write!(f, "run no={}", no.iter().join(","))
     }
 }
 
@@ -232,7 +233,7 @@ impl FromStr for Op {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Op, String> {
-        let bad = || "write `run`, or `run no=B,C` with the participants that vote no".to_owned();
+        let bad = || "write `run`, or `run no=B,C` with the participants that vote no".owned();
         let rest = text.trim().strip_prefix("run").ok_or_else(bad)?;
         if rest.is_empty() {
             return Ok(Op::Run { no: Vec::new() });

@@ -59,6 +59,7 @@ pub mod monitors;
 pub mod participant;
 mod scenarios;
 
+use crate::lean::StrExt;
 use crate::list::List;
 use client::Client;
 use coordinator::Coordinator;
@@ -187,9 +188,7 @@ impl Protocol for TwoPhaseCommit {
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoPhaseCommit, String> {
         if nodes.servers < 2 {
-            return Err(
-                "two-phase commit needs a coordinator and at least one participant: 2 nodes".to_owned()
-            );
+            return Err("two-phase commit needs a coordinator and at least one participant: 2 nodes".owned());
         }
         for (name, span) in [
             ("vote_timeout", params.vote_timeout),
@@ -284,7 +283,7 @@ impl Protocol for TwoPhaseCommit {
             Timer::Acks(txn) => format!("ack timeout {txn}"),
             Timer::VoteRequest(txn) => format!("vote-request timeout {txn}"),
             Timer::Decision(txn) => format!("decision timeout {txn}"),
-            Timer::Outcome => "client timeout".to_owned(),
+            Timer::Outcome => "client timeout".owned(),
         }
     }
 

@@ -7,6 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Decision, Record, Txn};
 use super::participant::Uncertain;
 use super::{State, TwoPhaseCommit};
+use crate::lean::IterExt;
 
 /// How much of each process's log was read.
 #[derive(Clone, Debug, Default)]
@@ -19,7 +20,7 @@ impl Reading {
     fn new_records(&mut self, seen: &Seen<'_, TwoPhaseCommit>) -> Vec<Record> {
         let log = &seen.stable.dt_log;
         let read = self.read.insert(seen.event.node, log.len()).unwrap_or(0);
-        (read..log.len()).filter_map(|place| log.get(place).copied()).collect()
+        (read..log.len()).filter_map(|place| log.get(place).copied()).collect_vec()
     }
 }
 
