@@ -8,6 +8,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::mem::{replace, swap};
 use std::sync::Arc;
 
 /// A map in order of its keys. Copies share what they have in common.
@@ -35,33 +36,39 @@ fn rank(inserted: u32) -> u32 {
     mixed ^ mixed >> 16
 }
 
+#[inline(never)]
+fn new_node<K, V>(item: (K, V), rank: u32, below: [Link<K, V>; 2]) -> Arc<Node<K, V>> {
+    Arc::new(Node { item, rank, below })
+}
+
 /// The node, or a copy of it in its place if others have it as well.
 fn own<K: Clone, V: Clone>(node: &mut Arc<Node<K, V>>) -> &mut Node<K, V> {
     if Arc::strong_count(node) > 1 {
         let Node { item, rank, below: [less, more] } = &**node;
-        *node = Arc::new(Node { item: item.clone(), rank: *rank, below: [less.clone(), more.clone()] });
+        *node = new_node(item.clone(), *rank, [less.clone(), more.clone()]);
     }
     Arc::get_mut(node).expect("nobody else has this node")
 }
 
 /// Lifts the node below on this side above the one that is here.
 fn lift<K: Clone, V: Clone>(link: &mut Link<K, V>, side: usize) {
-    let Some(mut upper) = link.take() else { return };
-    let Some(mut lower) = own(&mut upper).below[side].take() else { return };
-    own(&mut upper).below[side] = own(&mut lower).below[1 - side].take();
-    own(&mut lower).below[1 - side] = Some(upper);
-    *link = Some(lower);
+    let Some(upper) = link else { return };
+    let gap = &mut own(upper).below[side];
+    let Some(mut other) = gap.take() else { return };
+    swap(gap, &mut own(&mut other).below[1 - side]);
+    swap(upper, &mut other);
+    own(upper).below[1 - side] = Some(other);
 }
 
 fn insert<K: Ord + Clone, V: Clone>(link: &mut Link<K, V>, item: (K, V), rank: u32) -> Option<V> {
     let Some(node) = link else {
-        *link = Some(Arc::new(Node { item, rank, below: [None, None] }));
+        *link = Some(new_node(item, rank, [None, None]));
         return None;
     };
     let node = own(node);
     let side = match item.0.cmp(&node.item.0) {
         Ordering::Less => 0,
-        Ordering::Equal => return Some(std::mem::replace(&mut node.item.1, item.1)),
+        Ordering::Equal => return Some(replace(&mut node.item.1, item.1)),
         Ordering::Greater => 1,
     };
     let before = insert(&mut node.below[side], item, rank);
