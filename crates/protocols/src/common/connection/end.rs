@@ -1,7 +1,5 @@
 //! One end of a connection: what RFC 9293 §3.3.1 calls its transmission control block.
 
-use std::fmt;
-
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -105,6 +103,7 @@ impl<M: Clone> End<M> {
     }
 
     /// How many messages wait to be sent.
+    #[inline(never)]
     pub fn waiting(&self) -> u32 {
         (self.queue.len() as u32).saturating_sub(self.in_flight())
     }
@@ -162,22 +161,44 @@ impl<M: Clone> End<M> {
 
     /// For the inspector.
     pub(super) fn in_words(&self, peer: NodeId) -> String {
-        let End { mine, sent, received, .. } = self;
-        let name = self.yours.map_or_else(|| mine.to_string(), |yours| format!("{mine}–{yours}"));
-        let phase = self.phase.word();
-        let window = self.limit.saturating_sub(*sent);
-        let mut text = format!("{peer}: {name} {phase}");
-        let mut add = |part: fmt::Arguments<'_>| text.push_str(&part.to_string());
-        add(format_args!(", sent {sent}, unacknowledged {}, window {window}", self.in_flight()));
-        if self.waiting() > 0 {
-            add(format_args!(", waiting {}", self.waiting()));
+        let End { phase, mine, yours, sent, limit, received, .. } = *self;
+        let (in_flight, waiting) = (self.in_flight(), self.waiting());
+        let (unread, early) = (self.inbox.len(), self.early.len());
+        Summary { phase, mine, yours, sent, limit, in_flight, waiting, received, unread, early }
+            .in_words(peer)
+    }
+}
+
+/// An end without its messages, so that its text is compiled once.
+struct Summary {
+    phase: Phase,
+    mine: Number,
+    yours: Option<Number>,
+    sent: u32,
+    limit: u32,
+    in_flight: u32,
+    waiting: u32,
+    received: u32,
+    unread: usize,
+    early: usize,
+}
+
+impl Summary {
+    fn in_words(self, peer: NodeId) -> String {
+        let Summary { phase, mine, yours, sent, limit, in_flight, waiting, received, unread, early } = self;
+        let name = yours.map_or_else(|| mine.to_string(), |yours| format!("{mine}–{yours}"));
+        let (phase, window) = (phase.word(), limit.saturating_sub(sent));
+        let mut text =
+            format!("{peer}: {name} {phase}, sent {sent}, unacknowledged {in_flight}, window {window}");
+        if waiting > 0 {
+            text += &format!(", waiting {waiting}");
         }
-        add(format_args!(", received {received}"));
-        if !self.inbox.is_empty() {
-            add(format_args!(", unread {}", self.inbox.len()));
+        text += &format!(", received {received}");
+        if unread > 0 {
+            text += &format!(", unread {unread}");
         }
-        if !self.early.is_empty() {
-            add(format_args!(", early {}", self.early.len()));
+        if early > 0 {
+            text += &format!(", early {early}");
         }
         text
     }

@@ -1,5 +1,7 @@
 //! What an end does: RFC 9293 §3.5 (handshake), §3.8 (retransmission, window) and §3.10.7 (arriving segments).
 
+use std::fmt;
+
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::Layer;
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
@@ -9,6 +11,7 @@ use super::end::{End, Phase, Refused};
 use super::segment::{Number, Pair, Segment};
 use super::usual::{Transport, Usual};
 use super::{Connected, Host, Timer};
+use crate::lean::StrExt;
 use crate::list::List;
 
 /// The retransmission time-out doubles up to so many times what it was at first.
@@ -17,6 +20,21 @@ const MOST_BACKOFF: u64 = 16;
 type HostOf<P> = Host<<P as Protocol>::State, <P as Protocol>::Msg>;
 type EndOf<P> = End<<P as Protocol>::Msg>;
 type SegmentOf<P> = Segment<<P as Protocol>::Msg>;
+
+/// Adds a note. All notes share this closure, because this file is compiled once for each protocol.
+#[inline(never)]
+fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
+    ctx.note(|| format!("{text}"));
+}
+
+/// Says what happens to the unacknowledged messages of a broken connection.
+fn fate(count: usize, resend: bool) -> String {
+    match (count, resend) {
+        (0, _) => "Nothing was unacknowledged.".owned(),
+        (_, true) => format!("{count} not acknowledged: I send them on a new connection."),
+        (_, false) => format!("{count} not acknowledged: I give them up. They may have come or not."),
+    }
+}
 
 impl<P: Protocol, U: Usual> Connected<P, U> {
     /// The protocol inside sends a message.
@@ -45,7 +63,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     fn open(&self, host: &mut HostOf<P>, peer: NodeId, queue: List<P::Msg>, ctx: &mut Ctx<'_, Self>) {
         let mut end = self.end(Phase::SynSent, queue, ctx);
-        ctx.note(|| format!("I have no connection to {peer}: I ask for one, which I call {}.", end.mine));
+        note(ctx, format_args!("I have no connection to {peer}: I ask for one, which I call {}.", end.mine));
         ctx.send(peer, Segment::Syn(end.mine));
         self.watch(peer, &mut end, ctx);
         host.ends.insert(peer, end);
@@ -55,25 +73,35 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     fn flush(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
         while end.phase == Phase::Established && end.sent < end.limit && end.waiting() > 0 {
             end.sent += 1;
-            end.data(end.sent).into_iter().for_each(|data| ctx.send(peer, data));
+            Self::send_data(peer, end, end.sent, ctx);
         }
         if end.phase == Phase::Established && end.waiting() > 0 {
             let (waiting, flying) = (end.waiting(), end.in_flight());
-            ctx.note(|| {
-                format!("{flying} are unacknowledged, and {peer} has room for no more: {waiting} wait here.")
-            });
+            note(
+                ctx,
+                format_args!(
+                    "{flying} are unacknowledged, and {peer} has room for no more: {waiting} wait here."
+                ),
+            );
         }
         self.watch(peer, end, ctx);
     }
 
     /// Lets the retransmission timer run while an answer is owed (RFC 6298 §5).
     fn watch(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
-        if end.is_owed() && !end.timed {
+        let is_owed = end.is_owed();
+        if is_owed && !end.timed {
             ctx.set_timer(Timer::Retransmission(peer), end.rto, end.rto);
-        } else if !end.is_owed() && end.timed {
+        } else if !is_owed && end.timed {
             ctx.cancel(Timer::Retransmission(peer));
         }
-        end.timed = end.is_owed();
+        end.timed = is_owed;
+    }
+
+    fn send_data(peer: NodeId, end: &EndOf<P>, seq: u32, ctx: &mut Ctx<'_, Self>) {
+        if let Some(data) = end.data(seq) {
+            ctx.send(peer, data);
+        }
     }
 
     fn send_ack(&self, peer: NodeId, end: &EndOf<P>, ctx: &mut Ctx<'_, Self>) {
@@ -132,11 +160,12 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
             Some(end) if end.phase == Phase::SynSent => agree(end, ctx),
             Some(end) if end.phase == Phase::SynReceived && end.yours == Some(number) => agree(end, ctx),
             Some(end) => {
-                ctx.note(|| {
-                    format!(
+                note(
+                    ctx,
+                    format_args!(
                         "I have a connection with {from}. If {from} has forgotten it, it will say so when it hears this."
-                    )
-                });
+                    ),
+                );
                 self.send_ack(from, end, ctx);
             }
         }
@@ -144,10 +173,9 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// Someone agrees to a connection.
     fn syn_ack(&self, host: &mut HostOf<P>, from: NodeId, pair: Pair, ctx: &mut Ctx<'_, Self>) {
-        let end = host.ends.get_mut(&from);
-        let asked = |end: &EndOf<P>| end.phase == Phase::SynSent && end.mine == pair.yours;
-        let Some(end) = end.filter(|end| asked(end) || end.is(pair)) else {
-            return self.reset(host, from, pair, ctx);
+        let end = match host.ends.get_mut(&from) {
+            Some(end) if end.phase == Phase::SynSent && end.mine == pair.yours || end.is(pair) => end,
+            _ => return self.reset(host, from, pair, ctx),
         };
         end.yours = Some(pair.mine);
         self.establish(from, end, ctx);
@@ -159,13 +187,9 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         if end.phase == Phase::Established {
             return;
         }
-        let name = end.pair();
-        ctx.note(|| match name {
-            Some(Pair { mine, yours }) => {
-                format!("We have a connection: I call it {mine}, {peer} calls it {yours}.")
-            }
-            None => String::new(),
-        });
+        if let Some(Pair { mine, yours }) = end.pair() {
+            note(ctx, format_args!("We have a connection: I call it {mine}, {peer} calls it {yours}."));
+        }
         end.phase = Phase::Established;
         (end.tries, end.rto) = (0, self.options.rto);
         self.restart(peer, end, ctx);
@@ -198,10 +222,12 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     }
 
     fn reset(&self, host: &mut HostOf<P>, to: NodeId, pair: Pair, ctx: &mut Ctx<'_, Self>) {
-        ctx.note(|| format!("What {to} calls {} is no connection of mine. I say so.", pair.mine));
+        note(ctx, format_args!("What {to} calls {} is no connection of mine. I say so.", pair.mine));
         ctx.send(to, Segment::Rst(pair.turned()));
         // Whoever said that is there, and can soon be asked again (figure 9 of RFC 9293).
-        if let Some(end) = host.ends.get_mut(&to).filter(|end| end.phase == Phase::SynSent) {
+        if let Some(end) = host.ends.get_mut(&to)
+            && end.phase == Phase::SynSent
+        {
             (end.tries, end.rto) = (0, self.options.rto);
             self.restart(to, end, ctx);
         }
@@ -221,7 +247,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         let is_missing = news && end.acked < end.recover || was_shut && end.limit > end.acked;
         if is_missing && end.in_flight() > 0 {
             end.rto = self.options.rto;
-            end.data(end.acked + 1).into_iter().for_each(|data| ctx.send(from, data));
+            Self::send_data(from, end, end.acked + 1, ctx);
             self.restart(from, end, ctx);
         } else if news {
             self.restart(from, end, ctx);
@@ -236,13 +262,14 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         let missing = end.received + 1;
         match refused {
             Some(Refused::Known) => {
-                ctx.note(|| format!("Number {seq} has come before, in this connection: I drop it."));
+                note(ctx, format_args!("Number {seq} has come before, in this connection: I drop it."));
             }
-            Some(Refused::NoRoom) => ctx.note(|| format!("I have no room for number {seq}: I drop it.")),
+            Some(Refused::NoRoom) => note(ctx, format_args!("I have no room for number {seq}: I drop it.")),
             Some(Refused::Early) => {
-                ctx.note(|| {
-                    format!("Number {seq} came before number {missing}: I keep it until that comes.")
-                });
+                note(
+                    ctx,
+                    format_args!("Number {seq} came before number {missing}: I keep it until that comes."),
+                );
             }
             None => {}
         }
@@ -256,7 +283,9 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
             while let Some(msg) = host.ends.get_mut(&from).and_then(End::read) {
                 self.step_inside(host, Event::Message { from, msg: &msg }, ctx);
             }
-        } else if let Some(end) = host.ends.get_mut(&from).filter(|end| !end.reading) {
+        } else if let Some(end) = host.ends.get_mut(&from)
+            && !end.reading
+        {
             end.reading = !end.inbox.is_empty();
             if end.reading {
                 ctx.set_timer(Timer::Read(from), pace, pace);
@@ -271,10 +300,12 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         let was_full = end.room(self.options.window, false) <= end.received;
         let msg = end.read();
         if was_full {
-            ctx.note(|| format!("There is room again, and {from} does not know: I say so."));
+            note(ctx, format_args!("There is room again, and {from} does not know: I say so."));
             self.send_ack(from, end, ctx);
         }
-        msg.into_iter().for_each(|msg| self.step_inside(host, Event::Message { from, msg: &msg }, ctx));
+        if let Some(msg) = &msg {
+            self.step_inside(host, Event::Message { from, msg }, ctx);
+        }
         self.read_on(host, from, ctx);
     }
 
@@ -299,12 +330,15 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
             }
         };
         let doubled = end.rto;
-        ctx.note(|| {
-            format!(
+        note(
+            ctx,
+            format_args!(
                 "No answer from {peer} within {rto}: I send it again, and wait {doubled}. Lost or late, I cannot know."
-            )
-        });
-        again.into_iter().for_each(|segment| ctx.send(peer, segment));
+            ),
+        );
+        if let Some(segment) = again {
+            ctx.send(peer, segment);
+        }
         self.watch(peer, end, ctx);
     }
 
@@ -319,14 +353,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         }
         host.broken += 1;
         let (name, count, resend) = (end.mine, end.queue.len(), self.options.resend);
-        ctx.note(|| {
-            let what = match (count, resend) {
-                (0, _) => "Nothing was unacknowledged.".to_owned(),
-                (_, true) => format!("{count} not acknowledged: I send them on a new connection."),
-                (_, false) => format!("{count} not acknowledged: I give them up. They may have come or not."),
-            };
-            format!("My connection {name} with {peer} {why}. {what}")
-        });
+        ctx.note(|| format!("My connection {name} with {peer} {why}. {}", fate(count, resend)));
         if resend && count > 0 {
             self.open(host, peer, end.queue, ctx);
         } else {

@@ -24,7 +24,6 @@ use lightcone_sim::monitor::Monitor;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
-use lightcone_sim::time::Ns;
 
 pub use end::End;
 pub use segment::{Number, Pair, Segment};
@@ -114,13 +113,7 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let Settings(options, _) = params.layer;
-        let most = Ns::s(3_600);
-        if options.rto < Ns::us(1) || options.rto > most || options.read > most {
-            return Err("`rto` must be from 1 µs to an hour, and `read` at most an hour".to_owned());
-        }
-        if !(1..=1_000).contains(&options.window) || options.retries > 100 {
-            return Err("`window` must be from 1 to 1000, and `retries` at most 100".to_owned());
-        }
+        options.check()?;
         Ok(Connected { options, inside: P::new(params.inside, nodes)?, usual: PhantomData })
     }
 
@@ -159,9 +152,10 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
     }
 
     fn view(&self, host: &Self::State, disk: &P::Stable) -> View {
-        let view = self.inside.view(&host.inside, disk);
-        let view =
-            host.ends.iter().fold(view, |view, (&peer, end)| view.field("connection", end.in_words(peer)));
+        let mut view = self.inside.view(&host.inside, disk);
+        for (&peer, end) in &host.ends {
+            view = view.field("connection", end.in_words(peer));
+        }
         let view = if host.broken > 0 { view.field("broken", host.broken) } else { view };
         if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
     }
