@@ -10,6 +10,24 @@ use crate::scenario::{Action, Entry, How};
 use crate::trace::NEVER;
 use crate::validate::{BadScenario, bad};
 
+declare! {
+    /// The node's messages are changed as they leave. The node itself does not notice.
+    Byzantine("byzantine") {
+        /// The node.
+        node: NodeId,
+        /// It tells its peers different things, lies about one number, is silent, repeats old messages, or is honest again.
+        how: How,
+        /// Only what it sends to this node; absent: to all, or for `equivocate` to the second half of its peers.
+        to: Option<NodeId>,
+        /// Which number it lies about; absent: the message's first.
+        field: Option<String>,
+        /// What it says instead; absent: one more than the truth.
+        value: Option<i64>,
+        /// Until when; absent: until it is made honest.
+        until: Option<Ns> => Limit::NotBeforeEntry,
+    },
+}
+
 impl Kind for Byzantine<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let lies = |how| Action::Byzantine { node, how, to: None, field: None, value: None, until: None };

@@ -10,6 +10,30 @@ use crate::time::Ns;
 use crate::trace::EventKind;
 use crate::validate::{BadScenario, bad};
 
+declare! {
+    /// A node's clock is set.
+    Clock("clock") {
+        /// The node.
+        node: NodeId,
+        /// What its wall clock shows beyond its monotonic clock, in ns; absent: unchanged. (A leap second is an
+        /// offset of a second less.)
+        offset: Option<i64> => Limit::Range(-MAX_OFFSET, MAX_OFFSET),
+        /// The offset is reached evenly while the monotonic clock runs so far (a slew, a leap smear); absent: at once
+        /// (a step).
+        over: Option<Ns>,
+        /// How fast it runs, in parts per million beyond true; absent: unchanged.
+        drift_ppm: Option<i64> => Limit::Range(MIN_DRIFT_PPM, MAX_DRIFT_PPM),
+        /// How fast its wall clock runs beyond the monotonic one, in parts per million of it: −1,000,000 stops it,
+        /// less makes it run backward; absent: unchanged.
+        rate_ppm: Option<i64> => Limit::Range(-MAX_DRIFT_PPM, MAX_DRIFT_PPM),
+        /// By how much the node believes its wall clock to be wrong at most; absent: unchanged. Nothing makes that
+        /// true: a bound may lie.
+        uncertainty: Option<Ns>,
+        /// By how much that bound grows, in parts per million of its monotonic clock; absent: unchanged.
+        uncertainty_ppm: Option<u32> => Limit::Range(0, 1_000_000),
+    },
+}
+
 impl Kind for Clock<'_> {
     fn target(&self) -> Target {
         Target::Clock(*self.node)

@@ -5,6 +5,31 @@ use crate::plan::Plan;
 use crate::scenario::Entry;
 use crate::trace::EventKind;
 
+declare! {
+    /// The node stops; its volatile state is gone, its disk stays.
+    Crash("crash") {
+        /// The node.
+        node: NodeId,
+    },
+    /// The node stops inside an activation, after its `after`-th effect: the rest does not happen.
+    CrashInside("crash-inside") {
+        /// The activation.
+        event: EventId,
+        /// How many of its effects happen.
+        after: u32,
+    },
+    /// The node stops and its disk is lost with the rest.
+    Amnesia("amnesia") {
+        /// The node.
+        node: NodeId,
+    },
+    /// A stopped node starts again from its disk.
+    Recover("recover") {
+        /// The node.
+        node: NodeId,
+    },
+}
+
 impl Kind for Crash<'_> {
     fn target(&self) -> Target {
         Target::Machine(*self.node)

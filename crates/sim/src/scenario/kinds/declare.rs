@@ -1,12 +1,50 @@
-//! Derives from the declaration of a kind how its entries are read, written, checked and described in JSON Schema.
+//! Collects the declarations of all kinds, and derives how entries are read, written, checked and described in JSON Schema.
+//!
+//! An enum must be written in one piece, but its variants are declared in many modules. The macros gather them like this:
+//!
+//! 1. In each module, `declare!` stores the declarations in a small macro, `hand_on!`.
+//! 2. `kinds!` lists the modules, and starts `collect!`.
+//! 3. `collect!` calls the next module's `hand_on!`, which calls `collect!` again with that module's declarations.
+//! 4. After the last module, `collect!` passes all declarations to `define_action!`.
 
 use serde_json::{Value, json};
 
-/// Declares all kinds, each as `Variant("name", "older name") { field: Type = default => limit, }`. Older names, defaults and
-/// limits are optional. A field may be absent if it has a default or is an `Option`.
+/// Declares the kinds of a module, each as `Variant("name", "older name") { field: Type = default => limit, },`. Older names,
+/// defaults and limits are optional; doc comments are required. A field may be absent if it has a default or is an `Option`.
 ///
-/// Each kind becomes a variant of `Action`, and a struct of the same name that borrows the fields and implements `Kind`.
+/// Each kind becomes a variant of `Action`, and a struct `super::Variant` that borrows the fields. The module implements `Kind`
+/// for that struct.
+macro_rules! declare {
+    ($($declarations:tt)*) => {
+        macro_rules! hand_on {
+            ($modules:tt $earlier:tt) => {
+                collect! { $modules $earlier { $($declarations)* } }
+            };
+        }
+        pub(super) use hand_on;
+    };
+}
+
+/// Lists the modules that declare kinds. `cargo fmt` does not find modules in a macro: run `rustfmt` on their files.
 macro_rules! kinds {
+    ($(mod $module:ident;)*) => {
+        $(mod $module;)*
+        collect! { [$($module)*] {} {} }
+    };
+}
+
+/// Takes the modules that are left, the declarations of earlier modules, and those of the latest one.
+macro_rules! collect {
+    ([$next:ident $($rest:ident)*] { $($earlier:tt)* } { $($latest:tt)* }) => {
+        $next::hand_on! { [$($rest)*] { $($earlier)* $($latest)* } }
+    };
+    ([] { $($earlier:tt)* } { $($latest:tt)* }) => {
+        define_action! { $($earlier)* $($latest)* }
+    };
+}
+
+/// Defines `Action` and all that follows from the declarations.
+macro_rules! define_action {
     ($(
         $(#[doc = $doc:literal])+
         $kind:ident($name:literal $(, $alias:literal)*) {$(
@@ -57,7 +95,7 @@ macro_rules! kinds {
                 map.serialize_entry("do", self.name())?;
                 match self {
                     $(Action::$kind { $($field),* } => {$(
-                        if <$type>::ABSENT$(.or(Some($default)))?.as_ref() != Some($field) {
+                        if <$type as Field>::ABSENT$(.or(Some($default)))?.as_ref() != Some($field) {
                             map.serialize_entry(stringify!($field), $field)?;
                         }
                     )*})*
@@ -70,7 +108,7 @@ macro_rules! kinds {
         pub(super) fn read(fields: &mut Fields) -> Read<Action> {
             match fields.what.as_str() {
                 $($name $(| $alias)* => Ok(Action::$kind {$(
-                    $field: field::read(fields, stringify!($field), <$type>::ABSENT$(.or(Some($default)))?)?,
+                    $field: field::read(fields, stringify!($field), <$type as Field>::ABSENT$(.or(Some($default)))?)?,
                 )*}),)*
                 other => Err(format!("`do` is `{}`; it must be one of {}", excerpt(other), KINDS.join(", "))),
             }
@@ -78,24 +116,22 @@ macro_rules! kinds {
 
         /// The rows of a node's menu that offer a choice between values.
         pub fn offers(node: NodeId) -> Vec<Offer> {
-            [$($kind::offer(node)),*].into_iter().flatten().collect()
+            [$(<$kind<'_> as Kind>::offer(node)),*].into_iter().flatten().collect()
         }
 
         /// The JSON Schema of each kind. It refers to the `$defs` of the schema of scenarios.
         pub fn kind_schemas() -> Vec<Value> {
             vec![$(
-                KindSchema::new(&[$name $(, $alias)*], concat!($($doc),+), $kind::conditions())$(.field(
+                KindSchema::new(&[$name $(, $alias)*], concat!($($doc),+), <$kind<'_> as Kind>::conditions())$(.field(
                     stringify!($field),
                     concat!($($field_doc),+),
-                    <$type>::schema(None$(.or(Some($limit)))?),
-                    <$type>::ABSENT$(.or(Some($default)))?.is_none(),
+                    <$type as Field>::schema(None$(.or(Some($limit)))?),
+                    <$type as Field>::ABSENT$(.or(Some($default)))?.is_none(),
                 ))*.0
             ),*]
         }
     };
 }
-
-pub(super) use kinds;
 
 /// Builds the schema of one kind.
 pub(super) struct KindSchema(pub Value);

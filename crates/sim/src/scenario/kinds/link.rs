@@ -5,6 +5,34 @@ use crate::ids::NodeId;
 use crate::plan::Plan;
 use crate::scenario::Entry;
 
+declare! {
+    /// One direction of one link is cut.
+    Cut("cut") {
+        /// The sender's end.
+        from: NodeId,
+        /// The receiver's end.
+        to: NodeId,
+        /// Until when; absent: until healed.
+        until: Option<Ns> => Limit::NotBeforeEntry,
+    },
+    /// Cuts end: on one direction of a link, on all into or out of a node, or everywhere.
+    Heal("heal") {
+        /// The sender's end; absent: every sender.
+        from: Option<NodeId>,
+        /// The receiver's end; absent: every receiver.
+        to: Option<NodeId>,
+    },
+    /// Links between nodes of different groups are cut. A node in no group keeps all its links.
+    Partition("partition") {
+        /// The groups.
+        groups: Vec<Vec<NodeId>>,
+        /// Until when; absent: until healed.
+        until: Option<Ns> => Limit::NotBeforeEntry,
+        /// Cut only what the first group sends to the others.
+        one_way: bool = false,
+    },
+}
+
 impl Kind for Cut<'_> {
     fn target(&self) -> Target {
         Target::Links(Some(*self.from), Some(*self.to))

@@ -4,6 +4,43 @@ use super::{Deliver, Drop, Duplicate, Hold, Kind, Release, Rewrite, Target, Word
 use crate::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
 
+declare! {
+    /// A message on its way is lost.
+    Drop("drop") {
+        /// The message.
+        message: MsgId,
+    },
+    /// A message arrives at this entry's time: sooner, later, or though it was held.
+    Deliver("deliver", "delay") {
+        /// The message.
+        message: MsgId,
+    },
+    /// The network makes a copy, which travels from this entry's time on with a latency of its own.
+    Duplicate("duplicate") {
+        /// The message.
+        message: MsgId,
+    },
+    /// A message on its way stands still.
+    Hold("hold") {
+        /// The message.
+        message: MsgId,
+    },
+    /// A held message goes on with what was left of its way.
+    Release("release") {
+        /// The message.
+        message: MsgId,
+    },
+    /// A message on its way is lost, and a forged form of it goes on in its place, with what was left of the way.
+    Rewrite("rewrite") {
+        /// The message.
+        message: MsgId,
+        /// The number that is changed, by the protocol's name for it.
+        field: String => Limit::NotEmpty,
+        /// Its value after the change.
+        value: i64,
+    },
+}
+
 impl Kind for Drop<'_> {
     fn target(&self) -> Target {
         Target::Message(*self.message)

@@ -4,6 +4,18 @@ use super::{Kind, Op, Target, Words};
 use crate::plan::{AskedOp, Plan};
 use crate::scenario::Entry;
 
+declare! {
+    /// A client calls an operation.
+    Op("op") {
+        /// Who calls.
+        client: NodeId => Limit::Client,
+        /// What, as the protocol writes it: `put x 1`.
+        op: String => Limit::NotEmpty,
+        /// The server it asks first.
+        node: Option<NodeId>,
+    },
+}
+
 impl Kind for Op<'_> {
     fn target(&self) -> Target {
         Target::Client(*self.client, *self.node)

@@ -6,6 +6,23 @@ use crate::plan::Plan;
 use crate::scenario::Entry;
 use crate::trace::EventKind;
 
+declare! {
+    /// The node's process stands still (garbage collection); messages and due timers wait.
+    Pause("pause") {
+        /// The node.
+        node: NodeId,
+        /// The whole machine stands still (a virtual one that is suspended or moved): its monotonic clock does so, too,
+        /// and its wall clock falls behind, until the script next resumes, crashes or recovers the node. (The machine
+        /// does that even where its process is down, and the entry does nothing else.)
+        vm: bool = false,
+    },
+    /// A paused node goes on, with what waited, in order.
+    Resume("resume") {
+        /// The node.
+        node: NodeId,
+    },
+}
+
 impl Kind for Pause<'_> {
     fn target(&self) -> Target {
         if *self.vm { Target::Clock(*self.node) } else { Target::Node(*self.node) }

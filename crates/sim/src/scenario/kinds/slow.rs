@@ -7,6 +7,16 @@ use crate::scenario::{Action, Entry};
 use crate::time::Ns;
 use crate::trace::EventKind;
 
+declare! {
+    /// From here on the node takes so long for each of its steps; meanwhile all that comes to it waits.
+    Slow("slow") {
+        /// The node.
+        node: NodeId,
+        /// How long a step takes; 0: the node is as quick as ever.
+        step: Ns,
+    },
+}
+
 impl Kind for Slow<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let slow = |ms: u64| Action::Slow { node, step: Ns::ms(ms) };

@@ -8,6 +8,17 @@ use crate::scenario::{Action, Entry, Latency};
 use crate::time::Ns;
 use crate::trace::EventKind;
 
+declare! {
+    /// From here on each write to the node's disk takes time. What follows the write in its step happens when it is done;
+    /// until then the node takes no other step, and a crash loses the write with all that follows it.
+    SlowDisk("slow-disk") {
+        /// The node.
+        node: NodeId,
+        /// How long a write takes; absent: no time, as ever.
+        write: Option<Latency>,
+    },
+}
+
 impl Kind for SlowDisk<'_> {
     fn offer(node: NodeId) -> Option<Offer> {
         let slow = |min: u64, max: u64| {

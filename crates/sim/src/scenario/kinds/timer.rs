@@ -4,6 +4,19 @@ use super::{Fire, Kind, Suppress, Target, Words};
 use crate::plan::{Plan, TouchKind};
 use crate::scenario::Entry;
 
+declare! {
+    /// A timer fires at this entry's time.
+    Fire("fire") {
+        /// The timer.
+        timer: TimerId,
+    },
+    /// A timer does not fire by itself.
+    Suppress("suppress") {
+        /// The timer.
+        timer: TimerId,
+    },
+}
+
 impl Kind for Fire<'_> {
     fn target(&self) -> Target {
         Target::Timer(*self.timer)

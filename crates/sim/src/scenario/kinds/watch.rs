@@ -4,6 +4,21 @@ use super::{HoldAll, Kind, Note, Target, Words};
 use crate::plan::Plan;
 use crate::scenario::Entry;
 
+declare! {
+    /// From here on (or no longer) every message and timer waits for the person.
+    HoldAll("hold-all") {
+        /// On or off.
+        on: bool,
+    },
+    /// A remark, pinned to an event. Changes nothing.
+    Note("note") {
+        /// The event.
+        event: EventId,
+        /// The remark.
+        text: String,
+    },
+}
+
 impl Kind for HoldAll<'_> {
     fn target(&self) -> Target {
         Target::Everything
