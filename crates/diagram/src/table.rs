@@ -14,25 +14,24 @@ pub const SORTS: [(&str, &[EventKind]); 7] = [
     ("timer", &[EventKind::Timer]),
     ("call", &[EventKind::Op]),
     ("start", &[EventKind::Boot, EventKind::Recover]),
-    (
-        "fault",
-        &[
-            EventKind::Crash,
-            EventKind::Amnesia,
-            EventKind::Pause,
-            EventKind::Resume,
-            EventKind::Clock,
-            EventKind::Slow,
-            EventKind::Quick,
-            EventKind::SlowDisk,
-            EventKind::QuickDisk,
-            EventKind::Byzantine,
-            EventKind::Honest,
-        ],
-    ),
+    ("fault", NODE_FAULTS.0.split_at(NODE_FAULTS.1).0),
     ("link", &[EventKind::Cut, EventKind::Heal]),
     ("local", &[EventKind::Local, EventKind::Written]),
 ];
+
+/// The kinds of events that are faults of a node, and their number. The rest of the array is padding.
+const NODE_FAULTS: ([EventKind; EventKind::ALL.len()], usize) = {
+    let mut faults = [EventKind::Crash; EventKind::ALL.len()];
+    let (mut index, mut count) = (0, 0);
+    while index < EventKind::ALL.len() {
+        if EventKind::ALL[index].is_node_fault() {
+            faults[count] = EventKind::ALL[index];
+            count += 1;
+        }
+        index += 1;
+    }
+    (faults, count)
+};
 
 /// Which events are asked for; all, if nothing is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -4,7 +4,8 @@ use crate::common::{defaults, everything, run};
 use jsonschema::Validator;
 use lightcone_formats::lines::write_json;
 use lightcone_formats::schema::Schema;
-use lightcone_sim::scenario::kind_schemas;
+use lightcone_sim::scenario::{KINDS, kind_schemas};
+use lightcone_sim::trace::EventKind;
 use serde_json::{Value, json};
 
 fn validator(schema: Schema) -> Validator {
@@ -128,6 +129,38 @@ fn the_schema_has_every_kind_of_entry_as_it_is_declared() {
         schema["$defs"]["entry"]["oneOf"] == declared,
         "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared"
     );
+}
+
+/// The schema lists the kinds of events twice: all of them, then the activations, which have clocks.
+#[test]
+fn the_schema_has_every_kind_of_event_as_it_is_declared() {
+    let text = Schema::Event.text();
+    let all = EventKind::ALL.iter().map(|kind| kind.name());
+    let activations = EventKind::ALL.iter().filter(|kind| kind.is_activation()).map(|kind| kind.name());
+    let (mut renewed, mut rest) = (String::new(), text);
+    for names in [Value::from_iter(all), Value::from_iter(activations)] {
+        let (head, list) = rest.split_once("\"enum\": ").expect("a list of kinds");
+        let line_start = &head[head.rfind('\n').expect("its line")..];
+        renewed += &format!("{head}\"enum\": {}", format!("{names:#}").replace('\n', line_start));
+        rest = list.split_once(']').expect("its end").1;
+    }
+    renewed += rest;
+    if std::env::var_os("RENEW_GOLDEN").is_some() {
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/schema/event.json");
+        return std::fs::write(path, renewed).expect("a file to write");
+    }
+    assert!(renewed == text, "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared");
+}
+
+#[test]
+fn the_docs_list_every_kind_of_entry() {
+    let page = include_str!("../../../../docs/command-line.md");
+    let (_, table) = page.split_once("| `do` | with | effect |").expect("the table of actions");
+    let rows = table.lines().skip(1).take_while(|row| row.starts_with('|'));
+    let first_column: String = rows.filter_map(|row| row.split('|').nth(1)).collect();
+    for kind in KINDS {
+        assert!(first_column.contains(&format!("`{kind}`")), "docs/command-line.md has no row for `{kind}`");
+    }
 }
 
 /// A scenario with every model of networks and time, as a person writes it.

@@ -5,79 +5,74 @@ use crate::ids::{EntryId, MsgId, NodeId, OpId};
 use crate::order::Key;
 use crate::time::{LocalNs, Ns};
 
-/// What kind of event it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum EventKind {
+/// Defines [`EventKind`] from a list of `Variant("name")`.
+macro_rules! event_kinds {
+    ($($(#[doc = $doc:literal])+ $kind:ident($name:literal),)*) => {
+        /// What kind of event it is.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub enum EventKind {
+            $($(#[doc = $doc])+ $kind,)*
+        }
+
+        impl EventKind {
+            /// All kinds, in order.
+            pub const ALL: &[EventKind] = &[$(EventKind::$kind),*];
+
+            /// Its name in files and on the command line.
+            pub const fn name(self) -> &'static str {
+                match self {
+                    $(EventKind::$kind => $name,)*
+                }
+            }
+        }
+    };
+}
+
+event_kinds! {
     /// The node started (activation).
-    Boot,
+    Boot("boot"),
     /// A message was handled (activation).
-    Message,
+    Message("message"),
     /// A timer fired (activation).
-    Timer,
+    Timer("timer"),
     /// A client was asked for an operation (activation).
-    Op,
+    Op("op"),
     /// The node stopped.
-    Crash,
+    Crash("crash"),
     /// The node stopped and lost its disk.
-    Amnesia,
+    Amnesia("amnesia"),
     /// The node was started again; its boot follows.
-    Recover,
+    Recover("recover"),
     /// The node stands still.
-    Pause,
+    Pause("pause"),
     /// The node goes on.
-    Resume,
+    Resume("resume"),
     /// Its clock was set.
-    Clock,
+    Clock("clock"),
     /// It no longer hears some nodes.
-    Cut,
+    Cut("cut"),
     /// It hears again.
-    Heal,
+    Heal("heal"),
     // Beyond here in order of release: the place of a kind is in every hash.
     /// Its steps take time.
-    Slow,
+    Slow("slow"),
     /// They take none beyond the usual again.
-    Quick,
+    Quick("quick"),
     /// What leaves it is no longer what it says.
-    Byzantine,
+    Byzantine("byzantine"),
     /// What leaves it is what it says again.
-    Honest,
+    Honest("honest"),
     /// It did something of which a log tells no cause (activation; only in recordings).
-    Local,
+    Local("local"),
     /// Its writes to disk take time.
-    SlowDisk,
+    SlowDisk("slow-disk"),
     /// They take none again.
-    QuickDisk,
+    QuickDisk("quick-disk"),
     /// A write to its slow disk is done, and the step that writes goes on (activation).
-    Written,
+    Written("written"),
 }
 
 impl EventKind {
-    /// Its name in files and on the command line.
-    pub const fn name(self) -> &'static str {
-        match self {
-            EventKind::Boot => "boot",
-            EventKind::Message => "message",
-            EventKind::Timer => "timer",
-            EventKind::Op => "op",
-            EventKind::Crash => "crash",
-            EventKind::Amnesia => "amnesia",
-            EventKind::Recover => "recover",
-            EventKind::Pause => "pause",
-            EventKind::Resume => "resume",
-            EventKind::Clock => "clock",
-            EventKind::Cut => "cut",
-            EventKind::Heal => "heal",
-            EventKind::Slow => "slow",
-            EventKind::Quick => "quick",
-            EventKind::Byzantine => "byzantine",
-            EventKind::Honest => "honest",
-            EventKind::Local => "local",
-            EventKind::SlowDisk => "slow-disk",
-            EventKind::QuickDisk => "quick-disk",
-            EventKind::Written => "written",
-        }
-    }
-
     /// What happened, as it follows the node's name, and more about it. `None`: it takes more to say what.
     pub const fn in_words(self) -> Option<(&'static str, &'static str)> {
         Some(match self {
@@ -108,6 +103,11 @@ impl EventKind {
     pub const fn is_activation(self) -> bool {
         use EventKind::{Boot, Local, Message, Op, Timer, Written};
         matches!(self, Boot | Message | Timer | Op | Local | Written)
+    }
+
+    /// Whether a fault of a node begins or ends with it. Restarts and changes of links do not count.
+    pub const fn is_node_fault(self) -> bool {
+        !self.is_activation() && !matches!(self, EventKind::Recover | EventKind::Cut | EventKind::Heal)
     }
 }
 
