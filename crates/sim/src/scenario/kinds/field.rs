@@ -42,6 +42,9 @@ impl fmt::Display for Site<'_> {
 }
 
 /// The type of a field.
+#[diagnostic::on_unimplemented(
+    message = "a field cannot have the type `{Self}`: `kinds/field.rs` has the types"
+)]
 pub(super) trait Field: Sized {
     /// The value of an absent field; `None`: it is required.
     const ABSENT: Option<Self> = None;

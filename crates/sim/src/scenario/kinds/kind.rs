@@ -11,6 +11,7 @@ use crate::time::Ns;
 use crate::validate::BadScenario;
 
 /// An entry of one kind.
+#[diagnostic::on_unimplemented(message = "the module that declares `{Self}` must implement `Kind` for it")]
 pub(crate) trait Kind {
     /// What it is done to.
     fn target(&self) -> Target;
