@@ -149,7 +149,10 @@ fn the_schema_has_every_kind_of_event_as_it_is_declared() {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/schema/event.json");
         return std::fs::write(path, renewed).expect("a file to write");
     }
-    assert!(renewed == text, "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared");
+    assert!(
+        renewed == text,
+        "renew it: RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-formats declared"
+    );
 }
 
 #[test]
