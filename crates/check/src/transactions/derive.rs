@@ -1,7 +1,8 @@
 //! Derives forced version orders: those whose reverse would close a cycle.
 
 use super::graph::{Arc, Leaving, Paths, Reach, Sure, Why};
-use super::orders::{Clash, Level, Orders, Pair};
+use super::orders::{Level, Orders, Pair};
+use super::search::Clash;
 use super::words;
 use crate::verdict::Relation;
 

@@ -20,12 +20,13 @@
 //! section 2.3). A strong-session level counts the order of each client's transactions as a dependency too, a strong or strict
 //! one all of real time.
 //!
-//! | room | what is in it |
+//! | module | what is in it |
 //! |---|---|
-//! | [`told`] | what each transaction did, from JSON |
+//! | [`transcript`] | what each transaction did, from JSON |
 //! | [`facts`] | who wrote what was read, versions in order, phenomena of reads |
 //! | [`graph`] | what comes before what, circles, short ways |
-//! | [`orders`] | the search for an order of versions without a forbidden circle |
+//! | [`orders`] | the dependencies between transactions at one level |
+//! | [`search`] | the search for an order of versions without a forbidden circle |
 //! | [`derive`] | orders of versions that follow from what is known |
 //! | [`circles`] | short circles, to be shown |
 //! | [`schedule`] | the order that such a search tries first |
@@ -38,6 +39,7 @@ mod facts;
 mod graph;
 mod orders;
 mod schedule;
+mod search;
 mod transcript;
 mod visible;
 mod words;
@@ -46,7 +48,8 @@ use std::collections::BTreeMap;
 
 use self::facts::Facts;
 use self::graph::{Arc, Why};
-use self::orders::{Found, Level, Orders, Time, is_split};
+use self::orders::{Level, Orders, Time, is_split};
+use self::search::Found;
 use crate::history::History;
 use crate::judge::{BadHistory, Budget, Question, Report};
 use crate::model::{Data, Model};

@@ -8,7 +8,8 @@
 use super::circles::{READERS, WORK};
 use super::facts::{Facts, Read, Version, Versions};
 use super::graph::{Arc, Graph, Leaving, Paths, Reach, Sure, Why};
-use super::orders::{Clash, Found, Level, Orders, Time};
+use super::orders::{Level, Orders, Time};
+use super::search::{Clash, Found};
 use crate::verdict::Relation;
 
 /// A transaction read a version although it sees one who wrote another.
