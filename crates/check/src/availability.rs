@@ -141,10 +141,10 @@ impl Availability {
     /// What each server did with each kind of operation.
     pub fn tallies(&self) -> Tallies {
         let mut tallies = Tallies::new();
-        for asked in &self.asked {
-            let tally = tallies.entry((asked.server, self.kind(asked).into())).or_default();
+        for request in &self.asked {
+            let tally = tallies.entry((request.server, self.kind(request).into())).or_default();
             tally.asked += 1;
-            *match asked.fate {
+            *match request.fate {
                 Fate::Answered => &mut tally.answered,
                 Fate::Refused => &mut tally.refused,
                 Fate::TooLate => &mut tally.too_late,
@@ -157,28 +157,29 @@ impl Availability {
     ///
     /// A run shows only what it has: that clients which change their server are answered too is known only where some do.
     pub fn level(&self, kind: Option<&str>) -> Option<Level> {
-        let of_kind = || self.asked.iter().filter(|asked| kind.is_none_or(|kind| self.kind(asked) == kind));
+        let of_kind =
+            || self.asked.iter().filter(|request| kind.is_none_or(|kind| self.kind(request) == kind));
         // Whether there are such, and all are answered.
         let all = |counts: &dyn Fn(&Request) -> bool| {
-            let mut such = of_kind().filter(|asked| counts(asked)).peekable();
-            such.peek().is_some() && such.all(|asked| asked.fate == Fate::Answered)
+            let mut such = of_kind().filter(|request| counts(request)).peekable();
+            such.peek().is_some() && such.all(|request| request.fate == Fate::Answered)
         };
         of_kind().next()?;
-        let is_split = of_kind().any(|asked| !asked.in_majority);
+        let is_split = of_kind().any(|request| !request.in_majority);
         Some(match () {
             () if all(&|_| true) => Level::Total,
             // Where there is a smaller side, that is where it shows.
-            () if all(&|asked| asked.is_loyal)
-                && (!is_split || all(&|asked| asked.is_loyal && !asked.in_majority)) =>
+            () if all(&|request| request.is_loyal)
+                && (!is_split || all(&|request| request.is_loyal && !request.in_majority)) =>
             {
                 Level::Sticky
             }
-            () if all(&|asked| asked.in_majority) => Level::Majority,
+            () if all(&|request| request.in_majority) => Level::Majority,
             () => Level::Unavailable,
         })
     }
 
-    fn kind(&self, asked: &Request) -> &str {
-        &self.told.history.operations[asked.operation as usize].f
+    fn kind(&self, request: &Request) -> &str {
+        &self.told.history.operations[request.operation as usize].f
     }
 }

@@ -74,24 +74,24 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
         ends.extend(call.ended.map(|key| (key, place, Side::Ends)));
     }
     ends.sort_unstable();
-    let mut told = RunHistory::default();
+    let mut run = RunHistory::default();
     let mut places = vec![0; calls.len()];
     for (at, &(key, place, side)) in ends.iter().enumerate() {
-        told.history.times.push(Some(key.at.0));
+        run.history.times.push(Some(key.at.0));
         let Call { id, asked, op, ret, .. } = &mut calls[place];
         if side == Side::Ends {
-            let operation = &mut told.history.operations[places[place]];
+            let operation = &mut run.history.operations[places[place]];
             operation.ended = (operation.outcome != Outcome::Unknown).then_some(at as u32);
             continue;
         }
-        places[place] = told.history.operations.len();
-        let process = process(&mut told.history.processes, &id.client.to_string());
-        told.history.operations.push(operation(at as u32, process, op, ret.as_deref()));
-        told.ids.push(*id);
-        told.asked.push(asked.at);
+        places[place] = run.history.operations.len();
+        let process = process(&mut run.history.processes, &id.client.to_string());
+        run.history.operations.push(operation(at as u32, process, op, ret.as_deref()));
+        run.ids.push(*id);
+        run.asked.push(asked.at);
     }
-    transactions::complete(&mut told.history.operations);
-    told
+    transactions::complete(&mut run.history.operations);
+    run
 }
 
 /// Which end of a call.

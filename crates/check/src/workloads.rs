@@ -129,13 +129,13 @@ fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHis
     }
     let (begun, ended) = (sums(&begun), sums(&ended));
     for (at, read) in reads {
-        let told = number(Some(read), &read.told)?;
+        let result = number(Some(read), &read.told)?;
         let end = read.ended.unwrap_or(u32::MAX);
         let (sure, may) = (until(&ended, read.began), until(&begun, end));
         let bounds = Bounds { least: sure.most + may.least, most: sure.least + may.most };
-        if !(initial + bounds.least..=initial + bounds.most).contains(&told) {
+        if !(initial + bounds.least..=initial + bounds.most).contains(&result) {
             let text = format!(
-                "{} read {told}, but by what had been added it must be from {} to {}.",
+                "{} read {result}, but by what had been added it must be from {} to {}.",
                 history.client(read),
                 initial + bounds.least,
                 initial + bounds.most
@@ -162,7 +162,7 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
         .enumerate()
         .filter(|(_, read)| is_final(read) && read.outcome == Outcome::Ok);
     for (at, read) in finals {
-        let told = number(Some(read), &read.told)?;
+        let result = number(Some(read), &read.told)?;
         let is_sure = |add: &Operation| add.outcome == Outcome::Ok && add.is_before(read);
         let may_be = |add: &Operation| !is_sure(add) && read.ended.is_none_or(|ended| add.began < ended);
         let sure: i128 =
@@ -181,7 +181,7 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
                 "too many additions of unknown outcome make too many sums".to_owned(),
             ));
         }
-        if !possible.iter().any(|&(from, to)| (from..=to).contains(&told)) {
+        if !possible.iter().any(|&(from, to)| (from..=to).contains(&result)) {
             let range = |&(from, to): &(i128, i128)| {
                 if from == to { from.to_string() } else { format!("{from} to {to}") }
             };
@@ -189,7 +189,7 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
             let more = if possible.len() > 5 { ", …" } else { "" };
             let client = history.client(read);
             let text = format!(
-                "The final read of {client} returned {told}, but all that was added makes {}{more}.",
+                "The final read of {client} returned {result}, but all that was added makes {}{more}.",
                 shown.join(" or ")
             );
             return Ok(violated("wrong-sum", &[at], text));
@@ -238,18 +238,18 @@ fn bank(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHistor
         total = Some(balances.values().filter_map(whole).sum());
     }
     for (at, read) in reads {
-        let Value::Object(told) = &read.told else {
+        let Value::Object(result) = &read.told else {
             let text = format!("`read` returns {{account: balance, …}}, not {}", shown(&read.told));
             return Err(wrong(Some(read), text));
         };
         let client = history.client(read);
-        let balances: Option<Vec<i128>> = told.values().map(whole).collect();
+        let balances: Option<Vec<i128>> = result.values().map(whole).collect();
         let Some(balances) = balances else {
             let text = format!("{client} read an account without a balance.");
             return Ok(violated("no-balance", &[at], text));
         };
-        let known = accounts.get_or_insert_with(|| told.keys().map(String::as_str).collect());
-        if let Some(account) = told.keys().find(|account| !known.contains(account.as_str())) {
+        let known = accounts.get_or_insert_with(|| result.keys().map(String::as_str).collect());
+        if let Some(account) = result.keys().find(|account| !known.contains(account.as_str())) {
             let text = format!("{client} read an account {account} that nobody knows.");
             return Ok(violated("unexpected-account", &[at], text));
         }
@@ -330,15 +330,15 @@ fn whole_set(
 }
 
 /// What a read of several keys found, and its place.
-type Found = (usize, BTreeMap<EcoString, Value>);
+type Snapshot = (usize, BTreeMap<EcoString, Value>);
 
 /// Each key is written once. Of two reads of the same keys, one has seen all that the other has.
 fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
     let mut written = BTreeSet::new();
-    let mut groups: BTreeMap<Vec<EcoString>, Vec<Found>> = BTreeMap::new();
+    let mut groups: BTreeMap<Vec<EcoString>, Vec<Snapshot>> = BTreeMap::new();
     for (at, operation) in history.operations.iter().enumerate() {
-        let told = operation.outcome == Outcome::Ok && operation.told.is_array();
-        let steps = steps(operation, if told { &operation.told } else { &operation.asked })?;
+        let has_result = operation.outcome == Outcome::Ok && operation.told.is_array();
+        let steps = steps(operation, if has_result { &operation.told } else { &operation.asked })?;
         if let [(true, key, _)] = &steps[..] {
             if !written.insert(key.clone()) {
                 let reason =

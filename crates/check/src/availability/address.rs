@@ -24,7 +24,7 @@ pub(super) struct Addresses {
 #[derive(Default)]
 struct Client {
     /// How many of its operations have been looked at.
-    seen: usize,
+    scanned: usize,
     /// The server that the first of them went to first.
     home: Option<NodeId>,
     has_changed: bool,
@@ -35,8 +35,8 @@ impl Addresses {
     pub(super) fn next(&mut self, trace: &Trace, id: OpId) -> Option<Address> {
         let lane = trace.lane(id.client)?;
         let client = self.clients.entry(id.client).or_default();
-        let place = client.seen + lane.ops[client.seen..].iter().position(|op| op.id == id)?;
-        client.seen = place + 1;
+        let place = client.scanned + lane.ops[client.scanned..].iter().position(|op| op.id == id)?;
+        client.scanned = place + 1;
         let op = &lane.ops[place];
         // A client has one call under way: what is asked of it meanwhile waits until that has returned.
         let from = match place.checked_sub(1) {

@@ -15,8 +15,8 @@ struct Server {
     in_majority: bool,
 }
 
-/// How a server stood for a time.
-pub(super) struct Stood {
+/// Which servers a server could reach during a period.
+pub(super) struct Connectivity {
     /// Whether it could talk with more than half of all servers, itself included.
     pub(super) in_majority: bool,
     /// Whether it could talk with another server that was asked about.
@@ -47,11 +47,11 @@ impl<'a> Conditions<'a> {
     }
 
     /// How a server stood from one time to another, and to another server; `None`: it was down for some of it.
-    pub(super) fn of(&mut self, server: NodeId, other: NodeId, from: Ns, to: Ns) -> Option<Stood> {
+    pub(super) fn of(&mut self, server: NodeId, other: NodeId, from: Ns, to: Ns) -> Option<Connectivity> {
         let place = |node| self.servers.iter().position(|&server| server == node);
         let (server, other) = (place(server)?, place(other)?);
         let span = |at| self.changes.partition_point(|&change| change <= at);
-        let mut stood = Stood { in_majority: true, could_talk: true };
+        let mut stood = Connectivity { in_majority: true, could_talk: true };
         for span in span(from)..=span(to) {
             if !self.known.contains_key(&span) {
                 let during = self.during(span);

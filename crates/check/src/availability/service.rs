@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 use serde_json::Value;
 
 use crate::history::Outcome;
-use crate::runs::Told;
+use crate::runs::RunHistory;
 
 /// The response that a client received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,11 +45,11 @@ impl Call {
 }
 
 /// What clients were asked for in a window of true time, in the order in which it began.
-pub fn calls(session: &dyn Session, told: &Told, window: Range<Ns>) -> Vec<Call> {
-    let time = |place: u32| told.history.times.get(place as usize).copied().flatten().map(Ns);
+pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<Call> {
+    let time = |place: u32| run.history.times.get(place as usize).copied().flatten().map(Ns);
     let mut calls = Vec::new();
-    for ((operation, &id), place) in told.history.operations.iter().zip(&told.ids).zip(0..) {
-        let at = told.asked[place as usize];
+    for ((operation, &id), place) in run.history.operations.iter().zip(&run.ids).zip(0..) {
+        let at = run.asked[place as usize];
         if !window.contains(&at) {
             continue;
         }
@@ -70,9 +70,9 @@ pub fn calls(session: &dyn Session, told: &Told, window: Range<Ns>) -> Vec<Call>
 }
 
 /// The share that an answer such as `3/4: 5 found` says it has.
-fn share(told: &Value) -> f64 {
+fn share(result: &Value) -> f64 {
     let fraction = || {
-        let (part, all) = told.as_str()?.split_once(": ")?.0.split_once('/')?;
+        let (part, all) = result.as_str()?.split_once(": ")?.0.split_once('/')?;
         let (part, all) = (part.parse::<u32>().ok()?, all.parse::<u32>().ok()?);
         (part <= all && all > 0).then(|| f64::from(part) / f64::from(all))
     };

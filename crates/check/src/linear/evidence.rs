@@ -5,7 +5,7 @@
 //! all others.
 
 use super::must::{Link, Must, must};
-use super::search::{Call, Found, Search};
+use super::search::{Call, Search, SearchResult};
 use super::table::Steps;
 use crate::judge::Budget;
 
@@ -30,11 +30,11 @@ impl Trial<'_> {
         let mut mine = Budget { steps: share, ..self.budget };
         let must = must(self.steps, self.calls, self.begin, required, &mut mine);
         let found = match must {
-            Must::Circle(..) => Found::None,
+            Must::Circle(..) => SearchResult::None,
             must => Search::new(self.steps, self.calls, self.begin, required).with(must).run(&mut mine),
         };
         self.budget.steps -= share - mine.steps;
-        found == Found::None
+        found == SearchResult::None
     }
 
     /// Calls that are impossible together by what was read, if that shows it.
@@ -51,7 +51,7 @@ impl Trial<'_> {
     /// The first end of a call with which there is no order any more.
     fn first_end(&mut self) -> u32 {
         let mut ends: Vec<u32> =
-            self.calls.iter().filter(|call| call.told.is_some()).map(|call| call.ended).collect();
+            self.calls.iter().filter(|call| call.with_answer.is_some()).map(|call| call.ended).collect();
         ends.sort_unstable();
         let first = ends.partition_point(|&end| {
             let required: Vec<bool> = self.calls.iter().map(|call| call.ended <= end).collect();
@@ -115,7 +115,7 @@ pub(super) fn smallest(
     whole: Budget,
 ) -> Smallest {
     let mut trial = Trial { steps, calls, begin, budget: price(spent, whole) };
-    let mut required: Vec<bool> = calls.iter().map(|call| call.told.is_some()).collect();
+    let mut required: Vec<bool> = calls.iter().map(|call| call.with_answer.is_some()).collect();
     // What never came out of a queue is no call that could be among them: so they may not be enough.
     if let Some(core) = trial.core(&required).filter(|core| trial.is_impossible(core)) {
         required = core;

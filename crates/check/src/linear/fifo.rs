@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::must::{Node, Why};
+use super::must::{Node, Reason};
 use super::sequential::Leaves;
 
 /// Nodes by their chain, in order.
@@ -38,7 +38,7 @@ impl Fifo {
         let mut fifo = Fifo::default();
         for (number, node) in nodes.iter().enumerate() {
             let (object, Some(Leaves::Out(_))) = leaves(node) else { continue };
-            if let Some(Some(came)) = node.saw {
+            if let Some(Some(came)) = node.read_from {
                 fifo.out.insert(came, number);
                 fifo.queues.entry(object).or_default().outs.entry(node.chain).or_default().push(number);
             }
@@ -65,18 +65,18 @@ impl Fifo {
         &self,
         nodes: &[Node],
         is_before: impl Fn(usize, usize) -> bool,
-    ) -> Vec<(usize, usize, Why)> {
+    ) -> Vec<(usize, usize, Reason)> {
         let mut links = Vec::new();
         for queue in self.queues.values() {
             for &out in queue.outs.values().flatten() {
-                let Some(Some(came)) = nodes[out].saw else { continue };
+                let Some(Some(came)) = nodes[out].read_from else { continue };
                 for outs in queue.outs.values() {
                     let before = outs.partition_point(|&other| is_before(other, out));
                     let last = outs[..before].iter().rev().find(|&&other| other != out);
-                    if let Some((&last, Some(Some(first)))) = last.map(|last| (last, nodes[*last].saw))
+                    if let Some((&last, Some(Some(first)))) = last.map(|last| (last, nodes[*last].read_from))
                         && !is_before(first, came)
                     {
-                        links.push((first, came, Why::Turn(Some((last, out)))));
+                        links.push((first, came, Reason::Turn(Some((last, out)))));
                     }
                 }
                 for ins in queue.ins.values() {
@@ -85,7 +85,7 @@ impl Fifo {
                     if let Some((&next, &later)) = next.and_then(|next| Some((next, self.out.get(next)?)))
                         && !is_before(out, later)
                     {
-                        links.push((out, later, Why::Turn(Some((came, next)))));
+                        links.push((out, later, Reason::Turn(Some((came, next)))));
                     }
                 }
             }
@@ -94,7 +94,7 @@ impl Fifo {
                 links.extend(
                     lasts
                         .filter(|&&last| !is_before(last, stays))
-                        .map(|&last| (last, stays, Why::Turn(None))),
+                        .map(|&last| (last, stays, Reason::Turn(None))),
                 );
             }
         }

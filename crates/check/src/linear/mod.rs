@@ -38,7 +38,7 @@ use crate::verdict::{Point, Verdict};
 use must::{Must, must};
 use objects::{Consensus, Counter, FailedCas, MultiRegister, Mutex, Queue, Register, Set, Stack, Texts};
 use parts::Parts;
-use search::{Call, Found, Search};
+use search::{Call, Search, SearchResult};
 use table::Steps;
 
 /// Whether this module judges a model.
@@ -106,8 +106,8 @@ pub fn hold<S: Sequential>(
         together(&mut parts, &mut budget)
     };
     Ok(match judged {
-        Judged::Holds(points) => Verdict::Holds(points),
-        Judged::Violated(object, end) => {
+        Judgement::Holds(points) => Verdict::Holds(points),
+        Judgement::Violated(object, end) => {
             parts.forget()?;
             let (calls, begin) = match object {
                 Some(object) => (parts.of(object, end), vec![parts.begin[object]]),
@@ -117,25 +117,25 @@ pub fn hold<S: Sequential>(
             let evidence = evidence::smallest(&mut parts.table, &calls, &begin, spent, whole);
             Verdict::Violated(story::explain(history, &calls, &evidence, model))
         }
-        Judged::Unknown(Found::TooLarge) => {
+        Judgement::Unknown(SearchResult::TooLarge) => {
             Verdict::Unknown(format!("it takes more than {} MB to find out", whole.bytes >> 20))
         }
-        Judged::Unknown(_) => {
+        Judgement::Unknown(_) => {
             Verdict::Unknown(format!("it takes more than {} steps to find out", whole.steps))
         }
     })
 }
 
-/// What came of a search, or of several.
-enum Judged {
+/// The combined result of one or more searches.
+enum Judgement {
     Holds(Vec<Point>),
     /// No order is possible of the calls of this object, or of all; not even up to this end of one of them.
     Violated(Option<usize>, Option<u32>),
-    Unknown(Found),
+    Unknown(SearchResult),
 }
 
 /// Judges each object alone. Of several that fail, the one that fails first counts.
-fn each(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Result<Judged, BadHistory> {
+fn each(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Result<Judgement, BadHistory> {
     let whole = *budget;
     let mut points = Vec::new();
     let mut worst: Option<(usize, u32)> = None;
@@ -152,8 +152,8 @@ fn each(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Result<J
             let found = find(&mut parts.table, &calls, &begin, &mut mine);
             budget.steps -= share - mine.steps;
             match found {
-                Found::Order(order) => points.extend(real_time(&calls, &order)),
-                Found::None => {
+                SearchResult::Order(order) => points.extend(real_time(&calls, &order)),
+                SearchResult::None => {
                     parts.forget()?;
                     let calls = parts.of(object, worst.map(|(_, end)| end));
                     let end =
@@ -172,19 +172,19 @@ fn each(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Result<J
         }
     }
     if let Some((object, end)) = worst {
-        return Ok(Judged::Violated(Some(object), Some(end)));
+        return Ok(Judgement::Violated(Some(object), Some(end)));
     }
     Ok(match unknown.filter(|_| !open.is_empty()) {
-        Some(unknown) => Judged::Unknown(unknown),
+        Some(unknown) => Judgement::Unknown(unknown),
         None => {
             points.sort_by_key(|point| point.after);
-            Judged::Holds(points)
+            Judgement::Holds(points)
         }
     })
 }
 
 /// Judges all objects together; before that, each alone, since that is easy and may already fail.
-fn together(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Judged {
+fn together(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Judgement {
     if parts.begin.len() > 1 {
         for object in 0..parts.begin.len() {
             let (calls, begin) = (parts.of(object, None), [parts.begin[object]]);
@@ -192,35 +192,35 @@ fn together(parts: &mut Parts<'_, impl Sequential>, budget: &mut Budget) -> Judg
             let before = share.steps;
             let found = find(&mut parts.table, &calls, &begin, &mut share);
             budget.steps -= before - share.steps;
-            if found == Found::None {
-                return Judged::Violated(Some(object), None);
+            if found == SearchResult::None {
+                return Judgement::Violated(Some(object), None);
             }
         }
     }
     match find(&mut parts.table, &parts.calls, &parts.begin, budget) {
-        Found::Order(order) => {
+        SearchResult::Order(order) => {
             let operation = |at: u32| parts.calls[at as usize].operation;
             let point = |(after, at)| Point { after, operation: operation(at) };
-            Judged::Holds((0..).zip(order).map(point).collect())
+            Judgement::Holds((0..).zip(order).map(point).collect())
         }
-        Found::None => Judged::Violated(None, None),
-        too_much => Judged::Unknown(too_much),
+        SearchResult::None => Judgement::Violated(None, None),
+        too_much => Judgement::Unknown(too_much),
     }
 }
 
 /// Looks for an order of calls: at first straight on, and if that is not enough, with what must come before what.
-fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budget) -> Found {
+fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budget) -> SearchResult {
     let required = vec![true; calls.len()];
     let search = Search::new(steps, calls, begin, &required);
     let share = budget.steps.min((1_000 + 4 * calls.len() as u64) * search.cost());
     let mut short = Budget { steps: share, ..*budget };
     let found = search.run(&mut short);
     budget.steps -= share - short.steps;
-    if found != Found::TooLong {
+    if found != SearchResult::TooLong {
         return found;
     }
     match must(steps, calls, begin, &required, budget) {
-        Must::Circle(..) => Found::None,
+        Must::Circle(..) => SearchResult::None,
         must => Search::new(steps, calls, begin, &required).with(must).run(budget),
     }
 }

@@ -23,7 +23,7 @@ const ROUNDS: u32 = 100;
 
 /// Why one call comes before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Why {
+pub(super) enum Reason {
     /// It had ended, or its process did it first.
     Ended,
     /// The second read what the first wrote.
@@ -41,7 +41,7 @@ pub(super) enum Why {
 pub(super) struct Link {
     pub from: u32,
     pub to: u32,
-    pub why: Why,
+    pub why: Reason,
 }
 
 /// What follows from what was read.
@@ -61,13 +61,13 @@ pub(super) struct Node {
     /// Its place in the chain, from one.
     place: u32,
     /// Whose write it saw; `None`: what there was at first.
-    pub saw: Option<Option<usize>>,
+    pub read_from: Option<Option<usize>>,
     /// What comes before it, why, and in which round that was concluded.
-    links: Vec<(usize, Why, u32)>,
+    links: Vec<(usize, Reason, u32)>,
 }
 
 /// One node comes before another, why, and since which round that is known.
-type Step = (usize, usize, Why, u32);
+type Step = (usize, usize, Reason, u32);
 
 struct Deduction {
     nodes: Vec<Node>,
@@ -90,12 +90,14 @@ fn makers(
     let mut makers: BTreeMap<(u32, u32), Option<u32>> =
         (0..).zip(begin).map(|(object, &state)| ((object, state), None)).collect();
     for (at, call) in (0..).zip(calls) {
-        let told = call.told.filter(|_| required[at as usize]);
-        let Some(done) = told.or(call.untold) else { continue };
+        let with_answer = call.with_answer.filter(|_| required[at as usize]);
+        let Some(done) = with_answer.or(call.without_answer) else { continue };
         let clear = match steps.fact(done).leaves {
             Leaves::Same => true,
             Leaves::This(state) => makers.insert((call.object, state), Some(at)).is_none(),
-            Leaves::Maybe(state) => told.is_none() && makers.insert((call.object, state), Some(at)).is_none(),
+            Leaves::Maybe(state) => {
+                with_answer.is_none() && makers.insert((call.object, state), Some(at)).is_none()
+            }
             Leaves::In(thing) => makers.insert((call.object, thing), Some(at)).is_none(),
             Leaves::Out(_) => true,
             Leaves::Any | Leaves::More => false,
@@ -120,17 +122,17 @@ pub(super) fn must(
     }
     let mut chains = chains(calls, required);
     let width = chains.len();
-    let saw = |at: u32| {
+    let read_from = |at: u32| {
         let call = &calls[at as usize];
-        let fact = steps.fact(call.told.filter(|_| required[at as usize])?);
-        let saw = if let Leaves::Out(thing) = fact.leaves { thing } else { fact.needs };
-        makers.get(&(call.object, saw?)).copied()
+        let fact = steps.fact(call.with_answer.filter(|_| required[at as usize])?);
+        let read_from = if let Leaves::Out(thing) = fact.leaves { thing } else { fact.needs };
+        makers.get(&(call.object, read_from?)).copied()
     };
     // What was read was done, even if nobody heard of that: each such call is a chain of its own.
-    let mut spares: Vec<u32> = chains.iter().flatten().filter_map(|&at| saw(at).flatten()).collect();
+    let mut spares: Vec<u32> = chains.iter().flatten().filter_map(|&at| read_from(at).flatten()).collect();
     spares.sort_unstable();
     spares.dedup();
-    let is_spare = |&at: &u32| !required[at as usize] || calls[at as usize].told.is_none();
+    let is_spare = |&at: &u32| !required[at as usize] || calls[at as usize].with_answer.is_none();
     chains.extend(spares.into_iter().filter(is_spare).map(|at| vec![at]));
     if chains.iter().map(Vec::len).sum::<usize>() * chains.len() > MOST {
         return Must::Nothing;
@@ -143,13 +145,13 @@ pub(super) fn must(
     for number in 0..deduction.nodes.len() {
         let at = deduction.nodes[number].call;
         let call = &calls[at as usize];
-        let seen = saw(at).map(|write| write.map(|write| node_of[write as usize]));
-        deduction.nodes[number].saw = seen;
-        if let Some(Some(write)) = seen {
-            deduction.nodes[number].links.push((write, Why::Read, 0));
+        let source = read_from(at).map(|write| write.map(|write| node_of[write as usize]));
+        deduction.nodes[number].read_from = source;
+        if let Some(Some(write)) = source {
+            deduction.nodes[number].links.push((write, Reason::Read, 0));
         }
-        let told = call.told.filter(|_| required[at as usize]);
-        let leaves = told.or(call.untold).map(|done| steps.fact(done).leaves);
+        let with_answer = call.with_answer.filter(|_| required[at as usize]);
+        let leaves = with_answer.or(call.without_answer).map(|done| steps.fact(done).leaves);
         if let Some(Leaves::This(state) | Leaves::Maybe(state)) = leaves
             && makers.get(&(call.object, state)) == Some(&Some(at))
         {
@@ -159,13 +161,17 @@ pub(super) fn must(
     }
     deduction.fifo = Fifo::new(&deduction.nodes, |node| {
         let call = &calls[node.call as usize];
-        let told = call.told.filter(|_| required[node.call as usize]);
+        let with_answer = call.with_answer.filter(|_| required[node.call as usize]);
         let is_clear = makers.contains_key(&(call.object, begin[call.object as usize]));
-        (call.object, told.or(call.untold).filter(|_| is_clear).map(|done| steps.fact(done).leaves))
+        (
+            call.object,
+            with_answer.or(call.without_answer).filter(|_| is_clear).map(|done| steps.fact(done).leaves),
+        )
     });
     let is_open = |(at, call): (usize, &Call)| {
-        let is_spare = call.told.is_none() || !required[at];
-        let leaves = call.untold.filter(|_| is_spare).map(|untold| steps.fact(untold).leaves);
+        let is_spare = call.with_answer.is_none() || !required[at];
+        let leaves =
+            call.without_answer.filter(|_| is_spare).map(|without_answer| steps.fact(without_answer).leaves);
         (leaves == Some(Leaves::Out(None))).then_some(call.object)
     };
     calls.iter().enumerate().filter_map(is_open).for_each(|object| deduction.fifo.leave_open(object));
@@ -185,7 +191,7 @@ impl Deduction {
                 by_line.entry(calls[first as usize].line).or_default().push(chain);
             }
             for (place, &call) in (1..).zip(all) {
-                nodes.push(Node { call, chain, place, saw: None, links: Vec::new() });
+                nodes.push(Node { call, chain, place, read_from: None, links: Vec::new() });
             }
         }
         for node in &mut nodes {
@@ -193,7 +199,7 @@ impl Deduction {
             for &chain in by_line.get(&call.line).into_iter().flatten() {
                 let has_ended = |&at: &u32| calls[at as usize].ended < call.began;
                 if let Some(last) = chains[chain].partition_point(has_ended).checked_sub(1) {
-                    node.links.push((starts[chain] + last, Why::Ended, 0));
+                    node.links.push((starts[chain] + last, Reason::Ended, 0));
                 }
             }
         }
@@ -226,9 +232,11 @@ impl Deduction {
                 let call = |node: usize| self.nodes[node].call;
                 let link = |&(from, to, why, _): &Step| {
                     let why = match why {
-                        Why::Overwrote(read) => Why::Overwrote(call(read) as usize),
-                        Why::Overwritten(write) => Why::Overwritten(write.map(|write| call(write) as usize)),
-                        Why::Turn(_) => Why::Turn(None),
+                        Reason::Overwrote(read) => Reason::Overwrote(call(read) as usize),
+                        Reason::Overwritten(write) => {
+                            Reason::Overwritten(write.map(|write| call(write) as usize))
+                        }
+                        Reason::Turn(_) => Reason::Turn(None),
                         why => why,
                     };
                     Link { from: call(from), to: call(to), why }
@@ -293,7 +301,7 @@ impl Deduction {
         // Every waiting operation waits for another waiting one, so following them backwards ends in a cycle.
         let mut start = left.iter().position(|&left| left > 0).unwrap_or(0);
         for _ in 0..self.nodes.len() {
-            let waits = |&&(from, ..): &&(usize, Why, u32)| left[from] > 0;
+            let waits = |&&(from, ..): &&(usize, Reason, u32)| left[from] > 0;
             start = self.nodes[start].links.iter().find(waits).map_or(start, |&(from, ..)| from);
         }
         self.path(start, start, u32::MAX)
@@ -334,34 +342,36 @@ impl Deduction {
             }
             nodes.extend([from, to]);
             match why {
-                Why::Ended | Why::Read | Why::Overwritten(None) | Why::Turn(None) => {}
-                Why::Overwrote(read) => open.extend(self.path(from, read, round)),
-                Why::Turn(Some((one, other))) => open.extend(self.path(one, other, round)),
-                Why::Overwritten(Some(write)) => open.extend(self.path(write, to, round)),
+                Reason::Ended | Reason::Read | Reason::Overwritten(None) | Reason::Turn(None) => {}
+                Reason::Overwrote(read) => open.extend(self.path(from, read, round)),
+                Reason::Turn(Some((one, other))) => open.extend(self.path(one, other, round)),
+                Reason::Overwritten(Some(write)) => open.extend(self.path(write, to, round)),
             }
         }
         nodes.into_iter().map(|node| self.nodes[node].call).collect()
     }
 
     /// What follows from what is known so far.
-    fn next_links(&self, calls: &[Call]) -> Vec<(usize, usize, Why)> {
+    fn next_links(&self, calls: &[Call]) -> Vec<(usize, usize, Reason)> {
         let mut links = Vec::new();
         for (read, node) in self.nodes.iter().enumerate() {
-            let Some(saw) = node.saw else { continue };
+            let Some(read_from) = node.read_from else { continue };
             let Some(writes) = self.writes.get(&calls[node.call as usize].object) else { continue };
             for writes in writes.values() {
-                let others = |&&write: &&usize| write != read && Some(write) != saw;
-                if let Some(saw) = saw {
+                let others = |&&write: &&usize| write != read && Some(write) != read_from;
+                if let Some(read_from) = read_from {
                     let before = writes.partition_point(|&write| self.is_before(write, read));
                     let last = writes[..before].iter().rev().find(others);
-                    if let Some(&last) = last.filter(|&&last| !self.is_before(last, saw)) {
-                        links.push((last, saw, Why::Overwrote(read)));
+                    if let Some(&last) = last.filter(|&&last| !self.is_before(last, read_from)) {
+                        links.push((last, read_from, Reason::Overwrote(read)));
                     }
                 }
-                let after = saw.map_or(0, |saw| writes.partition_point(|&write| !self.is_before(saw, write)));
+                let after = read_from.map_or(0, |read_from| {
+                    writes.partition_point(|&write| !self.is_before(read_from, write))
+                });
                 let next = writes[after..].iter().find(others);
                 if let Some(&next) = next.filter(|&&next| !self.is_before(read, next)) {
-                    links.push((read, next, Why::Overwritten(saw)));
+                    links.push((read, next, Reason::Overwritten(read_from)));
                 }
             }
         }

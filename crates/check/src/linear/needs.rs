@@ -27,8 +27,8 @@ struct Touch {
     resets: bool,
 }
 
-/// What is known of an object.
-struct Kept {
+/// An object's current value, and the values that later calls need.
+struct ObjectState {
     /// The spot of what it holds; [`NONE`] if some call leaves more than one can name.
     now: u32,
     /// Then, the states that are needed and their spots.
@@ -44,7 +44,7 @@ struct Kept {
 /// What is still needed. Calls are named by their places, spares by theirs after all calls.
 pub(super) struct Needs {
     spots: Vec<Spot>,
-    objects: Vec<Kept>,
+    objects: Vec<ObjectState>,
     touches: Vec<Touch>,
 }
 
@@ -59,15 +59,19 @@ impl Needs {
     ) -> Needs {
         let mut facts: Vec<(u32, Option<Fact>, u32)> = Vec::new();
         for (at, call) in calls.iter().enumerate() {
-            let told = call.told.filter(|_| is_required(at));
-            facts.push((call.object, told.map(|told| steps.fact(told)), u32::from(told.is_some())));
+            let with_answer = call.with_answer.filter(|_| is_required(at));
+            facts.push((
+                call.object,
+                with_answer.map(|with_answer| steps.fact(with_answer)),
+                u32::from(with_answer.is_some()),
+            ));
         }
         for spare in spares {
             let fact = Fact { needs: None, ..steps.fact(spare.call) };
             facts.push((spare.object, Some(fact), spare.members.len() as u32));
         }
-        let object = || Kept { now: 0, wanted: Vec::new(), grows: true, resets: 0, is_plain: true };
-        let mut objects: Vec<Kept> = begin.iter().map(|_| object()).collect();
+        let object = || ObjectState { now: 0, wanted: Vec::new(), grows: true, resets: 0, is_plain: true };
+        let mut objects: Vec<ObjectState> = begin.iter().map(|_| object()).collect();
         for &(object, fact, _) in &facts {
             let Some(fact) = fact else { continue };
             let object = &mut objects[object as usize];
@@ -147,8 +151,8 @@ impl Needs {
     }
 
     /// Notes that a call was done, with what its object held before and holds now. Returns what is to be given to
-    /// [`Needs::undone`], and whether something is lost that is still needed.
-    pub fn done(
+    /// [`Needs::undo`], and whether something is lost that is still needed.
+    pub fn apply(
         &mut self,
         steps: &dyn Steps,
         call: usize,
@@ -176,7 +180,7 @@ impl Needs {
     }
 
     /// Takes back that a call was done.
-    pub fn undone(&mut self, call: usize, object: u32, spot: u32) {
+    pub fn undo(&mut self, call: usize, object: u32, spot: u32) {
         let touch = self.touches[call];
         self.count(object, &touch, 1, 1);
         self.objects[object as usize].now = spot;

@@ -39,7 +39,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
         let mut lines = BTreeMap::new();
         for (at, operation) in (0..).zip(&history.operations) {
             let bad = |text| BadHistory { index: Some(operation.index), text };
-            let [told, untold] = parts.calls_of(operation).map_err(bad)?;
+            let [with_answer, without_answer] = parts.calls_of(operation).map_err(bad)?;
             let ended = operation.ended.unwrap_or(NEVER);
             if ended <= operation.began {
                 let began = operation.began;
@@ -55,7 +55,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
                 let begin = parts.table.state(begin);
                 parts.begin.push(begin);
             }
-            if told.is_none() && untold.is_none() {
+            if with_answer.is_none() && without_answer.is_none() {
                 continue;
             }
             let line = if model == Model::Linearizable {
@@ -65,7 +65,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
                 *lines.entry(operation.process).or_insert(known)
             };
             let (object, began) = (number, operation.began);
-            parts.calls.push(Call { operation: at, object, told, untold, began, ended, line });
+            parts.calls.push(Call { operation: at, object, with_answer, without_answer, began, ended, line });
         }
         parts.calls.sort_by_key(|call| call.began);
         parts.mine = vec![Vec::new(); parts.begin.len()];
@@ -77,12 +77,13 @@ impl<'a, S: Sequential> Parts<'a, S> {
 
     /// Finds out what is left of each call without its answer: until then, that is known only where there is none.
     pub fn forget(&mut self) -> Result<(), BadHistory> {
-        for call in self.calls.iter_mut().filter(|call| call.told.is_some()) {
+        for call in self.calls.iter_mut().filter(|call| call.with_answer.is_some()) {
             let operation = &self.history.operations[call.operation as usize];
             if operation.outcome == Outcome::Ok {
-                let untold = self.object.call(&operation.f, &operation.asked, Answer::Unknown);
-                let untold = untold.map_err(|text| BadHistory { index: Some(operation.index), text })?;
-                call.untold = untold.map(|untold| self.table.call(untold));
+                let without_answer = self.object.call(&operation.f, &operation.asked, Answer::Unknown);
+                let without_answer =
+                    without_answer.map_err(|text| BadHistory { index: Some(operation.index), text })?;
+                call.without_answer = without_answer.map(|without_answer| self.table.call(without_answer));
             }
         }
         Ok(())
@@ -90,14 +91,14 @@ impl<'a, S: Sequential> Parts<'a, S> {
 
     /// An operation with its answer, or without if there is none.
     fn calls_of(&mut self, operation: &Operation) -> Result<[Option<u32>; 2], String> {
-        let Operation { f, asked, told, .. } = operation;
+        let Operation { f, asked: argument, told: result, .. } = operation;
         let mut call = |answer| -> Result<Option<u32>, String> {
-            Ok(self.object.call(f, asked, answer)?.map(|call| self.table.call(call)))
+            Ok(self.object.call(f, argument, answer)?.map(|call| self.table.call(call)))
         };
         Ok(match operation.outcome {
-            Outcome::Ok => [call(Answer::Told(told))?, None],
+            Outcome::Ok => [call(Answer::Told(result))?, None],
             // With an error nothing was compared.
-            Outcome::Fail => [call(Answer::Failed)?.filter(|_| told.is_null()), None],
+            Outcome::Fail => [call(Answer::Failed)?.filter(|_| result.is_null()), None],
             Outcome::Unknown => [None, call(Answer::Unknown)?],
         })
     }
@@ -108,8 +109,8 @@ impl<'a, S: Sequential> Parts<'a, S> {
         let end = end.unwrap_or(NEVER);
         let mine = self.mine[object].iter().map(|&at| &self.calls[at as usize]);
         let cut = |call: &Call| {
-            let told = call.told.filter(|_| call.ended <= end);
-            Call { object: 0, told, ..*call }
+            let with_answer = call.with_answer.filter(|_| call.ended <= end);
+            Call { object: 0, with_answer, ..*call }
         };
         mine.take_while(|call| call.began < end).map(cut).collect()
     }

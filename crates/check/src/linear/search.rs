@@ -32,9 +32,9 @@ pub(super) struct Call {
     /// Which object it is done to.
     pub object: u32,
     /// What was done, with the answer; `None`: it is not known whether it was done.
-    pub told: Option<u32>,
+    pub with_answer: Option<u32>,
     /// The same without the answer; `None`: without it, there is nothing to it.
-    pub untold: Option<u32>,
+    pub without_answer: Option<u32>,
     pub began: u32,
     pub ended: u32,
     /// Calls of one line that do not overlap are done in their order: all are in one, or those of each process.
@@ -43,7 +43,7 @@ pub(super) struct Call {
 
 /// How a search went.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Found {
+pub(super) enum SearchResult {
     /// An order: places in the calls.
     Order(Vec<u32>),
     /// There is none.
@@ -58,7 +58,9 @@ pub(super) enum Found {
 pub(super) fn chains(calls: &[Call], required: &[bool]) -> Vec<Vec<u32>> {
     let mut chains: Vec<Vec<u32>> = Vec::new();
     let mut by_line: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
-    for (at, call) in (0..).zip(calls).filter(|(at, call)| required[*at as usize] && call.told.is_some()) {
+    for (at, call) in
+        (0..).zip(calls).filter(|(at, call)| required[*at as usize] && call.with_answer.is_some())
+    {
         let mine = by_line.entry(call.line).or_default();
         let has_ended = |&&chain: &&usize| {
             chains[chain].last().is_some_and(|&last| calls[last as usize].ended < call.began)
@@ -92,11 +94,11 @@ struct Move {
 }
 
 /// How to take a move back.
-struct Made {
+struct Undo {
     which: u32,
     object: u32,
     before: u32,
-    /// What [`Needs::undone`] wants.
+    /// What [`Needs::undo`] wants.
     spot: u32,
     last: Option<(u32, u32)>,
 }
@@ -131,10 +133,10 @@ impl<'a> Search<'a> {
         let mut spares: Vec<Spare> = Vec::new();
         let mut by_call = BTreeMap::new();
         for (at, call) in (0..).zip(calls) {
-            let is_spare = !required[at as usize] || call.told.is_none();
-            let Some(untold) = call.untold.filter(|_| is_spare) else { continue };
-            let spare = *by_call.entry((call.object, untold)).or_insert_with(|| {
-                spares.push(Spare { object: call.object, call: untold, members: Vec::new() });
+            let is_spare = !required[at as usize] || call.with_answer.is_none();
+            let Some(without_answer) = call.without_answer.filter(|_| is_spare) else { continue };
+            let spare = *by_call.entry((call.object, without_answer)).or_insert_with(|| {
+                spares.push(Spare { object: call.object, call: without_answer, members: Vec::new() });
                 spares.len() - 1
             });
             spares[spare].members.push((call.began, call.line, at));
@@ -187,19 +189,19 @@ impl<'a> Search<'a> {
     }
 
     /// Looks for an order, and takes what it costs from the budget.
-    pub fn run(mut self, budget: &mut Budget) -> Found {
+    pub fn run(mut self, budget: &mut Budget) -> SearchResult {
         if self.left == 0 {
-            return Found::Order(Vec::new());
+            return SearchResult::Order(Vec::new());
         }
         if self.needs.is_hopeless() {
-            return Found::None;
+            return SearchResult::None;
         }
         let each = self.cost();
-        let mut seen = Visited::new(self.place.len(), self.spent.len());
-        seen.visit(&self.place, &self.spent);
+        let mut visited = Visited::new(self.place.len(), self.spent.len());
+        visited.visit(&self.place, &self.spent);
         let mut moves: Vec<Move> = Vec::new();
         let mut frames = vec![0];
-        let mut made: Vec<Made> = Vec::new();
+        let mut made: Vec<Undo> = Vec::new();
         self.expand(&mut moves);
         while let Some(&start) = frames.last() {
             if moves.len() == start {
@@ -213,21 +215,21 @@ impl<'a> Search<'a> {
             let (undo, is_lost) = self.make(next);
             if self.left == 0 {
                 made.push(undo);
-                return Found::Order(self.order(&made));
+                return SearchResult::Order(self.order(&made));
             }
             if is_lost {
                 self.take_back(&undo);
                 continue;
             }
-            let (is_new, looked) = seen.visit(&self.place, &self.spent);
+            let (is_new, looked) = visited.visit(&self.place, &self.spent);
             let cost = each + looked / 16;
             if budget.steps < cost {
                 budget.steps = 0;
-                return Found::TooLong;
+                return SearchResult::TooLong;
             }
             budget.steps -= cost;
-            if seen.bytes() + self.steps.bytes() > budget.bytes {
-                return Found::TooLarge;
+            if visited.bytes() + self.steps.bytes() > budget.bytes {
+                return SearchResult::TooLarge;
             }
             if !is_new {
                 self.take_back(&undo);
@@ -237,7 +239,7 @@ impl<'a> Search<'a> {
             frames.push(moves.len());
             self.expand(&mut moves);
         }
-        Found::None
+        SearchResult::None
     }
 
     fn state(&self, object: u32) -> u32 {
@@ -267,7 +269,8 @@ impl<'a> Search<'a> {
         self.expand_spares(moves);
         let required = moves.len();
         for chain in 0..self.chains.len() {
-            let Some(&Call { object, told: Some(told), began, line, .. }) = self.head(chain) else {
+            let Some(&Call { object, with_answer: Some(with_answer), began, line, .. }) = self.head(chain)
+            else {
                 continue;
             };
             if began > self.first_end[line as usize] || self.last.is_some_and(|(last, _)| last != object) {
@@ -277,13 +280,13 @@ impl<'a> Search<'a> {
                 continue;
             }
             let state = self.state(object);
-            let Some(next) = self.steps.step(state, told) else { continue };
-            if next == state && self.steps.fact(told).leaves == Leaves::Same {
+            let Some(next) = self.steps.step(state, with_answer) else { continue };
+            if next == state && self.steps.fact(with_answer).leaves == Leaves::Same {
                 moves.truncate(start);
                 moves.push(Move { which: chain as u32, next });
                 return;
             }
-            if !self.is_same_without(told, next) {
+            if !self.is_same_without(with_answer, next) {
                 moves.push(Move { which: chain as u32, next });
             }
         }
@@ -318,7 +321,7 @@ impl<'a> Search<'a> {
     }
 
     /// Does a call. Tells how to take it back, and whether a state is lost that is still needed.
-    fn make(&mut self, Move { which, next }: Move) -> (Made, bool) {
+    fn make(&mut self, Move { which, next }: Move) -> (Undo, bool) {
         let chain = which as usize;
         let (call, object, is_spare) = match chain.checked_sub(self.chains.len()) {
             None => {
@@ -334,14 +337,14 @@ impl<'a> Search<'a> {
         };
         let state = self.chains.len() + object as usize;
         let before = std::mem::replace(&mut self.place[state], next);
-        let (spot, is_lost) = self.needs.done(self.steps, call, object, before, next);
-        let made = Made { which, object, before, spot, last: self.last };
+        let (spot, is_lost) = self.needs.apply(self.steps, call, object, before, next);
+        let made = Undo { which, object, before, spot, last: self.last };
         self.last = is_spare.then_some((object, before));
         self.write_last();
         (made, is_lost)
     }
 
-    fn take_back(&mut self, made: &Made) {
+    fn take_back(&mut self, made: &Undo) {
         let chain = made.which as usize;
         let call = match chain.checked_sub(self.chains.len()) {
             None => {
@@ -354,7 +357,7 @@ impl<'a> Search<'a> {
                 self.calls.len() + spare
             }
         };
-        self.needs.undone(call, made.object, made.spot);
+        self.needs.undo(call, made.object, made.spot);
         self.place[self.chains.len() + made.object as usize] = made.before;
         self.last = made.last;
         self.write_last();
@@ -371,11 +374,11 @@ impl<'a> Search<'a> {
     }
 
     /// The calls that were done, in order. Which of equal spares it was is settled here: the first that can be.
-    fn order(&mut self, made: &[Made]) -> Vec<u32> {
+    fn order(&mut self, made: &[Undo]) -> Vec<u32> {
         self.place[..self.chains.len()].fill(0);
         let mut done = vec![Vec::new(); self.spares.len()];
         let mut order = Vec::new();
-        for &Made { which, .. } in made {
+        for &Undo { which, .. } in made {
             let chain = which as usize;
             if let Some(spare) = chain.checked_sub(self.chains.len()) {
                 self.find_first_ends();

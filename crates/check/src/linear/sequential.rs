@@ -68,7 +68,7 @@ pub trait Sequential {
 
     /// An operation of a history as a call. `None` if it neither changes anything nor tells anything: a read to which nobody
     /// knows the answer. An error says what would be right.
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Self::Call>, String>;
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Self::Call>, String>;
 
     /// What the object holds after a call; `None` if the call cannot have returned what it did.
     fn apply(&self, state: &Self::State, call: &Self::Call) -> Option<Self::State>;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::evidence::Smallest;
-use super::must::{Link, Why};
+use super::must::{Link, Reason};
 use super::search::Call;
 use crate::history::{History, Operation, Outcome};
 use crate::model::Model;
@@ -18,34 +18,34 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
     let operations: Vec<u32> = smallest.left.iter().map(|&at| place(at)).collect();
     let story = Story {
         history,
-        told: operations.iter().map(|&at| &history.operations[at as usize]).collect(),
+        witnesses: operations.iter().map(|&at| &history.operations[at as usize]).collect(),
         is_real: model == Model::Linearizable,
     };
-    let known = story.lonely_read().or_else(|| story.old_read()).or_else(|| story.same_change());
-    let known = known.or_else(|| story.two_texts()).or_else(|| story.holders());
-    let (anomaly, text) = match known {
+    let phenomenon = story.impossible_read().or_else(|| story.old_read()).or_else(|| story.same_change());
+    let phenomenon = phenomenon.or_else(|| story.two_texts()).or_else(|| story.holders());
+    let (anomaly, text) = match phenomenon {
         Some((anomaly, text)) => (Some(anomaly), text),
         None => (None, story.all()),
     };
     let edge = |link: &Link| {
         let operation = |at: u32| &history.operations[place(at) as usize];
         let read = match link.why {
-            Why::Overwrote(read) => Some(operation(read as u32)),
+            Reason::Overwrote(read) => Some(operation(read as u32)),
             _ => None,
         };
         let (relation, text) = story.edge(operation(link.from), operation(link.to), link.why, read);
-        let key = operation(link.to).key.clone().filter(|_| link.why != Why::Ended);
+        let key = operation(link.to).key.clone().filter(|_| link.why != Reason::Ended);
         Edge { from: place(link.from), to: place(link.to), relation, key, text }
     };
     Evidence { anomaly, text, operations, cycle: smallest.circle.iter().map(edge).collect() }
 }
 
 /// A phenomenon by its name, and the sentence.
-type Known = (&'static str, String);
+type Phenomenon = (&'static str, String);
 
 struct Story<'a> {
     history: &'a History,
-    told: Vec<&'a Operation>,
+    witnesses: Vec<&'a Operation>,
     /// Whether real time counts, and not only the order of each client.
     is_real: bool,
 }
@@ -83,9 +83,9 @@ fn object(operation: &Operation) -> &str {
 fn found(read: &Operation) -> String {
     match (&read.key, &read.told) {
         (Some(key), Value::Null) => format!("nothing in {key}"),
-        (Some(key), told) => format!("{key} = {}", shown(told)),
+        (Some(key), result) => format!("{key} = {}", shown(result)),
         (None, Value::Null) => "nothing".to_owned(),
-        (None, told) => shown(told),
+        (None, result) => shown(result),
     }
 }
 
@@ -104,19 +104,19 @@ impl Story<'_> {
     }
 
     /// Whether somebody appended to what was read: then it need not have been written as a whole.
-    fn grew(&self, read: &Operation) -> bool {
+    fn was_appended_to(&self, read: &Operation) -> bool {
         self.history.operations.iter().any(|one| one.f == "append" && one.key == read.key)
     }
 
     /// One read that is wrong whatever else happened.
-    fn lonely_read(&self) -> Option<Known> {
-        let [read] = self.told[..] else { return None };
+    fn impossible_read(&self) -> Option<Phenomenon> {
+        let [read] = self.witnesses[..] else { return None };
         if !is_read(read) {
             return None;
         }
         let (client, found) = (self.history.client(read), found(read));
         let has = |outcome| self.writers(read).any(|write| (write.outcome == Outcome::Fail) == outcome);
-        Some(if self.grew(read) {
+        Some(if self.was_appended_to(read) {
             (
                 "unwritten-read",
                 format!("{client} read {found}, and nothing that was written can have given that."),
@@ -131,8 +131,8 @@ impl Story<'_> {
     }
 
     /// A read of something old: all others of these operations show the same, but for one that shows something newer.
-    fn old_read(&self) -> Option<Known> {
-        let (&read, others) = self.told.split_last()?;
+    fn old_read(&self) -> Option<Phenomenon> {
+        let (&read, others) = self.witnesses.split_last()?;
         let shows_it = |one: &Operation| {
             is_read(one) && one.told == read.told
                 || one.outcome == Outcome::Ok && written(one).is_some_and(|value| *value == read.told)
@@ -149,10 +149,10 @@ impl Story<'_> {
             let other = self.history.client(newer);
             (other.clone(), format!("{other}'s"))
         };
-        let asked = shown(&newer.asked);
+        let argument = shown(&newer.asked);
         let (name, after) = match &*newer.f {
-            "write" | "put" => ("stale-read", format!("{whose} write of {asked} had ended")),
-            "append" => ("stale-read", format!("{who} had appended {asked}")),
+            "write" | "put" => ("stale-read", format!("{whose} write of {argument} had ended")),
+            "append" => ("stale-read", format!("{who} had appended {argument}")),
             "cas" if newer.outcome == Outcome::Ok => {
                 let [from, to] = [0, 1].map(|at| newer.asked.get(at).map(shown).unwrap_or_default());
                 ("stale-read", format!("{who} had changed {object} from {from} to {to}"))
@@ -163,7 +163,7 @@ impl Story<'_> {
             }
             _ => return None,
         };
-        let again = if self.grew(read) {
+        let again = if self.was_appended_to(read) {
             "nothing can have brought that back".to_owned()
         } else if self.writers(read).next().is_some() {
             format!("nobody can have written {} again", shown(&read.told))
@@ -174,9 +174,9 @@ impl Story<'_> {
     }
 
     /// Two reads of a text that has grown in two ways.
-    fn two_texts(&self) -> Option<Known> {
-        let [one, other] = self.told[..] else { return None };
-        (is_read(one) && is_read(other) && one.key == other.key && self.grew(one)).then(|| {
+    fn two_texts(&self) -> Option<Phenomenon> {
+        let [one, other] = self.witnesses[..] else { return None };
+        (is_read(one) && is_read(other) && one.key == other.key && self.was_appended_to(one)).then(|| {
             let [first, second] =
                 [one, other].map(|read| format!("{} read {}", self.history.client(read), found(read)));
             let text = format!("{first}, and {second}: neither can have become the other.");
@@ -185,12 +185,12 @@ impl Story<'_> {
     }
 
     /// Two that both changed the same value.
-    fn same_change(&self) -> Option<Known> {
+    fn same_change(&self) -> Option<Phenomenon> {
         let changes = |one: &&&Operation| one.f == "cas" && one.outcome == Outcome::Ok;
-        let changed: Vec<&&Operation> = self.told.iter().filter(changes).collect();
+        let changed: Vec<&&Operation> = self.witnesses.iter().filter(changes).collect();
         let [one, other] = changed[..] else { return None };
         let from = one.asked.get(0)?;
-        let is_same = self.told.len() <= 3 && one.key == other.key && other.asked.get(0) == Some(from);
+        let is_same = self.witnesses.len() <= 3 && one.key == other.key && other.asked.get(0) == Some(from);
         is_same.then(|| {
             let (first, second, object) = (self.history.client(one), self.history.client(other), object(one));
             let text = format!(
@@ -203,20 +203,20 @@ impl Story<'_> {
     }
 
     /// More that hold a mutex than can.
-    fn holders(&self) -> Option<Known> {
-        let last = self.told.last()?;
-        if self.told.iter().any(|one| one.f != "acquire" || one.key != last.key) {
+    fn holders(&self) -> Option<Phenomenon> {
+        let last = self.witnesses.last()?;
+        if self.witnesses.iter().any(|one| one.f != "acquire" || one.key != last.key) {
             return None;
         }
         let object = object(last);
-        if let [one, other] = self.told[..] {
+        if let [one, other] = self.witnesses[..] {
             let (first, second) = (self.history.client(one), self.history.client(other));
             let text = format!(
                 "{first} and {second} both acquired {object}, and nobody can have released it in between."
             );
             return Some(("two-holders", text));
         }
-        let times = self.told.len();
+        let times = self.witnesses.len();
         let text = format!(
             "By then, {object} had been acquired {times} times, and it cannot have been released often enough."
         );
@@ -226,8 +226,8 @@ impl Story<'_> {
     /// Any operations, one after the other.
     fn all(&self) -> String {
         let mut text = String::from("No order explains all that was returned: ");
-        for (at, &operation) in self.told.iter().take(NAMED).enumerate() {
-            let before = at.checked_sub(1).map(|before| self.told[before]);
+        for (at, &operation) in self.witnesses.iter().take(NAMED).enumerate() {
+            let before = at.checked_sub(1).map(|before| self.witnesses[before]);
             text += match before {
                 None => "",
                 Some(before) if self.is_before(before, operation) => ", then ",
@@ -236,7 +236,7 @@ impl Story<'_> {
             };
             text += &self.sentence(operation);
         }
-        if let Some(more @ 1..) = self.told.len().checked_sub(NAMED) {
+        if let Some(more @ 1..) = self.witnesses.len().checked_sub(NAMED) {
             text += &format!(", and {more} more");
         }
         text + "."
@@ -247,40 +247,40 @@ impl Story<'_> {
         &self,
         from: &Operation,
         to: &Operation,
-        why: Why,
+        why: Reason,
         read: Option<&Operation>,
     ) -> (Relation, String) {
         let (first, second) = (self.sentence(from), self.sentence(to));
         match why {
-            Why::Ended if from.process == to.process => {
+            Reason::Ended if from.process == to.process => {
                 (Relation::Session, format!("{first}, and then {second}"))
             }
-            Why::Ended => (Relation::RealTime, format!("{first}, and that had ended before {second}")),
-            Why::Read => {
+            Reason::Ended => (Relation::RealTime, format!("{first}, and that had ended before {second}")),
+            Reason::Read => {
                 (Relation::WriteRead, format!("{second}, which {} had written", self.history.client(from)))
             }
-            Why::Overwrote(_) => {
+            Reason::Overwrote(_) => {
                 let reader = read.map(|read| self.history.client(read)).unwrap_or_default();
                 (
                     Relation::WriteWrite,
                     format!("{first} before {second}, since {reader} read that after both"),
                 )
             }
-            Why::Turn(_) => {
+            Reason::Turn(_) => {
                 (Relation::Causal, format!("{first} before {second}: what comes in first comes out first"))
             }
-            Why::Overwritten(_) => (Relation::ReadWrite, format!("{first} before {second}")),
+            Reason::Overwritten(_) => (Relation::ReadWrite, format!("{first} before {second}")),
         }
     }
 
     /// What somebody did, and what came of it.
     fn sentence(&self, operation: &Operation) -> String {
         let (client, object) = (self.history.client(operation), object(operation));
-        let asked = || shown(&operation.asked);
+        let argument = || shown(&operation.asked);
         match (&*operation.f, operation.outcome) {
             ("read" | "get", _) => format!("{client} read {}", found(operation)),
-            ("write" | "put", _) => format!("{client} wrote {} to {object}", asked()),
-            ("append", _) => format!("{client} appended {} to {object}", asked()),
+            ("write" | "put", _) => format!("{client} wrote {} to {object}", argument()),
+            ("append", _) => format!("{client} appended {} to {object}", argument()),
             ("cas", outcome) => {
                 let did = if outcome == Outcome::Ok { "changed" } else { "could not change" };
                 let value = |at: usize| operation.asked.get(at).map(shown).unwrap_or_default();
@@ -288,7 +288,8 @@ impl Story<'_> {
             }
             ("acquire" | "release", _) => format!("{client} {}d {object}", operation.f),
             (f, _) => {
-                let of = if operation.asked.is_null() { String::new() } else { format!(" of {}", asked()) };
+                let of =
+                    if operation.asked.is_null() { String::new() } else { format!(" of {}", argument()) };
                 let returned =
                     if operation.told == operation.asked || operation.told.is_null() && !of.is_empty() {
                         String::new()

@@ -8,10 +8,10 @@ use crate::history::{History, Operation, Outcome};
 use crate::judge::Budget;
 use crate::verdict::{Edge, Evidence, Relation};
 
-use super::graph::{Step, Why};
+use super::graph::{Reason, Step};
 use super::meter::Meter;
 use super::registers::{Registers, writes};
-use super::rules::{Clash, Guarantees, Known, Rule};
+use super::rules::{Clash, Guarantees, ResolvedHistory, Rule};
 use super::sources::contradiction;
 
 /// The budget for shrinking a contradiction; most are small already.
@@ -36,7 +36,8 @@ pub(super) fn of(
     let sources: Vec<Option<u32>> =
         options.iter().map(|options| options.first().copied().flatten()).collect();
     let mut meter = Meter::new(BUDGET);
-    let clash = Known::new(&registers, &sources, &mut meter).and_then(|known| known.clash(rule, &mut meter));
+    let clash = ResolvedHistory::new(&registers, &sources, &mut meter)
+        .and_then(|known| known.clash(rule, &mut meter));
     let clash = clash.ok().flatten().filter(|_| options.iter().all(|options| options.len() < 2));
     let Some(Clash { pattern, circle, .. }) = clash else {
         let text = "A value was written more than once, and whichever of these writes each read saw, it does not fit.";
@@ -44,8 +45,8 @@ pub(super) fn of(
     };
     let to_place = |step: Step| {
         let why = match step.why {
-            Why::WroteAfter { read } => Why::WroteAfter { read: place(read) },
-            Why::Seen { read, known } => Why::Seen { read: place(read), known },
+            Reason::WroteAfter { read } => Reason::WroteAfter { read: place(read) },
+            Reason::Seen { read, known } => Reason::Seen { read: place(read), known },
             why => why,
         };
         Step { from: place(step.from), to: place(step.to), why }
@@ -85,11 +86,11 @@ fn smallest(registers: &Registers, rule: Rule, mut operations: BTreeSet<u32>) ->
 
 /// A circle in which what one client did one after another is one step, and that ends with what cannot be.
 fn together(mut circle: Vec<Step>) -> Vec<Step> {
-    let ends = |why: Why| match why {
-        Why::Session => 0,
-        Why::Read | Why::WroteAfter { .. } => 1,
-        Why::Seen { .. } => 2,
-        Why::Unwritten => 3,
+    let ends = |why: Reason| match why {
+        Reason::Session => 0,
+        Reason::Read | Reason::WroteAfter { .. } => 1,
+        Reason::Seen { .. } => 2,
+        Reason::Unwritten => 3,
     };
     if let Some(last) = (0..circle.len()).max_by_key(|&at| ends(circle[at].why)) {
         circle.rotate_left(last + 1);
@@ -97,7 +98,7 @@ fn together(mut circle: Vec<Step>) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
     for step in circle {
         match steps.last_mut() {
-            Some(last) if last.why == Why::Session && step.why == Why::Session => last.to = step.to,
+            Some(last) if last.why == Reason::Session && step.why == Reason::Session => last.to = step.to,
             _ => steps.push(step),
         }
     }
@@ -134,7 +135,7 @@ impl Words<'_> {
     }
 
     /// `wrote 1 to x`, `read 1 from x`.
-    fn did(&self, place: u32) -> String {
+    fn access_text(&self, place: u32) -> String {
         let (value, key) = (self.value(place), self.key(place));
         if writes(self.operation(place)) == Some(true) {
             format!("wrote {value} to {key}")
@@ -144,7 +145,8 @@ impl Words<'_> {
     }
 
     fn thin_air(&self, read: u32) -> String {
-        let (who, did, key, value) = (self.who(read), self.did(read), self.key(read), self.value(read));
+        let (who, access_text, key, value) =
+            (self.who(read), self.access_text(read), self.key(read), self.value(read));
         let failed = self.history.operations.iter().any(|write| {
             let read = self.operation(read);
             writes(write) == Some(true)
@@ -153,9 +155,9 @@ impl Words<'_> {
                 && write.asked == read.told
         });
         if failed {
-            format!("{who} {did}, but the write of {value} to {key} had failed.")
+            format!("{who} {access_text}, but the write of {value} to {key} had failed.")
         } else {
-            format!("{who} {did}, but nobody ever wrote {value} to {key}.")
+            format!("{who} {access_text}, but nobody ever wrote {value} to {key}.")
         }
     }
 
@@ -163,21 +165,22 @@ impl Words<'_> {
         let (first, second) = (self.who(from), self.who(to));
         let (key, older, newer) = (self.key(to), self.value(from), self.value(to));
         let (relation, text) = match why {
-            Why::Session => {
-                (Relation::Session, format!("{first} {}, and after that it {}", self.did(from), self.did(to)))
-            }
-            Why::Read if first == second => (
+            Reason::Session => (
+                Relation::Session,
+                format!("{first} {}, and after that it {}", self.access_text(from), self.access_text(to)),
+            ),
+            Reason::Read if first == second => (
                 Relation::WriteRead,
                 format!("{second} read the {newer} that it had written to {key} itself"),
             ),
-            Why::Read => {
+            Reason::Read => {
                 (Relation::WriteRead, format!("{second} read the {newer} that {first} had written to {key}"))
             }
-            Why::WroteAfter { read } => {
-                let text = format!("{second} {} before it {}", self.did(read), self.did(to));
+            Reason::WroteAfter { read } => {
+                let text = format!("{second} {} before it {}", self.access_text(read), self.access_text(to));
                 (Relation::Causal, text)
             }
-            Why::Seen { read, .. } => {
+            Reason::Seen { read, .. } => {
                 let reader = self.who(read);
                 let writer = if first == reader { "it" } else { &first };
                 let text = format!(
@@ -185,21 +188,21 @@ impl Words<'_> {
                 );
                 (Relation::WriteWrite, text)
             }
-            Why::Unwritten => {
+            Reason::Unwritten => {
                 let text =
                     format!("{first} read {older} from {key}, so {second} had not written {newer} to it yet");
                 (Relation::ReadWrite, text)
             }
         };
-        let key = if why == Why::Session { None } else { self.operation(to).key.clone() };
+        let key = if why == Reason::Session { None } else { self.operation(to).key.clone() };
         Edge { from, to, relation, key, text }
     }
 
     /// What is wrong, in a sentence or two.
     fn sum(&self, rule: Rule, pattern: Option<&str>, circle: &[Step], operations: &[u32]) -> String {
         let reader = circle.iter().find_map(|step| match step.why {
-            Why::Seen { read, .. } => Some(read),
-            Why::Unwritten => Some(step.from),
+            Reason::Seen { read, .. } => Some(read),
+            Reason::Unwritten => Some(step.from),
             _ => None,
         });
         let who = reader.map_or("a client".to_owned(), |read| self.who(read));
@@ -210,7 +213,7 @@ impl Words<'_> {
             (Some("CyclicCF"), _) => {
                 return "Clients saw writes in orders that contradict each other, so there is no one order of writes on which all of them could agree in the end.".to_owned();
             }
-            (_, [.., Step { from, to, why: Why::Unwritten }]) => {
+            (_, [.., Step { from, to, why: Reason::Unwritten }]) => {
                 let (key, value) = (self.key(*to), self.value(*to));
                 let (writer, found) = (self.who(*to), self.value(*from));
                 if writer == who {
@@ -237,7 +240,7 @@ impl Words<'_> {
         let same = |&&place: &&u32| {
             reader.is_some_and(|read| self.operation(read).process == self.operation(place).process)
         };
-        let own: Vec<String> = operations.iter().filter(same).map(|&place| self.did(place)).collect();
+        let own: Vec<String> = operations.iter().filter(same).map(|&place| self.access_text(place)).collect();
         text.push_str(&format!(" It {}.", own.join(", then ")));
         if let Rule::Sessions(guarantees) = rule {
             text.push_str(missed(guarantees));

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::meter::{Meter, Spent};
+use super::meter::{Exhausted, Meter};
 
 /// Why one operation is before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Why {
+pub(super) enum Reason {
     /// One client did both.
     Session,
     /// The second read what the first wrote.
@@ -24,7 +24,7 @@ pub(super) enum Why {
 pub(super) struct Step {
     pub from: u32,
     pub to: u32,
-    pub why: Why,
+    pub why: Reason,
 }
 
 /// A set of operations for each node: those before it.
@@ -77,7 +77,7 @@ impl Graph {
         Graph { operations, steps: Vec::new(), last: vec![NONE; nodes], earlier: Vec::new() }
     }
 
-    pub fn add(&mut self, from: u32, to: u32, why: Why) {
+    pub fn add(&mut self, from: u32, to: u32, why: Reason) {
         self.earlier.push(self.last[from as usize]);
         self.last[from as usize] = self.steps.len() as u32;
         self.steps.push(Step { from, to, why });
@@ -124,7 +124,7 @@ impl Graph {
     }
 
     /// What is before each node, itself included where there is a circle.
-    pub fn pasts(&self, meter: &mut Meter) -> Result<Pasts, Spent> {
+    pub fn pasts(&self, meter: &mut Meter) -> Result<Pasts, Exhausted> {
         let words = self.operations.div_ceil(64);
         meter.hold(self.last.len() * words * 8)?;
         let rows = vec![0; self.last.len() * words];
@@ -132,21 +132,21 @@ impl Graph {
         let (sorted, fine) = self.sorted();
         meter.spend((self.steps.len() + self.last.len()) * (words + 8))?;
         for &node in &sorted[..fine] {
-            self.hand_on(node, &mut pasts, false, |_| {});
+            self.propagate(node, &mut pasts, false, |_| {});
         }
         let mut is_new = fine < sorted.len();
         while is_new {
             is_new = false;
             meter.spend((sorted.len() - fine) * (words + 8))?;
             for &node in &sorted[fine..] {
-                self.hand_on(node, &mut pasts, false, |_| is_new = true);
+                self.propagate(node, &mut pasts, false, |_| is_new = true);
             }
         }
         Ok(pasts)
     }
 
     /// Whatever is before a node, and the node, is before those that come next. Names those for which that is new.
-    fn hand_on(&self, node: u32, pasts: &mut Pasts, is_tried: bool, mut met: impl FnMut(u32)) {
+    fn propagate(&self, node: u32, pasts: &mut Pasts, is_tried: bool, mut on_change: impl FnMut(u32)) {
         let mut row = pasts.row(node).to_vec();
         if (node as usize) < self.operations {
             row[node as usize / 64] |= 1 << (node % 64);
@@ -154,7 +154,7 @@ impl Graph {
         for step in self.leaving(node) {
             let to = self.steps[step as usize].to;
             if pasts.add(to, &row, is_tried) {
-                met(to);
+                on_change(to);
             }
         }
     }
@@ -173,7 +173,7 @@ impl Graph {
         looked: Option<u32>,
         pasts: &mut Pasts,
         meter: &mut Meter,
-    ) -> Result<bool, Spent> {
+    ) -> Result<bool, Exhausted> {
         let mut is_new = false;
         while let Some(node) = pasts.news.pop_first() {
             if node > last {
@@ -181,10 +181,10 @@ impl Graph {
                 break;
             }
             meter.spend(pasts.words + 8)?;
-            let mut met = Vec::new();
-            self.hand_on(node, pasts, true, |to| met.push(to));
-            is_new |= met.iter().any(|&to| Some(to) <= looked);
-            pasts.news.extend(met);
+            let mut on_change = Vec::new();
+            self.propagate(node, pasts, true, |to| on_change.push(to));
+            is_new |= on_change.iter().any(|&to| Some(to) <= looked);
+            pasts.news.extend(on_change);
         }
         Ok(is_new)
     }
@@ -203,7 +203,7 @@ impl Graph {
     }
 
     /// A circle, if there is one; a short one, if there are few nodes to begin with.
-    pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<Step>>, Spent> {
+    pub fn circle(&self, meter: &mut Meter) -> Result<Option<Vec<Step>>, Exhausted> {
         meter.spend(self.steps.len() + self.last.len())?;
         let (sorted, fine) = self.sorted();
         let left = &sorted[fine..];
@@ -238,17 +238,17 @@ impl Graph {
         to: u32,
         known: u32,
         meter: &mut Meter,
-    ) -> Result<Option<Vec<Step>>, Spent> {
+    ) -> Result<Option<Vec<Step>>, Exhausted> {
         meter.spend(self.last.len())?;
         let mut by = vec![NONE; self.last.len()];
         let mut next = VecDeque::from([from]);
         while let Some(node) = next.pop_front() {
             for step in self.leaving(node).filter(|&step| step < known) {
                 meter.spend(4)?;
-                let met = self.steps[step as usize].to;
-                if by[met as usize] == NONE {
-                    by[met as usize] = step;
-                    next.push_back(met);
+                let on_change = self.steps[step as usize].to;
+                if by[on_change as usize] == NONE {
+                    by[on_change as usize] = step;
+                    next.push_back(on_change);
                 }
             }
             if by[to as usize] != NONE {
@@ -267,20 +267,20 @@ impl Graph {
     }
 
     /// The operations that make some steps what they are: without any other, the steps would be there as well.
-    pub fn reasons(&self, steps: &[Step], meter: &mut Meter) -> Result<BTreeSet<u32>, Spent> {
+    pub fn reasons(&self, steps: &[Step], meter: &mut Meter) -> Result<BTreeSet<u32>, Exhausted> {
         let mut operations = BTreeSet::new();
-        let mut met = BTreeSet::new();
+        let mut on_change = BTreeSet::new();
         let mut left = steps.to_vec();
         while let Some(Step { from, to, why }) = left.pop() {
             // What a client did between two things that it did is no reason.
-            if why != Why::Session {
+            if why != Reason::Session {
                 operations.extend([self.operation(from), self.operation(to)]);
             }
             match why {
-                Why::WroteAfter { read } => {
+                Reason::WroteAfter { read } => {
                     operations.insert(read);
                 }
-                Why::Seen { read, known } if met.insert((from, read)) => {
+                Reason::Seen { read, known } if on_change.insert((from, read)) => {
                     operations.insert(read);
                     left.extend(self.path(from, self.sight(read), known, meter)?.into_iter().flatten());
                 }

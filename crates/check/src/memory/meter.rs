@@ -4,7 +4,7 @@ use crate::judge::Budget;
 
 /// The budget is used up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Spent {
+pub(super) enum Exhausted {
     Steps,
     Bytes,
 }
@@ -24,21 +24,23 @@ impl Meter {
     }
 
     /// Goes through some words.
-    pub fn spend(&mut self, words: usize) -> Result<(), Spent> {
-        self.words = self.words.checked_sub(words as u64).ok_or(Spent::Steps)?;
+    pub fn spend(&mut self, words: usize) -> Result<(), Exhausted> {
+        self.words = self.words.checked_sub(words as u64).ok_or(Exhausted::Steps)?;
         Ok(())
     }
 
     /// Whether so much memory may be held at a time.
-    pub fn hold(&self, bytes: usize) -> Result<(), Spent> {
-        if bytes as u64 > self.budget.bytes { Err(Spent::Bytes) } else { Ok(()) }
+    pub fn hold(&self, bytes: usize) -> Result<(), Exhausted> {
+        if bytes as u64 > self.budget.bytes { Err(Exhausted::Bytes) } else { Ok(()) }
     }
 
     /// The reason, in a clause.
-    pub fn reason(&self, spent: Spent) -> String {
+    pub fn reason(&self, spent: Exhausted) -> String {
         match spent {
-            Spent::Steps => format!("it takes more than {} steps to find out", self.budget.steps),
-            Spent::Bytes => format!("it takes more than {} bytes of memory to find out", self.budget.bytes),
+            Exhausted::Steps => format!("it takes more than {} steps to find out", self.budget.steps),
+            Exhausted::Bytes => {
+                format!("it takes more than {} bytes of memory to find out", self.budget.bytes)
+            }
         }
     }
 }

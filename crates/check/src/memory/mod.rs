@@ -23,9 +23,9 @@ use crate::judge::{BadHistory, Budget, Question, Report};
 use crate::model::Model;
 use crate::verdict::Verdict;
 
-use meter::{Meter, Spent};
+use meter::{Exhausted, Meter};
 use registers::Registers;
-use rules::{Guarantees, Known, Rule};
+use rules::{Guarantees, ResolvedHistory, Rule};
 
 /// Holds a history of registers to models of this module.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
@@ -88,7 +88,7 @@ fn hold(history: &History, registers: &Registers, rule: Rule, budget: Budget) ->
 }
 
 /// All bad patterns of the causal models, where it is known who read what.
-fn patterns(registers: &Registers, meter: &mut Meter) -> Result<Vec<&'static str>, Spent> {
+fn patterns(registers: &Registers, meter: &mut Meter) -> Result<Vec<&'static str>, Exhausted> {
     let options = registers.sources();
     if options.iter().any(|options| options.len() > 1) {
         return Ok(Vec::new());
@@ -99,7 +99,7 @@ fn patterns(registers: &Registers, meter: &mut Meter) -> Result<Vec<&'static str
     let others = registers.only(&others.collect());
     let sources: Vec<Option<u32>> =
         others.sources().iter().map(|options| options.first().copied().flatten()).collect();
-    let mut found = Known::new(&others, &sources, meter)?.patterns(meter)?;
+    let mut found = ResolvedHistory::new(&others, &sources, meter)?.patterns(meter)?;
     found.extend((!thin.is_empty()).then_some("ThinAirRead"));
     Ok(found)
 }

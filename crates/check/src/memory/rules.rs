@@ -1,7 +1,7 @@
 //! Each model's ordering constraints, given the reads-from relation.
 //!
-//! All of them are one idea. A graph says what a client had *seen* when it read something: [`Why::Session`] and [`Why::Read`], as far as the
-//! model minds them. If it had seen two writes to a key and read the second, the first is the older ([`Why::Seen`]). The
+//! All of them are one idea. A graph says what a client had *seen* when it read something: [`Reason::Session`] and [`Reason::Read`], as far as the
+//! model minds them. If it had seen two writes to a key and read the second, the first is the older ([`Reason::Seen`]). The
 //! history is as the model allows if nothing then comes before itself, and nobody who had seen a write to a key read that nothing was there.
 //!
 //! | model | seen is | whose reads order writes, together |
@@ -19,8 +19,8 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::graph::{Graph, Pasts, Step, Why};
-use super::meter::{Meter, Spent};
+use super::graph::{Graph, Pasts, Reason, Step};
+use super::meter::{Exhausted, Meter};
 use super::registers::{Access, Registers, Sessions};
 
 /// What a history is held to.
@@ -69,7 +69,7 @@ impl Clash {
         graph: &Graph,
         circle: Vec<Step>,
         meter: &mut Meter,
-    ) -> Judged<Clash> {
+    ) -> Budgeted<Clash> {
         let operations = graph.reasons(&circle, meter)?;
         let over =
             |step: Step| Step { from: graph.operation(step.from), to: graph.operation(step.to), ..step };
@@ -77,29 +77,33 @@ impl Clash {
     }
 }
 
-/// A history of which it is known who read what.
-pub(super) struct Known<'a> {
+/// A history in which each read is matched with its write.
+pub(super) struct ResolvedHistory<'a> {
     registers: &'a Registers,
     sources: &'a Sources,
     /// By key, as sets like those of [`Pasts`].
     writes: Vec<Vec<u64>>,
 }
 
-type Judged<T> = Result<T, Spent>;
+type Budgeted<T> = Result<T, Exhausted>;
 
-impl<'a> Known<'a> {
-    pub fn new(registers: &'a Registers, sources: &'a Sources, meter: &mut Meter) -> Judged<Known<'a>> {
+impl<'a> ResolvedHistory<'a> {
+    pub fn new(
+        registers: &'a Registers,
+        sources: &'a Sources,
+        meter: &mut Meter,
+    ) -> Budgeted<ResolvedHistory<'a>> {
         let words = registers.accesses.len().div_ceil(64);
         meter.hold(registers.initial.len() * words * 8)?;
         let mut writes = vec![vec![0; words]; registers.initial.len()];
         for (write, access) in registers.operations().filter(|(_, access)| access.is_write) {
             writes[access.key as usize][write as usize / 64] |= 1 << (write % 64);
         }
-        Ok(Known { registers, sources, writes })
+        Ok(ResolvedHistory { registers, sources, writes })
     }
 
     /// The first contradiction that there is to a rule.
-    pub fn clash(&self, rule: Rule, meter: &mut Meter) -> Judged<Option<Clash>> {
+    pub fn clash(&self, rule: Rule, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         match rule {
             Rule::Causal => Ok(self.causal(meter)?.into_iter().next()),
             Rule::Convergence => match self.causal(meter)?.into_iter().next() {
@@ -116,7 +120,7 @@ impl<'a> Known<'a> {
     }
 
     /// The bad patterns of all three causal models that there are, as Bouajjani et al. define them: those of CM where there is none of CC.
-    pub fn patterns(&self, meter: &mut Meter) -> Judged<Vec<&'static str>> {
+    pub fn patterns(&self, meter: &mut Meter) -> Budgeted<Vec<&'static str>> {
         let mut clashes = self.causal(meter)?;
         let memory = if clashes.is_empty() { self.memory(meter)? } else { None };
         clashes.extend(self.convergence(meter)?);
@@ -136,11 +140,11 @@ impl<'a> Known<'a> {
         let mut sessions = Sessions::new(self.registers);
         for (operation, access) in self.registers.operations() {
             for before in sessions.before(operation) {
-                graph.add(before, operation, Why::Session);
+                graph.add(before, operation, Reason::Session);
             }
             sessions.add(operation);
             if let Some(write) = self.sources[operation as usize].filter(|_| counts(access.process)) {
-                graph.add(write, operation, Why::Read);
+                graph.add(write, operation, Reason::Read);
             }
         }
         graph
@@ -149,39 +153,40 @@ impl<'a> Known<'a> {
     /// What a read says of the order of writes, given what its client had seen: of those to its key the youngest, which are older than the
     /// one that it read; or, if it found nothing, should not have been there at all.
     fn orders(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
-        self.orders_of(read, self.seen_of_key(read, graph, pasts), graph, pasts)
+        self.orders_of(read, self.visible_writes(read, graph, pasts), graph, pasts)
     }
 
     /// The writes to its key, but for the one that it read, that a read's client had seen.
-    fn seen_of_key(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<u64> {
+    fn visible_writes(&self, read: u32, graph: &Graph, pasts: &Pasts) -> Vec<u64> {
         let key = self.registers.accesses[read as usize].key;
         let sight = pasts.row(graph.sight(read));
-        let mut seen: Vec<u64> = sight.iter().zip(&self.writes[key as usize]).map(|(a, b)| a & b).collect();
+        let mut visible: Vec<u64> =
+            sight.iter().zip(&self.writes[key as usize]).map(|(a, b)| a & b).collect();
         if let Some(source) = self.sources[read as usize] {
-            seen[source as usize / 64] &= !(1 << (source % 64));
+            visible[source as usize / 64] &= !(1 << (source % 64));
         }
-        seen
+        visible
     }
 
-    fn orders_of(&self, read: u32, mut seen: Vec<u64>, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
+    fn orders_of(&self, read: u32, mut visible: Vec<u64>, graph: &Graph, pasts: &Pasts) -> Vec<Step> {
         let source = self.sources[read as usize];
         let mut steps = Vec::new();
-        for word in (0..seen.len()).rev() {
-            while seen[word] != 0 {
-                let bit = seen[word].ilog2();
-                seen[word] &= !(1 << bit);
+        for word in (0..visible.len()).rev() {
+            while visible[word] != 0 {
+                let bit = visible[word].ilog2();
+                visible[word] &= !(1 << bit);
                 let write = word as u32 * 64 + bit;
                 // Those before it are before whatever it is before.
-                for (left, past) in seen[..=word].iter_mut().zip(pasts.row(write)) {
+                for (left, past) in visible[..=word].iter_mut().zip(pasts.row(write)) {
                     *left &= !past;
                 }
                 steps.push(match source {
                     Some(source) => Step {
                         from: write,
                         to: source,
-                        why: Why::Seen { read, known: graph.steps.len() as u32 },
+                        why: Reason::Seen { read, known: graph.steps.len() as u32 },
                     },
-                    None => Step { from: read, to: write, why: Why::Unwritten },
+                    None => Step { from: read, to: write, why: Reason::Unwritten },
                 });
             }
         }
@@ -195,15 +200,15 @@ impl<'a> Known<'a> {
         graph: &Graph,
         pattern: Option<&'static str>,
         meter: &mut Meter,
-    ) -> Judged<Clash> {
-        let from = if step.why == Why::Unwritten { graph.sight(step.from) } else { step.from };
+    ) -> Budgeted<Clash> {
+        let from = if step.why == Reason::Unwritten { graph.sight(step.from) } else { step.from };
         let mut circle = graph.path(step.to, from, graph.steps.len() as u32, meter)?.unwrap_or_default();
         circle.push(step);
         Clash::new(pattern, graph, circle, meter)
     }
 
     /// The bad patterns of CC, each once.
-    fn causal(&self, meter: &mut Meter) -> Judged<Vec<Clash>> {
+    fn causal(&self, meter: &mut Meter) -> Budgeted<Vec<Clash>> {
         let graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
         let mut found = BTreeMap::new();
@@ -213,7 +218,7 @@ impl<'a> Known<'a> {
         for (read, _) in self.registers.reads() {
             for step in self.orders(read, &graph, &pasts) {
                 let (at, pattern) = match step.why {
-                    Why::Unwritten => (1, "WriteCOInitRead"),
+                    Reason::Unwritten => (1, "WriteCOInitRead"),
                     _ if pasts.has(step.from, step.to) => (2, "WriteCORead"),
                     _ => continue,
                 };
@@ -226,11 +231,11 @@ impl<'a> Known<'a> {
     }
 
     /// What CCv forbids beyond CC: that what reads say of the order of writes goes round in a circle.
-    fn convergence(&self, meter: &mut Meter) -> Judged<Option<Clash>> {
+    fn convergence(&self, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let mut graph = self.happened_before(|_| true);
         let pasts = graph.pasts(meter)?;
         let orders = self.registers.reads().flat_map(|(read, _)| self.orders(read, &graph, &pasts));
-        let orders: Vec<Step> = orders.filter(|step| step.why != Why::Unwritten).collect();
+        let orders: Vec<Step> = orders.filter(|step| step.why != Reason::Unwritten).collect();
         for step in orders {
             graph.add(step.from, step.to, step.why);
         }
@@ -239,7 +244,7 @@ impl<'a> Known<'a> {
     }
 
     /// What CM forbids beyond CC.
-    fn memory(&self, meter: &mut Meter) -> Judged<Option<Clash>> {
+    fn memory(&self, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let mut graph = self.happened_before(|_| true);
         let mut pasts = graph.pasts(meter)?;
         for process in self.readers() {
@@ -252,7 +257,7 @@ impl<'a> Known<'a> {
         Ok(None)
     }
 
-    fn pram(&self, meter: &mut Meter) -> Judged<Option<Clash>> {
+    fn pram(&self, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let mut graph = self.happened_before(|_| false);
         let mut pasts = graph.pasts(meter)?;
         for process in self.readers() {
@@ -277,12 +282,12 @@ impl<'a> Known<'a> {
         pasts: &mut Pasts,
         [circle, unwritten]: [Option<&'static str>; 2],
         meter: &mut Meter,
-    ) -> Judged<Option<Clash>> {
+    ) -> Budgeted<Option<Clash>> {
         let known = graph.steps.len();
         for &read in reads {
             // Under PRAM it counts only here what a client read.
             if let Some(write) = self.sources[read as usize].filter(|&write| !pasts.has(read, write)) {
-                graph.suppose(Step { from: write, to: read, why: Why::Read }, pasts);
+                graph.suppose(Step { from: write, to: read, why: Reason::Read }, pasts);
             }
         }
         let mut is_new = true;
@@ -293,7 +298,7 @@ impl<'a> Known<'a> {
                 is_new |= graph.settle(read, looked, pasts, meter)?;
                 looked = Some(read);
                 for step in self.orders(read, graph, pasts) {
-                    if step.why == Why::Unwritten {
+                    if step.why == Reason::Unwritten {
                         return self.closes(step, graph, unwritten, meter).map(Some);
                     }
                     if pasts.has(step.from, step.to) {
@@ -316,7 +321,7 @@ impl<'a> Known<'a> {
         Ok(None)
     }
 
-    fn sessions(&self, guarantees: Guarantees, meter: &mut Meter) -> Judged<Option<Clash>> {
+    fn sessions(&self, guarantees: Guarantees, meter: &mut Meter) -> Budgeted<Option<Clash>> {
         let graph = self.implied(guarantees);
         if let Some(circle) = graph.circle(meter)? {
             return Clash::new(None, &graph, circle, meter).map(Some);
@@ -330,16 +335,16 @@ impl<'a> Known<'a> {
             // By key, the client's last read, and what is older than what it read. With monotonic reads that is still seen and says the rest.
             let mut older: BTreeMap<u32, (Access, Vec<u64>)> = BTreeMap::new();
             for (read, access) in self.registers.reads().filter(|(_, read)| read.process == process) {
-                let seen = self.seen_of_key(read, &graph, &pasts);
-                let mut new = seen.clone();
+                let visible = self.visible_writes(read, &graph, &pasts);
+                let mut new = visible.clone();
                 if guarantees.monotonic_reads
-                    && let Some((last, older)) = older.insert(access.key, (*access, seen))
+                    && let Some((last, older)) = older.insert(access.key, (*access, visible))
                     && last.is_before(access)
                 {
                     new.iter_mut().zip(older).for_each(|(new, older)| *new &= !older);
                 }
                 for step in self.orders_of(read, new, &graph, &pasts) {
-                    if step.why == Why::Unwritten {
+                    if step.why == Reason::Unwritten {
                         return self.closes(step, &graph, None, meter).map(Some);
                     }
                     if !pasts.has(step.to, step.from) {
@@ -372,29 +377,29 @@ impl<'a> Known<'a> {
                 reads
                     .before(operation)
                     .into_iter()
-                    .for_each(|before| graph.add(before, operation, Why::Session));
+                    .for_each(|before| graph.add(before, operation, Reason::Session));
             }
             if keeps_writes && access.is_write {
                 writes
                     .before(operation)
                     .into_iter()
-                    .for_each(|before| graph.add(before, operation, Why::Session));
+                    .for_each(|before| graph.add(before, operation, Reason::Session));
             }
             for before in all.before(operation) {
-                graph.add(graph.sight(before), sight, Why::Session);
+                graph.add(graph.sight(before), sight, Reason::Session);
             }
             (if access.is_write { &mut writes } else { &mut reads }).add(operation);
             all.add(operation);
             if let Some(write) = self.sources[operation as usize] {
                 if monotonic_reads {
-                    graph.add(write, sight, Why::Read);
+                    graph.add(write, sight, Reason::Read);
                 }
                 if writes_follow_reads {
                     self.follow(write, operation, &mut graph);
                 }
             }
             if access.is_write && read_your_writes {
-                graph.add(operation, sight, Why::Session);
+                graph.add(operation, sight, Reason::Session);
             }
         }
         graph
@@ -408,11 +413,11 @@ impl<'a> Known<'a> {
             access(read).is_before(access(operation))
         };
         if !is_before(write) {
-            return graph.add(write, read, Why::Read);
+            return graph.add(write, read, Reason::Read);
         }
         for (later, access) in self.registers.operations().skip(read as usize) {
             if access.is_write && later != write && is_before(later) {
-                graph.add(write, later, Why::WroteAfter { read });
+                graph.add(write, later, Reason::WroteAfter { read });
             }
         }
     }

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::meter::{Meter, Spent};
+use super::meter::{Exhausted, Meter};
 use super::registers::Registers;
-use super::rules::{Clash, Known, Rule};
+use super::rules::{Clash, ResolvedHistory, Rule};
 use super::views;
 
 /// What contradicts a rule, whatever each read may have read: operations that do so without any other. `None`: nothing does.
@@ -16,7 +16,7 @@ pub(super) fn contradiction(
     registers: &Registers,
     rule: Rule,
     meter: &mut Meter,
-) -> Result<Option<BTreeSet<u32>>, Spent> {
+) -> Result<Option<BTreeSet<u32>>, Exhausted> {
     let options = registers.sources();
     if let Some((read, _)) = registers.reads().find(|&(read, _)| options[read as usize].is_empty()) {
         return Ok(Some(BTreeSet::from([read])));
@@ -24,7 +24,7 @@ pub(super) fn contradiction(
     let guess = guess(registers, &options);
     let mut search = Search::new(options);
     let clash = |sources: Vec<Option<u32>>, meter: &mut Meter| {
-        Known::new(registers, &sources, meter)?.clash(rule, meter)
+        ResolvedHistory::new(registers, &sources, meter)?.clash(rule, meter)
     };
     if search.chosen != guess {
         let first = std::mem::replace(&mut search.chosen, guess);
@@ -122,7 +122,7 @@ impl Search {
         choices: &[u32],
         operations: BTreeSet<u32>,
         meter: &mut Meter,
-    ) -> Result<Option<BTreeSet<u32>>, Spent> {
+    ) -> Result<Option<BTreeSet<u32>>, Exhausted> {
         let choices = choices.iter().filter(|&&choice| self.options[choice as usize].len() > 1);
         let choices = choices.map(|&choice| (choice, self.chosen[choice as usize])).collect();
         let mut nogood = Nogood { choices, operations };
@@ -140,7 +140,7 @@ impl Search {
     }
 
     /// Chooses from one on what nothing learned forbids; returns why that cannot be.
-    fn choose_from(&mut self, first: u32, meter: &mut Meter) -> Result<Option<Nogood>, Spent> {
+    fn choose_from(&mut self, first: u32, meter: &mut Meter) -> Result<Option<Nogood>, Exhausted> {
         let reads: Vec<u32> = self.learned.range(first..).map(|(&read, _)| read).collect();
         for read in reads {
             let mut all = Nogood::default();
@@ -170,7 +170,7 @@ impl Search {
     }
 
     /// What was learned that forbids an option, given earlier choices.
-    fn forbids(&self, read: u32, option: usize, meter: &mut Meter) -> Result<Option<&Nogood>, Spent> {
+    fn forbids(&self, read: u32, option: usize, meter: &mut Meter) -> Result<Option<&Nogood>, Exhausted> {
         let learned = self.learned.get(&read).map_or(&[][..], |learned| learned);
         meter.spend(16 * learned.len())?;
         let holds = |(&other, &choice): (&u32, &usize)| {

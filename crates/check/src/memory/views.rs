@@ -8,10 +8,10 @@
 
 use std::collections::BTreeSet;
 
-use super::graph::Why;
-use super::meter::{Meter, Spent};
+use super::graph::Reason;
+use super::meter::{Exhausted, Meter};
 use super::registers::{Access, Registers};
-use super::rules::{Known, Rule};
+use super::rules::{ResolvedHistory, Rule};
 use super::sources::{Search, contradiction};
 
 /// Whether a history is causal memory although no one choice of writes for its reads shows it. Some of its operations contradict each other
@@ -20,7 +20,7 @@ pub(super) fn explain(
     registers: &Registers,
     operations: &BTreeSet<u32>,
     meter: &mut Meter,
-) -> Result<bool, Spent> {
+) -> Result<bool, Exhausted> {
     for weaker in [Rule::Causal, Rule::Pram] {
         if contradiction(&registers.only(operations), weaker, meter)?.is_some() {
             return Ok(false);
@@ -32,29 +32,29 @@ pub(super) fn explain(
 
 /// A read, as it is explained when its client reads something, then or later.
 #[derive(Clone, Copy)]
-struct Explained {
+struct ReadInView {
     read: u32,
     at: u32,
 }
 
 /// Choices that contradict each other, and operations that show it.
-type Blamed = (Vec<u32>, BTreeSet<u32>);
+type Conflict = (Vec<u32>, BTreeSet<u32>);
 
 struct Views<'a> {
     registers: &'a Registers,
-    choices: Vec<Explained>,
+    choices: Vec<ReadInView>,
 }
 
 impl Views<'_> {
     fn new(registers: &Registers) -> Views<'_> {
         let before = |(at, now): (u32, _)| {
-            let is_seen = move |&(read, access): &(u32, &Access)| read == at || access.is_before(now);
-            registers.reads().filter(is_seen).map(move |(read, _)| Explained { read, at })
+            let is_visible = move |&(read, access): &(u32, &Access)| read == at || access.is_before(now);
+            registers.reads().filter(is_visible).map(move |(read, _)| ReadInView { read, at })
         };
         Views { registers, choices: registers.reads().flat_map(before).collect() }
     }
 
-    fn hold(&self, meter: &mut Meter) -> Result<bool, Spent> {
+    fn hold(&self, meter: &mut Meter) -> Result<bool, Exhausted> {
         meter.hold(self.choices.len() * 64)?;
         let options = self.registers.sources();
         let mut search =
@@ -68,12 +68,12 @@ impl Views<'_> {
     }
 
     /// What contradicts itself under some choices.
-    fn clash(&self, sources: &[Option<u32>], meter: &mut Meter) -> Result<Option<Blamed>, Spent> {
+    fn clash(&self, sources: &[Option<u32>], meter: &mut Meter) -> Result<Option<Conflict>, Exhausted> {
         let nothing = vec![None; self.registers.accesses.len()];
-        let mut graph = Known::new(self.registers, &nothing, meter)?.happened_before(|_| false);
+        let mut graph = ResolvedHistory::new(self.registers, &nothing, meter)?.happened_before(|_| false);
         for (choice, source) in self.choices.iter().zip(sources) {
             if let Some(from) = *source {
-                graph.add(from, choice.at, Why::Read);
+                graph.add(from, choice.at, Reason::Read);
             }
         }
         if let Some(circle) = graph.circle(meter)? {
@@ -88,7 +88,7 @@ impl Views<'_> {
             }
             first += view.len();
             let reads: Vec<u32> = view.iter().map(|choice| choice.read).collect();
-            let known = Known::new(self.registers, &known, meter)?;
+            let known = ResolvedHistory::new(self.registers, &known, meter)?;
             if let Some(clash) = known.view(&reads, &mut graph, &mut pasts, [None; 2], meter)? {
                 return Ok(Some(self.blame(clash.operations, Some(view[0].at))));
             }
@@ -97,8 +97,8 @@ impl Views<'_> {
     }
 
     /// What was chosen for some operations: for what happened before them, and in the view that failed.
-    fn blame(&self, operations: BTreeSet<u32>, view: Option<u32>) -> Blamed {
-        let is_used = |choice: &Explained| {
+    fn blame(&self, operations: BTreeSet<u32>, view: Option<u32>) -> Conflict {
+        let is_used = |choice: &ReadInView| {
             operations.contains(&choice.at) || Some(choice.at) == view && operations.contains(&choice.read)
         };
         let choices = (0..).zip(&self.choices).filter(|(_, choice)| is_used(choice)).map(|(at, _)| at);

@@ -30,9 +30,9 @@ pub(super) struct Faults {
 }
 
 impl Faults {
-    /// Takes an event that came after `seen` observations.
-    pub fn event(&mut self, event: Event, seen: u32) {
-        self.events.push((event, seen));
+    /// Takes an event that came after this many observations.
+    pub fn event(&mut self, event: Event, position: u32) {
+        self.events.push((event, position));
     }
 
     /// All faults.
@@ -44,7 +44,7 @@ impl Faults {
         let others: Vec<&str> = names.iter().take(KINDS).map(|name| name.as_str()).collect();
         let lasting = names.iter().filter(|name| lasts(name, &others)).map(|&name| name.clone()).collect();
         let mut pairing = Pairing { lasting, ..Pairing::default() };
-        self.events.into_iter().for_each(|(event, seen)| pairing.event(event, seen));
+        self.events.into_iter().for_each(|(event, position)| pairing.event(event, position));
         pairing.finish()
     }
 }
@@ -65,10 +65,10 @@ struct Pairing {
 
 impl Pairing {
     /// Takes what somebody did after so many observations. Jepsen tells of each thing twice: when it is begun and when it is done.
-    fn event(&mut self, event: Event, seen: u32) {
+    fn event(&mut self, event: Event, position: u32) {
         let f = event.f.unwrap_or_default();
         let details = Some(event.value).filter(|value| !value.is_null());
-        let ended = |fault: &mut Fault| (fault.ended, fault.times[1]) = (Some(seen), event.time);
+        let ended = |fault: &mut Fault| (fault.ended, fault.times[1]) = (Some(position), event.time);
         let (over, open): (Vec<usize>, _) =
             self.open.iter().partition(|&&place| ends(&f, &self.names[place]));
         self.open = open;
@@ -92,7 +92,7 @@ impl Pairing {
         let mut fault = Fault {
             by: event.process,
             what: f.to_string(),
-            began: seen,
+            began: position,
             ended: None,
             times: [event.time, None],
         };

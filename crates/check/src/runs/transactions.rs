@@ -73,15 +73,17 @@ pub(super) fn complete(operations: &mut [Operation]) {
     }
     let keys = keys(operations);
     for operation in operations.iter_mut().filter(|operation| operation.f == "txn") {
-        for (steps, is_told) in [(&mut operation.asked, false), (&mut operation.told, true)] {
+        for (steps, is_result) in [(&mut operation.asked, false), (&mut operation.told, true)] {
             if let Value::Array(steps) = steps {
-                let single = std::mem::take(steps).into_iter().flat_map(|step| items(step, &keys, is_told));
+                let single = std::mem::take(steps).into_iter().flat_map(|step| items(step, &keys, is_result));
                 *steps = single.collect();
             }
         }
-        if let (Value::Array(asked), Value::Array(told)) = (&mut operation.asked, &operation.told) {
-            for (asked, told) in asked.iter_mut().zip(told).filter(|(asked, _)| is_computed(asked)) {
-                *asked = told.clone();
+        if let (Value::Array(requests), Value::Array(results)) = (&mut operation.asked, &operation.told) {
+            for (request, result) in
+                requests.iter_mut().zip(results).filter(|(request, _)| is_computed(request))
+            {
+                *request = result.clone();
             }
         }
     }
@@ -112,9 +114,9 @@ fn keys(operations: &[Operation]) -> BTreeMap<String, bool> {
 }
 
 /// A step as steps on single items: of those that match a predicate, also what is not there.
-fn items(step: Value, keys: &BTreeMap<String, bool>, is_told: bool) -> Vec<Value> {
+fn items(step: Value, keys: &BTreeMap<String, bool>, is_result: bool) -> Vec<Value> {
     // The value read from a missing item.
-    let nothing = |key: &str| if is_told && keys.get(key) == Some(&true) { json!([]) } else { Value::Null };
+    let nothing = |key: &str| if is_result && keys.get(key) == Some(&true) { json!([]) } else { Value::Null };
     let key = step[1].as_str().unwrap_or_default();
     let Some(beginning) = key.strip_suffix('*') else {
         let is_nil = step[0] == "r" && step[2].is_null();

@@ -1,6 +1,6 @@
 //! Finds short, readable cycles.
 
-use super::graph::{Arc, Graph, Leaving, Paths, Reach};
+use super::graph::{Arc, Graph, OutArcs, Paths, Reach};
 use super::orders::Orders;
 
 /// How many readers are looked at in one go.
@@ -10,7 +10,7 @@ pub(super) const WORK: u64 = 3_000_000;
 
 impl Orders<'_> {
     /// A circle that one missed write closes, where those are not in the graph.
-    pub(super) fn closed(&self, leaving: &Leaving, sorted: &[u32]) -> Option<Vec<Arc>> {
+    pub(super) fn closed(&self, leaving: &OutArcs, sorted: &[u32]) -> Option<Vec<Arc>> {
         let mut readers: Vec<u32> = self.missed.iter().map(|arc| arc.from).collect();
         readers.sort_unstable();
         readers.dedup();
@@ -22,7 +22,7 @@ impl Orders<'_> {
             }));
         }
         closing.sort_by_key(|arc| self.back_in_time(arc));
-        let sure = *closing.first()?;
+        let certainty = *closing.first()?;
         let mut paths = Paths::new(&self.graph, leaving, WORK);
         let mut best: Option<(u32, Vec<Arc>)> = None;
         for arc in closing {
@@ -30,15 +30,16 @@ impl Orders<'_> {
             if let Some((length, way)) = paths.shortest(arc.to, arc.from, limit) {
                 best = Some((length, [arc].into_iter().chain(way).collect()));
             }
-            if best.is_some() && (limit == 1 || paths.is_tired()) {
+            if best.is_some() && (limit == 1 || paths.is_exhausted()) {
                 break;
             }
         }
         // One closes for sure, however far around it leads.
         let found = best.map(|(_, circle)| circle);
         found.or_else(|| {
-            let way = Paths::new(&self.graph, leaving, u64::MAX).shortest(sure.to, sure.from, u32::MAX);
-            way.map(|(_, way)| [sure].into_iter().chain(way).collect())
+            let way =
+                Paths::new(&self.graph, leaving, u64::MAX).shortest(certainty.to, certainty.from, u32::MAX);
+            way.map(|(_, way)| [certainty].into_iter().chain(way).collect())
         })
     }
 
@@ -53,7 +54,7 @@ impl Orders<'_> {
     }
 
     /// A circle among these nodes, with as few transactions as a bounded search finds.
-    pub(super) fn circle(&self, leaving: &Leaving, core: &[u32]) -> Vec<Arc> {
+    pub(super) fn circle(&self, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
         let mut best = any_circle(&self.graph, leaving, core);
         let mut starts: Vec<(i64, u32)> = Vec::new();
         for &node in core.iter().filter(|&&node| node < self.graph.real) {
@@ -71,7 +72,7 @@ impl Orders<'_> {
             if let Some((length, way)) = paths.shortest(start, start, limit) {
                 (limit, best) = (length, way);
             }
-            if limit == 2 || paths.is_tired() {
+            if limit == 2 || paths.is_exhausted() {
                 break;
             }
         }
@@ -80,7 +81,7 @@ impl Orders<'_> {
 }
 
 /// Goes on within nodes that all have a next one, until it comes back.
-fn any_circle(graph: &Graph, leaving: &Leaving, core: &[u32]) -> Vec<Arc> {
+fn any_circle(graph: &Graph, leaving: &OutArcs, core: &[u32]) -> Vec<Arc> {
     let mut way: Vec<Arc> = Vec::new();
     let mut met = vec![usize::MAX; graph.nodes as usize];
     let Some(&(mut node)) = core.first() else { return way };

@@ -1,6 +1,6 @@
 //! Derives forced version orders: those whose reverse would close a cycle.
 
-use super::graph::{Arc, Leaving, Paths, Reach, Sure, Why};
+use super::graph::{Arc, Certainty, OutArcs, Paths, Reach, Reason};
 use super::orders::{Level, Orders, Pair};
 use super::search::Clash;
 use super::words;
@@ -9,14 +9,14 @@ use crate::verdict::Relation;
 /// How many new dependencies are added one by one to what is known.
 const FEW: usize = 40;
 
-/// What leads to what.
-pub(super) struct Known {
+/// Which nodes of the graph lead to which.
+pub(super) struct Reachability {
     reach: Reach,
     /// By node, its place among those that can be asked for.
     places: Vec<u32>,
 }
 
-impl Known {
+impl Reachability {
     pub fn leads(&self, from: u32, to: u32) -> bool {
         self.reach.leads(from, self.places[to as usize] as usize)
     }
@@ -58,7 +58,7 @@ impl Orders<'_> {
     }
 
     /// Settles the pairs that what is known decides.
-    fn decide(&mut self, known: &Known, open: &[usize]) -> Result<(), Clash> {
+    fn decide(&mut self, known: &Reachability, open: &[usize]) -> Result<(), Clash> {
         self.spend(open.len() as u64)?;
         for &pair in open {
             let Pair { key, writers: [one, other], .. } = self.pairs[pair];
@@ -80,7 +80,7 @@ impl Orders<'_> {
     }
 
     /// Adds the latest dependencies to what is known; false if it is better found out anew.
-    fn learn(&mut self, known: &mut Known, arcs: usize) -> Result<bool, Clash> {
+    fn learn(&mut self, known: &mut Reachability, arcs: usize) -> Result<bool, Clash> {
         if self.graph.arcs.len() - arcs > FEW {
             return Ok(false);
         }
@@ -97,36 +97,40 @@ impl Orders<'_> {
     }
 
     /// What leads to what, as far as open pairs ask.
-    fn know(&mut self, leaving: &Leaving, sorted: &[u32], open: &[usize]) -> Result<Known, Clash> {
-        let mut is_asked = vec![false; self.graph.nodes as usize];
+    fn know(&mut self, leaving: &OutArcs, sorted: &[u32], open: &[usize]) -> Result<Reachability, Clash> {
+        let mut is_queried = vec![false; self.graph.nodes as usize];
         for &pair in open {
             let Pair { key, writers, .. } = self.pairs[pair];
             for writer in writers {
-                is_asked[self.commit(writer) as usize] = true;
-                is_asked[self.start(writer) as usize] = true;
+                is_queried[self.commit(writer) as usize] = true;
+                is_queried[self.start(writer) as usize] = true;
                 for reader in self.facts.versions[key as usize].readers(writer) {
-                    is_asked[self.start(reader) as usize] = true;
+                    is_queried[self.start(reader) as usize] = true;
                 }
             }
         }
-        let nodes: Vec<u32> = (0..self.graph.nodes).filter(|&node| is_asked[node as usize]).collect();
+        let nodes: Vec<u32> = (0..self.graph.nodes).filter(|&node| is_queried[node as usize]).collect();
         let row = nodes.len().div_ceil(64) as u64;
         let bytes = row * 8 * u64::from(self.graph.nodes);
         self.spend(open.len() as u64 + (self.graph.arcs.len() as u64 * row).div_ceil(16))?;
         if bytes > self.budget.bytes {
             let text = format!("it takes more than {} bytes to find out", words::number(self.budget.bytes));
-            return Err(Clash::Spent(text));
+            return Err(Clash::OutOfBudget(text));
         }
         let mut places = vec![u32::MAX; self.graph.nodes as usize];
         for (place, &node) in (0..).zip(&nodes) {
             places[node as usize] = place;
         }
-        Ok(Known { reach: Reach::new(&self.graph, leaving, sorted, &nodes), places })
+        Ok(Reachability { reach: Reach::new(&self.graph, leaving, sorted, &nodes), places })
     }
 
     /// The dependency that would close a circle if one writer came before another.
-    fn closing(&self, known: &Known, key: u32, first: u32, second: u32) -> Option<Arc> {
-        let arc = |relation, from, to| Arc { from, to, why: Why::Key { relation, key, sure: Sure::Tried } };
+    fn closing(&self, known: &Reachability, key: u32, first: u32, second: u32) -> Option<Arc> {
+        let arc = |relation, from, to| Arc {
+            from,
+            to,
+            why: Reason::Key { relation, key, certainty: Certainty::Tried },
+        };
         let (start, commit) = (self.start(second), self.commit(second));
         let to = if self.level == Level::Prefix { commit } else { start };
         let from = self.commit(first);
@@ -138,20 +142,22 @@ impl Orders<'_> {
         Some(arc(Relation::ReadWrite, self.start(reader), commit))
     }
 
-    fn reason(&self, closing: Arc) -> Sure {
+    fn reason(&self, closing: Arc) -> Certainty {
         match closing.why {
-            Why::Key { relation: Relation::ReadWrite, .. } => Sure::Read(self.transaction(closing.from)),
-            _ => Sure::Derived,
+            Reason::Key { relation: Relation::ReadWrite, .. } => {
+                Certainty::Read(self.transaction(closing.from))
+            }
+            _ => Certainty::Derived,
         }
     }
 
     /// A circle that arises whichever of two writers came first: by the one dependency or by the other.
     fn either(&self, one: Arc, other: Arc) -> Vec<Arc> {
         // If one order would contradict what is known of the writers themselves, the other one is certain.
-        let is_known = |arc: &Arc| matches!(arc.why, Why::Key { relation: Relation::WriteWrite, .. });
+        let is_known = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. });
         let certain = |mut arc: Arc| {
-            if let Why::Key { sure, .. } = &mut arc.why {
-                *sure = Sure::Seen;
+            if let Reason::Key { certainty, .. } = &mut arc.why {
+                *certainty = Certainty::Seen;
             }
             vec![arc]
         };

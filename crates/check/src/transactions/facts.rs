@@ -28,9 +28,9 @@ pub(super) struct Facts<'a> {
     /// By key.
     pub versions: Vec<Versions>,
     /// What is wrong whatever the order of versions, each phenomenon once.
-    pub seen: BTreeMap<&'static str, Evidence>,
+    pub phenomena: BTreeMap<&'static str, Evidence>,
     /// All writes by key and value.
-    written: Vec<Written<'a>>,
+    written: Vec<WriteRecord<'a>>,
 }
 
 /// The versions of one key, without the one from the beginning.
@@ -102,7 +102,7 @@ impl<'a> From<&'a Value> for Atom<'a> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Written<'a> {
+struct WriteRecord<'a> {
     key: u32,
     value: Atom<'a>,
     writer: u32,
@@ -127,7 +127,7 @@ struct Observation<'a> {
 
 /// A list, looked up: where each element comes from, and how long it may be without showing something impossible.
 #[derive(Debug, Default)]
-struct Looked {
+struct ListSources {
     /// Places in [`Facts::written`].
     written: Vec<Option<usize>>,
     /// The place of the first element that nobody wrote.
@@ -147,7 +147,7 @@ impl<'a> Facts<'a> {
             data: question.data,
             committed: history.operations.iter().map(|operation| operation.outcome == Outcome::Ok).collect(),
             versions: Vec::new(),
-            seen: BTreeMap::new(),
+            phenomena: BTreeMap::new(),
             written: written(&steps),
             keys,
             steps,
@@ -176,7 +176,7 @@ impl<'a> Facts<'a> {
         operations: &[u32],
         text: impl FnOnce(&Facts<'_>) -> String,
     ) {
-        if self.seen.contains_key(anomaly) {
+        if self.phenomena.contains_key(anomaly) {
             return;
         }
         let mut operations = operations.to_vec();
@@ -184,7 +184,7 @@ impl<'a> Facts<'a> {
         operations.dedup();
         let (anomaly, text) = (Some(anomaly), text(self));
         let evidence = Evidence { anomaly, text, operations, cycle: Vec::new() };
-        self.seen.extend(anomaly.map(|anomaly| (anomaly, evidence)));
+        self.phenomena.extend(anomaly.map(|anomaly| (anomaly, evidence)));
     }
 
     /// Goes through a transaction: what it read of others, and whether it saw its own writes.
@@ -236,7 +236,7 @@ impl<'a> Facts<'a> {
     /// Who wrote a value, as a place in `written`. Of several the one that did not fail.
     fn find(&self, key: u32, what: &Value) -> Result<Option<usize>, BadHistory> {
         let value = Atom::from(what);
-        let is_less = |written: &Written<'_>| (written.key, &written.value) < (key, &value);
+        let is_less = |written: &WriteRecord<'_>| (written.key, &written.value) < (key, &value);
         let first = self.written.partition_point(is_less);
         let same = self.written[first..].iter().take_while(|it| it.key == key && it.value == value);
         let failed = |writer: u32| self.history.operations[writer as usize].outcome == Outcome::Fail;
@@ -258,25 +258,25 @@ impl<'a> Facts<'a> {
         Ok(found)
     }
 
-    fn look(&self, key: u32, list: &[Value]) -> Result<Looked, BadHistory> {
-        let mut looked = Looked::default();
+    fn look(&self, key: u32, list: &[Value]) -> Result<ListSources, BadHistory> {
+        let mut sources = ListSources::default();
         for (at, value) in list.iter().enumerate() {
             let found = self.find(key, value)?;
-            looked.written.push(found);
+            sources.written.push(found);
             match found.map(|found| self.written[found].writer as usize) {
-                None => looked.garbage = looked.garbage.or(Some(at)),
+                None => sources.garbage = sources.garbage.or(Some(at)),
                 Some(writer) if self.history.operations[writer].outcome == Outcome::Fail => {
-                    looked.aborted = looked.aborted.or(Some(at));
+                    sources.aborted = sources.aborted.or(Some(at));
                 }
                 _ => {}
             }
         }
         let mut places: Vec<(usize, usize)> =
-            looked.written.iter().zip(0..).filter_map(|(found, at)| Some(((*found)?, at))).collect();
+            sources.written.iter().zip(0..).filter_map(|(found, at)| Some(((*found)?, at))).collect();
         places.sort_unstable();
         let doubles = places.windows(2).filter(|pair| pair[0].0 == pair[1].0).map(|pair| pair[1].1);
-        looked.double = doubles.min();
-        Ok(looked)
+        sources.double = doubles.min();
+        Ok(sources)
     }
 
     /// Transactions of which nobody knows whether they committed did so if what they wrote was read.
@@ -295,34 +295,34 @@ impl<'a> Facts<'a> {
     /// The versions of one key, from all that was read of it.
     fn of_key(&mut self, key: u32, reads: &[Observation<'_>]) -> Result<Versions, BadHistory> {
         let base = if self.data == Data::ListAppend { longest(reads) } else { &[] };
-        let looked = self.look(key, base)?;
+        let sources = self.look(key, base)?;
         let committed = |facts: &Facts<'_>, found: Option<usize>| {
             let writer = facts.written[found?].writer;
             facts.committed[writer as usize].then_some(writer)
         };
         let mut versions = Versions::default();
         let mut counts = vec![0];
-        for &found in &looked.written {
+        for &found in &sources.written {
             versions.order.extend(committed(self, found));
             counts.push(versions.order.len() as u32);
         }
         self.compare(key, reads);
         for read in reads {
             let odd = if base.starts_with(read.others) { None } else { Some(self.look(key, read.others)?) };
-            self.check(key, read, odd.as_ref().unwrap_or(&looked));
+            self.check(key, read, odd.as_ref().unwrap_or(&sources));
             if read.is_stray {
                 continue;
             }
             let version = match (read.others.len(), &odd) {
                 (0, _) => Some(Version::After(0)),
                 (length, None) => {
-                    committed(self, looked.written[length - 1]).map(|_| Version::After(counts[length]))
+                    committed(self, sources.written[length - 1]).map(|_| Version::After(counts[length]))
                 }
                 (length, Some(odd)) => {
                     let last = odd.written[length - 1];
                     committed(self, last).and_then(|writer| match self.data {
                         Data::ListAppend => {
-                            let place = looked.written.iter().position(|&found| found == last)?;
+                            let place = sources.written.iter().position(|&found| found == last)?;
                             Some(Version::After(counts[place + 1]))
                         }
                         _ => Some(Version::Of(writer)),
@@ -336,7 +336,7 @@ impl<'a> Facts<'a> {
             }));
         }
         versions.reads.sort_unstable();
-        let mut shown: Vec<usize> = looked.written.into_iter().flatten().collect();
+        let mut shown: Vec<usize> = sources.written.into_iter().flatten().collect();
         shown.sort_unstable();
         let first = self.written.partition_point(|written| written.key < key);
         for (at, written) in (first..).zip(&self.written[first..]).take_while(|(_, it)| it.key == key) {
@@ -367,25 +367,25 @@ impl<'a> Facts<'a> {
     }
 
     /// What is wrong with a read whatever the order of versions (Adya 1999, section 3.1; Kingsbury and Alvaro 2020, section 4).
-    fn check(&mut self, key: u32, read: &Observation<'_>, looked: &Looked) {
+    fn check(&mut self, key: u32, read: &Observation<'_>, sources: &ListSources) {
         let length = read.others.len();
         let within = |place: Option<usize>| place.filter(|&place| place < length);
         let writer = |facts: &Facts<'_>, place: usize| {
-            looked.written[place].map_or(read.reader, |found| facts.written[found].writer)
+            sources.written[place].map_or(read.reader, |found| facts.written[found].writer)
         };
         let reader = read.reader;
-        if let Some(place) = within(looked.garbage) {
+        if let Some(place) = within(sources.garbage) {
             self.keep_example("garbage-read", &[reader], |facts| {
                 words::garbage(facts, reader, key, &read.others[place])
             });
         }
-        if let Some(place) = within(looked.aborted) {
+        if let Some(place) = within(sources.aborted) {
             let writer = writer(self, place);
             self.keep_example("G1a", &[writer, reader], |facts| {
                 words::aborted(facts, reader, key, &read.others[place], writer)
             });
         }
-        if let Some(place) = within(looked.double) {
+        if let Some(place) = within(sources.double) {
             self.keep_example("duplicate-elements", &[writer(self, place), reader], |facts| {
                 words::doubled(facts, reader, key, &read.others[place])
             });
@@ -395,13 +395,13 @@ impl<'a> Facts<'a> {
         }
         if read.writes
             && let Some(place) =
-                (0..length).find(|&place| looked.written[place].is_some() && writer(self, place) == reader)
+                (0..length).find(|&place| sources.written[place].is_some() && writer(self, place) == reader)
         {
             self.keep_example("future-read", &[reader], |facts| {
                 words::future(facts, reader, key, &read.others[place])
             });
         }
-        let last = length.checked_sub(1).and_then(|last| looked.written[last]);
+        let last = length.checked_sub(1).and_then(|last| sources.written[last]);
         if let Some(found) = last.filter(|&found| !self.written[found].is_last) {
             let writer = self.written[found].writer;
             if writer != reader {
@@ -427,7 +427,7 @@ impl<'a> Facts<'a> {
             let cycle =
                 vec![words::overwrote(self, key, first, other), words::overwrote(self, key, second, one)];
             if let Some(evidence) =
-                self.seen.get_mut("lost-update").filter(|evidence| evidence.cycle.is_empty())
+                self.phenomena.get_mut("lost-update").filter(|evidence| evidence.cycle.is_empty())
             {
                 evidence.cycle = cycle;
             }
@@ -446,14 +446,14 @@ fn longest<'a>(reads: &[Observation<'a>]) -> &'a [Value] {
         .unwrap_or(&[])
 }
 
-fn written<'a>(steps: &[Vec<Step<'a>>]) -> Vec<Written<'a>> {
+fn written<'a>(steps: &[Vec<Step<'a>>]) -> Vec<WriteRecord<'a>> {
     let mut written = Vec::new();
     for (writer, steps) in (0..).zip(steps) {
         let mut later = BTreeSet::new();
         for step in steps.iter().rev() {
             if let Access::Write(value) = step.access {
                 let is_last = later.insert(step.key);
-                written.push(Written { key: step.key, value: value.into(), writer, is_last });
+                written.push(WriteRecord { key: step.key, value: value.into(), writer, is_last });
             }
         }
     }

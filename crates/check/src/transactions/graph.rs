@@ -10,23 +10,23 @@ use crate::verdict::Relation;
 pub(super) struct Arc {
     pub from: u32,
     pub to: u32,
-    pub why: Why,
+    pub why: Reason,
 }
 
 /// Why a node must come before another.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Why {
+pub(super) enum Reason {
     /// A transaction begins before it commits.
     Same,
     /// On the way from one transaction to a later one: of the same client, or in real time.
     Time(Relation),
     /// A transaction depends on another by what both did to a key.
-    Key { relation: Relation, key: u32, sure: Sure },
+    Key { relation: Relation, key: u32, certainty: Certainty },
 }
 
 /// How sure a dependency is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Sure {
+pub(super) enum Certainty {
     /// It was seen.
     Seen,
     /// The other way round there would be a circle.
@@ -46,12 +46,12 @@ pub(super) struct Graph {
 }
 
 /// The arcs of a graph by the node that they leave.
-pub(super) struct Leaving {
+pub(super) struct OutArcs {
     starts: Vec<u32>,
     arcs: Vec<u32>,
 }
 
-impl Leaving {
+impl OutArcs {
     /// The places of the arcs that leave a node.
     pub fn of(&self, node: u32) -> &[u32] {
         &self.arcs[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
@@ -59,13 +59,13 @@ impl Leaving {
 }
 
 impl Graph {
-    pub fn add(&mut self, from: u32, to: u32, why: Why) {
+    pub fn add(&mut self, from: u32, to: u32, why: Reason) {
         if from != to {
             self.arcs.push(Arc { from, to, why });
         }
     }
 
-    pub fn leaving(&self) -> Leaving {
+    pub fn leaving(&self) -> OutArcs {
         let mut starts = vec![0; self.nodes as usize + 2];
         for arc in &self.arcs {
             starts[arc.from as usize + 2] += 1;
@@ -79,12 +79,12 @@ impl Graph {
             arcs[*next as usize] = place;
             *next += 1;
         }
-        Leaving { starts, arcs }
+        OutArcs { starts, arcs }
     }
 
     /// All nodes, each after those that must come before it, and otherwise by rank. Where there is a circle: the nodes that are on
     /// one, or between two.
-    pub fn sorted<R: Ord + Copy>(&self, leaving: &Leaving, ranks: &[R]) -> Result<Vec<u32>, Vec<u32>> {
+    pub fn sorted<R: Ord + Copy>(&self, leaving: &OutArcs, ranks: &[R]) -> Result<Vec<u32>, Vec<u32>> {
         let mut missing = vec![0_u32; self.nodes as usize];
         for arc in &self.arcs {
             missing[arc.to as usize] += 1;
@@ -138,7 +138,7 @@ pub(super) struct Reach {
 
 impl Reach {
     /// To `targets`, each with its place in the row. The nodes are sorted.
-    pub fn new(graph: &Graph, leaving: &Leaving, sorted: &[u32], targets: &[u32]) -> Reach {
+    pub fn new(graph: &Graph, leaving: &OutArcs, sorted: &[u32], targets: &[u32]) -> Reach {
         let words = targets.len().div_ceil(64);
         let mut bits = vec![0; words * graph.nodes as usize];
         for (place, &target) in targets.iter().enumerate() {
@@ -177,7 +177,7 @@ impl Reach {
 /// Looks for short ways, as often as its work allows.
 pub(super) struct Paths<'g> {
     graph: &'g Graph,
-    leaving: &'g Leaving,
+    leaving: &'g OutArcs,
     /// By node: in which search it was met, how far from its start, and by which arc.
     met: Vec<(u32, u32, u32)>,
     searches: u32,
@@ -186,12 +186,12 @@ pub(super) struct Paths<'g> {
 }
 
 impl<'g> Paths<'g> {
-    pub fn new(graph: &'g Graph, leaving: &'g Leaving, work: u64) -> Paths<'g> {
+    pub fn new(graph: &'g Graph, leaving: &'g OutArcs, work: u64) -> Paths<'g> {
         Paths { graph, leaving, met: vec![(0, 0, 0); graph.nodes as usize], searches: 0, work }
     }
 
     /// Whether no work is left.
-    pub fn is_tired(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.work == 0
     }
 
@@ -210,7 +210,7 @@ impl<'g> Paths<'g> {
             for &place in self.leaving.of(node) {
                 self.work = self.work.saturating_sub(1);
                 let arc = self.graph.arcs[place as usize];
-                let step = u32::from(arc.why != Why::Same && arc.to < self.graph.real);
+                let step = u32::from(arc.why != Reason::Same && arc.to < self.graph.real);
                 let (search, known, _) = self.met[arc.to as usize];
                 if far + step >= limit || (search == self.searches && known <= far + step) {
                     continue;

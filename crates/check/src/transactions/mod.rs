@@ -47,9 +47,9 @@ mod words;
 use std::collections::BTreeMap;
 
 use self::facts::Facts;
-use self::graph::{Arc, Why};
+use self::graph::{Arc, Reason};
 use self::orders::{Level, Orders, Time, is_split};
-use self::search::Found;
+use self::search::SearchResult;
 use crate::history::History;
 use crate::judge::{BadHistory, Budget, Question, Report};
 use crate::model::{Data, Model};
@@ -104,18 +104,23 @@ fn rule(model: Model) -> (&'static [&'static str], Level, Time) {
 /// Holds a history to models.
 pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistory> {
     let facts = Facts::new(history, question)?;
-    let mut known =
-        Known { facts: &facts, budget: question.budget, answers: BTreeMap::new(), strict: None, hint: None };
-    let mut asked: Vec<(Level, Time)> =
+    let mut checker = Checker {
+        facts: &facts,
+        budget: question.budget,
+        answers: BTreeMap::new(),
+        strict: None,
+        hint: None,
+    };
+    let mut queries: Vec<(Level, Time)> =
         question.models.iter().map(|&model| rule(model)).map(|(_, level, time)| (level, time)).collect();
-    asked.sort_unstable();
-    asked.dedup();
-    known.glance(&asked);
-    for &(level, time) in &asked {
-        known.find(level, time);
+    queries.sort_unstable();
+    queries.dedup();
+    checker.try_natural_order(&queries);
+    for &(level, time) in &queries {
+        checker.find(level, time);
     }
-    let verdicts = question.models.iter().map(|&model| (model, known.verdict(model))).collect();
-    Ok(Report { verdicts, anomalies: known.anomalies() })
+    let verdicts = question.models.iter().map(|&model| (model, checker.verdict(model))).collect();
+    Ok(Report { verdicts, anomalies: checker.anomalies() })
 }
 
 #[derive(Clone)]
@@ -126,13 +131,13 @@ enum Answer {
     Unknown(String),
 }
 
-/// What has been found out, by which circles are forbidden.
-struct Known<'f> {
+/// Checks levels, and caches the answer for each set of forbidden circles.
+struct Checker<'f> {
     facts: &'f Facts<'f>,
     budget: Budget,
     answers: BTreeMap<(Level, Time), Answer>,
     /// What was found out for strict serializability before the others.
-    strict: Option<Found>,
+    strict: Option<SearchResult>,
     /// An order of all transactions that comes near to what was seen: their places.
     hint: Option<Vec<u32>>,
 }
@@ -142,16 +147,16 @@ fn implies((level, time): (Level, Time), (weaker, less): (Level, Time)) -> bool 
     level >= weaker && time >= less && !(level == Level::Prefix && weaker == Level::View)
 }
 
-impl Known<'_> {
+impl Checker<'_> {
     /// If the natural order of all transactions explains everything, nothing else needs to be asked.
-    fn glance(&mut self, asked: &[(Level, Time)]) {
-        if asked.is_empty() {
+    fn try_natural_order(&mut self, queries: &[(Level, Time)]) {
+        if queries.is_empty() {
             return;
         }
         for time in [Time::Real, Time::Session, Time::None] {
-            if asked.iter().any(|&other| implies((Level::Serial, time), other)) {
+            if queries.iter().any(|&other| implies((Level::Serial, time), other)) {
                 let orders = Orders::new(self.facts, (Level::Serial, time), None, self.budget);
-                if let Some(order) = orders.and_then(Orders::glance) {
+                if let Some(order) = orders.and_then(Orders::try_natural_order) {
                     self.answers.insert((Level::Serial, time), Answer::Holds(order));
                     return;
                 }
@@ -159,14 +164,14 @@ impl Known<'_> {
         }
         // Real time says most about the order of versions: where an order can be found at all, it is found soonest with it.
         let strict = (Level::Serial, Time::Real);
-        if asked.contains(&strict) && self.facts.data == Data::RwRegister {
+        if queries.contains(&strict) && self.facts.data == Data::RwRegister {
             match self.search(strict.0, strict.1) {
-                Found::Order(order) => drop(self.answers.insert(strict, Answer::Holds(order))),
+                SearchResult::Order(order) => drop(self.answers.insert(strict, Answer::Holds(order))),
                 found => {
                     self.strict = Some(found);
                     let orders =
-                        Orders::new(self.facts, strict, None, self.budget).filter(|_| asked.len() > 1);
-                    self.hint = orders.map(Orders::lean);
+                        Orders::new(self.facts, strict, None, self.budget).filter(|_| queries.len() > 1);
+                    self.hint = orders.map(Orders::best_fit);
                 }
             }
         }
@@ -175,36 +180,36 @@ impl Known<'_> {
     /// Answers for one level, from what is known of weaker and stronger ones if that is enough.
     fn find(&mut self, level: Level, time: Time) {
         let this = (level, time);
-        let known = self.answers.iter().find(|&(&other, answer)| match answer {
+        let checker = self.answers.iter().find(|&(&other, answer)| match answer {
             Answer::Holds(_) => implies(other, this),
             Answer::Circle(_) => implies(this, other),
             Answer::Unknown(_) => false,
         });
-        let answer = match known {
+        let answer = match checker {
             Some((_, answer)) => answer.clone(),
             None => {
                 let strict = self.strict.take_if(|_| this == (Level::Serial, Time::Real));
                 match strict.unwrap_or_else(|| self.search(level, time)) {
-                    Found::Order(order) => Answer::Holds(order),
-                    Found::Circle(circle) => Answer::Circle(self.evidence(level, time, &circle)),
-                    Found::Unknown(why) => Answer::Unknown(why),
+                    SearchResult::Order(order) => Answer::Holds(order),
+                    SearchResult::Circle(circle) => Answer::Circle(self.evidence(level, time, &circle)),
+                    SearchResult::Unknown(why) => Answer::Unknown(why),
                 }
             }
         };
         self.answers.insert(this, answer);
     }
 
-    fn search(&self, level: Level, time: Time) -> Found {
+    fn search(&self, level: Level, time: Time) -> SearchResult {
         match Orders::new(self.facts, (level, time), self.hint.as_deref(), self.budget) {
-            None => Found::Unknown("its dependencies take more memory than is allowed".to_owned()),
+            None => SearchResult::Unknown("its dependencies take more memory than is allowed".to_owned()),
             Some(orders) => orders.search(time),
         }
     }
 
     fn verdict(&self, model: Model) -> Verdict {
         let (forbidden, level, time) = rule(model);
-        if let Some(seen) = forbidden.iter().find_map(|anomaly| self.facts.seen.get(anomaly)) {
-            return Verdict::Violated(seen.clone());
+        if let Some(evidence) = forbidden.iter().find_map(|anomaly| self.facts.phenomena.get(anomaly)) {
+            return Verdict::Violated(evidence.clone());
         }
         match self.answers.get(&(level, time)) {
             Some(Answer::Holds(order)) if level == Level::Serial => Verdict::Holds(self.points(order)),
@@ -272,7 +277,7 @@ impl Known<'_> {
 
     /// Everything that was met: what reads show, and of circles the class that the weakest level forbids.
     fn anomalies(&self) -> Vec<&'static str> {
-        let mut anomalies: Vec<&'static str> = self.facts.seen.keys().copied().collect();
+        let mut anomalies: Vec<&'static str> = self.facts.phenomena.keys().copied().collect();
         let circles = || {
             self.answers.values().filter_map(|answer| match answer {
                 Answer::Circle(evidence) => Some(evidence),
@@ -317,8 +322,10 @@ fn edges(facts: &Facts<'_>, level: Level, circle: &[Arc]) -> Vec<Edge> {
         }
         let to = arc.to / nodes;
         match arc.why {
-            Why::Key { relation, key, sure } => edges.push(words::edge(facts, relation, key, from, to, sure)),
-            Why::Time(relation) if arc.to < real => edges.push(words::in_time(facts, relation, from, to)),
+            Reason::Key { relation, key, certainty } => {
+                edges.push(words::edge(facts, relation, key, from, to, certainty))
+            }
+            Reason::Time(relation) if arc.to < real => edges.push(words::in_time(facts, relation, from, to)),
             _ => {}
         }
     }

@@ -1,8 +1,8 @@
 //! Builds the graph of dependencies between transactions at one isolation level. [`super::search`] completes it.
 
 use super::facts::{Facts, Version, Versions};
-use super::graph::{Arc, Graph, Sure, Why};
-use super::schedule::Deeds;
+use super::graph::{Arc, Certainty, Graph, Reason};
+use super::schedule::Accesses;
 use crate::judge::Budget;
 use crate::verdict::Relation;
 
@@ -61,7 +61,7 @@ pub(super) struct Orders<'f> {
     pub(super) settled: Vec<usize>,
     /// By node, in which order it comes if nothing else tells.
     pub(super) ranks: Vec<(bool, u32)>,
-    pub(super) deeds: Deeds,
+    pub(super) accesses: Accesses,
     /// Whether contradictions are passed over.
     pub(super) is_lenient: bool,
     pub(super) budget: Budget,
@@ -85,7 +85,7 @@ impl<'f> Orders<'f> {
             pairs: Vec::new(),
             settled: Vec::new(),
             ranks: Vec::new(),
-            deeds: Deeds::default(),
+            accesses: Accesses::default(),
             is_lenient: false,
             budget,
             steps: 0,
@@ -97,7 +97,7 @@ impl<'f> Orders<'f> {
         orders.add_observed();
         orders.time(time);
         if orders.needs_pairs() {
-            orders.deeds = Deeds::new(facts);
+            orders.accesses = Accesses::new(facts);
         }
         Some(orders)
     }
@@ -145,7 +145,7 @@ impl<'f> Orders<'f> {
             if self.is_split() {
                 // A snapshot is taken late and a commit follows at once, if nothing else tells.
                 self.ranks.push((true, end));
-                self.graph.add(2 * transaction, 2 * transaction + 1, Why::Same);
+                self.graph.add(2 * transaction, 2 * transaction + 1, Reason::Same);
             }
             self.ranks.push((!self.is_split(), end));
         }
@@ -158,22 +158,22 @@ impl<'f> Orders<'f> {
         let facts = self.facts;
         for (key, versions) in (0..).zip(&facts.versions) {
             for pair in versions.order.windows(2) {
-                self.depend(Relation::WriteWrite, key, pair[0], pair[1], Sure::Seen);
+                self.depend(Relation::WriteWrite, key, pair[0], pair[1], Certainty::Seen);
             }
             for &loose in versions.order.last().iter().flat_map(|_| &versions.loose) {
                 let last = versions.order[versions.order.len() - 1];
-                self.depend(Relation::WriteWrite, key, last, loose, Sure::Seen);
+                self.depend(Relation::WriteWrite, key, last, loose, Certainty::Seen);
             }
             for read in &versions.reads {
                 if let Some(writer) = versions.writer(read.version) {
-                    self.depend(Relation::WriteRead, key, writer, read.reader, Sure::Seen);
+                    self.depend(Relation::WriteRead, key, writer, read.reader, Certainty::Seen);
                 }
                 let Version::After(count) = read.version else { continue };
                 match versions.order.get(count as usize) {
-                    Some(&next) => self.depend(Relation::ReadWrite, key, read.reader, next, Sure::Seen),
+                    Some(&next) => self.depend(Relation::ReadWrite, key, read.reader, next, Certainty::Seen),
                     None => {
                         for &next in &versions.loose {
-                            self.depend(Relation::ReadWrite, key, read.reader, next, Sure::Seen);
+                            self.depend(Relation::ReadWrite, key, read.reader, next, Certainty::Seen);
                         }
                     }
                 }
@@ -202,11 +202,11 @@ impl<'f> Orders<'f> {
     }
 
     /// One transaction depends on another by what both did to a key.
-    pub(super) fn depend(&mut self, relation: Relation, key: u32, from: u32, to: u32, sure: Sure) {
+    pub(super) fn depend(&mut self, relation: Relation, key: u32, from: u32, to: u32, certainty: Certainty) {
         if from == to {
             return;
         }
-        let why = Why::Key { relation, key, sure };
+        let why = Reason::Key { relation, key, certainty };
         match (relation, self.level) {
             (Relation::WriteWrite, Level::Prefix) => self.graph.add(self.commit(from), self.commit(to), why),
             (Relation::WriteRead, Level::Writes) => {}
@@ -240,7 +240,7 @@ impl<'f> Orders<'f> {
             }
             if !is_end {
                 let start = self.start(transaction);
-                moment.into_iter().for_each(|moment| self.graph.add(moment, start, Why::Time(relation)));
+                moment.into_iter().for_each(|moment| self.graph.add(moment, start, Reason::Time(relation)));
                 is_fresh = false;
                 continue;
             }
@@ -251,11 +251,11 @@ impl<'f> Orders<'f> {
                 moment
                     .replace(next)
                     .into_iter()
-                    .for_each(|moment| self.graph.add(moment, next, Why::Time(relation)));
+                    .for_each(|moment| self.graph.add(moment, next, Reason::Time(relation)));
                 is_fresh = true;
             }
             let commit = self.commit(transaction);
-            moment.into_iter().for_each(|moment| self.graph.add(commit, moment, Why::Time(relation)));
+            moment.into_iter().for_each(|moment| self.graph.add(commit, moment, Reason::Time(relation)));
         }
     }
 }

@@ -4,32 +4,34 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::facts::{Facts, Version};
-use super::graph::Leaving;
+use super::graph::OutArcs;
 use super::orders::Orders;
 
 /// What transactions do to versions whose order nobody saw.
 #[derive(Default)]
-pub(super) struct Deeds {
+pub(super) struct Accesses {
     /// By transaction, the keys that it writes.
     writes: Vec<Vec<u32>>,
     /// By transaction, what it reads: key and writer.
     reads: Vec<Vec<(u32, u32)>>,
 }
 
-impl Deeds {
-    pub fn new(facts: &Facts<'_>) -> Deeds {
-        let mut deeds =
-            Deeds { writes: vec![Vec::new(); facts.steps.len()], reads: vec![Vec::new(); facts.steps.len()] };
+impl Accesses {
+    pub fn new(facts: &Facts<'_>) -> Accesses {
+        let mut accesses = Accesses {
+            writes: vec![Vec::new(); facts.steps.len()],
+            reads: vec![Vec::new(); facts.steps.len()],
+        };
         for (key, versions) in (0..).zip(&facts.versions) {
-            versions.loose.iter().for_each(|&writer| deeds.writes[writer as usize].push(key));
+            versions.loose.iter().for_each(|&writer| accesses.writes[writer as usize].push(key));
             for read in &versions.reads {
                 if let Version::Of(writer) = read.version {
-                    deeds.reads[read.reader as usize].push((key, writer));
+                    accesses.reads[read.reader as usize].push((key, writer));
                 }
             }
         }
-        deeds.reads.iter_mut().for_each(|reads| reads.dedup());
-        deeds
+        accesses.reads.iter_mut().for_each(|reads| reads.dedup());
+        accesses
     }
 }
 
@@ -45,7 +47,7 @@ struct Current {
 
 impl Orders<'_> {
     /// Sorts all nodes. Where somebody must overwrite too early, so it is: a circle will tell. There is none in the graph yet.
-    pub(super) fn schedule(&self, leaving: &Leaving) -> Vec<u32> {
+    pub(super) fn schedule(&self, leaving: &OutArcs) -> Vec<u32> {
         let graph = &self.graph;
         let mut missing = vec![0_u32; graph.nodes as usize];
         graph.arcs.iter().for_each(|arc| missing[arc.to as usize] += 1);
@@ -89,13 +91,13 @@ impl Orders<'_> {
     /// A key that a node would overwrite although another has still to read it.
     fn overwrites(&self, node: u32, keys: &[Current]) -> Option<u32> {
         let transaction = self.committing(node)?;
-        let mut writes = self.deeds.writes[transaction as usize].iter().copied();
+        let mut writes = self.accesses.writes[transaction as usize].iter().copied();
         writes.find(|&key| {
             let current = &keys[key as usize];
             let reads = current.writer.map(|writer| (key, writer));
             // In a graph whose transactions are one node each, this one has not read yet either.
             let itself = !self.is_split()
-                && reads.is_some_and(|read| self.deeds.reads[transaction as usize].contains(&read));
+                && reads.is_some_and(|read| self.accesses.reads[transaction as usize].contains(&read));
             current.readers > usize::from(itself)
         })
     }
@@ -112,7 +114,7 @@ impl Orders<'_> {
         }
         let transaction = self.transaction(node);
         if self.start(transaction) == node {
-            for &(key, writer) in &self.deeds.reads[transaction as usize] {
+            for &(key, writer) in &self.accesses.reads[transaction as usize] {
                 let current = &mut keys[key as usize];
                 if current.writer == Some(writer) && writer != transaction {
                     current.readers -= 1;
@@ -123,7 +125,7 @@ impl Orders<'_> {
             }
         }
         if self.commit(transaction) == node {
-            for &key in &self.deeds.writes[transaction as usize] {
+            for &key in &self.accesses.writes[transaction as usize] {
                 let mut readers: Vec<u32> = self.facts.versions[key as usize].readers(transaction).collect();
                 readers.dedup();
                 readers.retain(|&reader| reader != transaction && !is_done[self.start(reader) as usize]);

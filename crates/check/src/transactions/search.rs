@@ -6,16 +6,16 @@
 //! natural then fits, all is well; if not, a pair on the circle that it leaves is tried both ways.
 
 use super::circles::WORK;
-use super::derive::Known;
+use super::derive::Reachability;
 use super::facts::Version;
-use super::graph::{Arc, Paths, Sure, Why};
+use super::graph::{Arc, Certainty, Paths, Reason};
 use super::orders::{Level, Orders, Pair, Time};
 use super::words;
 use crate::verdict::Relation;
 
-/// What came of looking for an order.
+/// The result of a search for an order.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Found {
+pub(super) enum SearchResult {
     /// There is one: the transactions in the order of their commits.
     Order(Vec<u32>),
     /// There is none. A circle that arises, and whether it does so only in one of several orders that were tried.
@@ -38,19 +38,19 @@ struct Try {
 /// Why no order is looked for any further from here.
 pub(super) enum Clash {
     Circle(Vec<Arc>),
-    Spent(String),
+    OutOfBudget(String),
 }
 
 impl Orders<'_> {
     /// Only tries the order that looks most natural.
-    pub fn glance(mut self) -> Option<Vec<u32>> {
+    pub fn try_natural_order(mut self) -> Option<Vec<u32>> {
         self.guess().ok()
     }
 
     /// Looks for an order until it is found, shown to be impossible, or the budget is spent.
-    pub fn search(mut self, time: Time) -> Found {
+    pub fn search(mut self, time: Time) -> SearchResult {
         match self.find(time) {
-            Found::Circle(circle) => Found::Circle(self.missing(circle)),
+            SearchResult::Circle(circle) => SearchResult::Circle(self.missing(circle)),
             found => found,
         }
     }
@@ -58,60 +58,62 @@ impl Orders<'_> {
     /// A circle of writes of which one is known to come first only since a reader saw it and read the other: as the circle of that
     /// reader, who missed a write that it had seen. That is what the circle is called by, and what somebody saw.
     fn missing(&self, circle: Vec<Arc>) -> Vec<Arc> {
-        let is_missed = |arc: &Arc| matches!(arc.why, Why::Key { relation: Relation::ReadWrite, .. });
+        let is_missed = |arc: &Arc| matches!(arc.why, Reason::Key { relation: Relation::ReadWrite, .. });
         let mut concluded = circle.iter().filter_map(|arc| match arc.why {
-            Why::Key { key, sure: Sure::Read(reader), .. } => Some((key, self.transaction(arc.from), reader)),
+            Reason::Key { key, certainty: Certainty::Read(reader), .. } => {
+                Some((key, self.transaction(arc.from), reader))
+            }
             _ => None,
         });
         let Some((key, writer, reader)) = concluded.next().filter(|_| !circle.iter().any(is_missed)) else {
             return circle;
         };
         // Where more than that is concluded, nobody saw which of the two writes came first.
-        let sure = if concluded.next().is_some() { Sure::Tried } else { Sure::Seen };
-        let mut seen = self.graph.clone();
-        seen.arcs.retain(|arc| match arc.why {
-            Why::Key { sure, .. } => sure == Sure::Seen && !is_missed(arc),
+        let certainty = if concluded.next().is_some() { Certainty::Tried } else { Certainty::Seen };
+        let mut observed = self.graph.clone();
+        observed.arcs.retain(|arc| match arc.why {
+            Reason::Key { certainty, .. } => certainty == Certainty::Seen && !is_missed(arc),
             _ => true,
         });
-        let leaving = seen.leaving();
+        let leaving = observed.leaving();
         let (start, commit) = (self.start(reader), self.commit(writer));
-        let Some((_, way)) = Paths::new(&seen, &leaving, WORK).shortest(commit, start, u32::MAX) else {
+        let Some((_, way)) = Paths::new(&observed, &leaving, WORK).shortest(commit, start, u32::MAX) else {
             return circle;
         };
-        let why = Why::Key { relation: Relation::ReadWrite, key, sure };
+        let why = Reason::Key { relation: Relation::ReadWrite, key, certainty };
         [Arc { from: start, to: commit, why }].into_iter().chain(way).collect()
     }
 
-    fn find(&mut self, time: Time) -> Found {
+    fn find(&mut self, time: Time) -> SearchResult {
         if matches!(self.level, Level::Monotonic | Level::Atomic | Level::Causal) {
-            return self.see(time);
+            return self.order_by_visibility(time);
         }
         let example = match self.guess() {
-            Ok(order) => return Found::Order(order),
+            Ok(order) => return SearchResult::Order(order),
             Err(circle) => circle,
         };
         if self.needs_pairs() && !self.pair() {
             // What was seen may contradict itself all the same.
             if let Err(Clash::Circle(circle)) = self.derive() {
-                return Found::Circle(circle);
+                return SearchResult::Circle(circle);
             }
             let bytes = words::number(self.budget.bytes);
-            return Found::Unknown(format!(
+            return SearchResult::Unknown(format!(
                 "its writes can come in so many orders that {bytes} bytes do not hold them"
             ));
         }
         let mut tries: Vec<Try> = Vec::new();
         loop {
-            if let Err(Clash::Spent(why)) =
+            if let Err(Clash::OutOfBudget(why)) =
                 self.spend(u64::from(self.graph.nodes) + self.graph.arcs.len() as u64)
             {
-                return Found::Unknown(why);
+                return SearchResult::Unknown(why);
             }
             let clash = match self.derive() {
-                Err(Clash::Spent(why)) => return Found::Unknown(why),
+                Err(Clash::OutOfBudget(why)) => return SearchResult::Unknown(why),
                 Err(Clash::Circle(circle)) => circle,
                 Ok(()) => match self.guess() {
-                    Ok(order) => return Found::Order(order),
+                    Ok(order) => return SearchResult::Order(order),
                     Err(circle) => match self.open(&circle) {
                         None => circle,
                         Some((pair, first)) => {
@@ -123,10 +125,10 @@ impl Orders<'_> {
                 },
             };
             if tries.is_empty() {
-                return Found::Circle(clash);
+                return SearchResult::Circle(clash);
             }
             if !self.back(&mut tries) {
-                return Found::Circle(example);
+                return SearchResult::Circle(example);
             }
         }
     }
@@ -171,21 +173,28 @@ impl Orders<'_> {
             let mut order = versions.loose.clone();
             order.sort_unstable_by_key(|&writer| places[self.commit(writer) as usize]);
             for pair in order.windows(2) {
-                self.precede(key, pair[0], pair[1], Sure::Tried, None);
+                self.precede(key, pair[0], pair[1], Certainty::Tried, None);
             }
         }
     }
 
     /// One writer's version comes before another's: so do those who read it, and missed the other.
-    pub(super) fn precede(&mut self, key: u32, first: u32, second: u32, sure: Sure, known: Option<&Known>) {
+    pub(super) fn precede(
+        &mut self,
+        key: u32,
+        first: u32,
+        second: u32,
+        certainty: Certainty,
+        known: Option<&Reachability>,
+    ) {
         let (start, commit) = (self.start(second), self.commit(second));
         let to = if self.level == Level::Prefix { commit } else { start };
         if known.is_none_or(|known| !known.leads(self.commit(first), to)) {
-            self.depend(Relation::WriteWrite, key, first, second, sure);
+            self.depend(Relation::WriteWrite, key, first, second, certainty);
         }
         for reader in self.facts.versions[key as usize].readers(first) {
             if known.is_none_or(|known| !known.leads(self.start(reader), commit)) {
-                self.depend(Relation::ReadWrite, key, reader, second, sure);
+                self.depend(Relation::ReadWrite, key, reader, second, certainty);
             }
         }
     }
@@ -199,7 +208,7 @@ impl Orders<'_> {
             (!self.pairs[place].is_settled).then_some((place, usize::from(first > second)))
         };
         circle.iter().find_map(|arc| {
-            let Why::Key { relation, key, sure: Sure::Tried } = arc.why else { return None };
+            let Reason::Key { relation, key, certainty: Certainty::Tried } = arc.why else { return None };
             let (from, to) = (self.transaction(arc.from), self.transaction(arc.to));
             if relation == Relation::WriteWrite {
                 return find(key, from, to);
@@ -211,17 +220,23 @@ impl Orders<'_> {
         })
     }
 
-    pub(super) fn settle(&mut self, pair: usize, first: usize, sure: Sure, known: Option<&Known>) {
+    pub(super) fn settle(
+        &mut self,
+        pair: usize,
+        first: usize,
+        certainty: Certainty,
+        known: Option<&Reachability>,
+    ) {
         let Pair { key, writers, .. } = self.pairs[pair];
         self.pairs[pair].is_settled = true;
         self.settled.push(pair);
-        self.precede(key, writers[first], writers[1 - first], sure, known);
+        self.precede(key, writers[first], writers[1 - first], certainty, known);
     }
 
     fn attempt(&mut self, tries: &mut Vec<Try>, pair: usize, first: usize, is_second: bool) {
         let (arcs, missed, settled) = (self.graph.arcs.len(), self.missed.len(), self.settled.len());
         tries.push(Try { pair, first, is_second, arcs, missed, settled });
-        self.settle(pair, first, Sure::Tried, None);
+        self.settle(pair, first, Certainty::Tried, None);
     }
 
     /// Takes back what led to a circle, and tries what is left; false if nothing is.
@@ -241,14 +256,14 @@ impl Orders<'_> {
     }
 
     /// An order of all transactions that fits what was seen as well as can be: their places in it.
-    pub fn lean(mut self) -> Vec<u32> {
+    pub fn best_fit(mut self) -> Vec<u32> {
         self.is_lenient = self.pair();
-        let seen = self.graph.arcs.len();
+        let observed = self.graph.arcs.len();
         // Where that ends does not matter: what has been derived until then helps.
         drop(self.derive());
         let mut leaving = self.graph.leaving();
         if self.graph.sorted(&leaving, &self.ranks).is_err() {
-            self.graph.arcs.truncate(seen);
+            self.graph.arcs.truncate(observed);
             leaving = self.graph.leaving();
         }
         let mut places = vec![0; self.facts.steps.len()];
@@ -266,7 +281,7 @@ impl Orders<'_> {
         if self.steps <= self.budget.steps {
             return Ok(());
         }
-        Err(Clash::Spent(format!(
+        Err(Clash::OutOfBudget(format!(
             "it takes more than {} steps to find out",
             words::number(self.budget.steps)
         )))

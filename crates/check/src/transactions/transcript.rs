@@ -81,13 +81,13 @@ impl<'a> Reader<'a> {
         let writes = if self.question.data == Data::ListAppend { "append" } else { "write" };
         match (operation.f.as_str(), &operation.key) {
             ("txn", _) => {
-                let asked = self.steps(operation, &operation.asked, false)?;
+                let request = self.steps(operation, &operation.asked, false)?;
                 if !committed || operation.told.is_null() {
-                    return Ok(asked);
+                    return Ok(request);
                 }
-                let told = self.steps(operation, &operation.told, true)?;
+                let result = self.steps(operation, &operation.told, true)?;
                 agree(operation)?;
-                Ok(told)
+                Ok(result)
             }
             ("read", Some(key)) if committed => {
                 let read = self.read(operation, key, &operation.told)?;
@@ -110,7 +110,7 @@ impl<'a> Reader<'a> {
         &mut self,
         operation: &'a Operation,
         value: &'a Value,
-        told: bool,
+        is_result: bool,
     ) -> Result<Vec<Step<'a>>, BadHistory> {
         let write = if self.question.data == Data::ListAppend { "append" } else { "w" };
         let steps = match value {
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
             };
             let name: EcoString = key.as_str().map_or_else(|| key.to_string().into(), EcoString::from);
             let access = match f.as_str() {
-                "r" if told => Access::Read(self.read(operation, &name, value)?),
+                "r" if is_result => Access::Read(self.read(operation, &name, value)?),
                 "r" => continue,
                 f if f == write => Access::Write(self.write(operation, &name, value)?),
                 _ => {
@@ -192,21 +192,24 @@ impl<'a> Reader<'a> {
 
 /// Whether a transaction was told of the steps that it asked for.
 fn agree(operation: &Operation) -> Result<(), BadHistory> {
-    let (Some(asked), Some(told)) = (operation.asked.as_array(), operation.told.as_array()) else {
+    let (Some(request), Some(result)) = (operation.asked.as_array(), operation.told.as_array()) else {
         return Ok(());
     };
-    if asked.len() != told.len() {
-        let text =
-            format!("it asked for {} steps and was told of {}; each has its answer", asked.len(), told.len());
+    if request.len() != result.len() {
+        let text = format!(
+            "it asked for {} steps and was told of {}; each has its answer",
+            request.len(),
+            result.len()
+        );
         return Err(bad(operation, text));
     }
-    let same = |asked: &Value, told: &Value| {
-        asked[0] == told[0] && asked[1] == told[1] && (asked[0] == "r" || asked[2] == told[2])
+    let same = |request: &Value, result: &Value| {
+        request[0] == result[0] && request[1] == result[1] && (request[0] == "r" || request[2] == result[2])
     };
-    match asked.iter().zip(told).find(|(asked, told)| !same(asked, told)) {
+    match request.iter().zip(result).find(|(request, result)| !same(request, result)) {
         None => Ok(()),
-        Some((asked, told)) => {
-            let text = format!("it asked for {} and was told of {}", shown(asked), shown(told));
+        Some((request, result)) => {
+            let text = format!("it asked for {} and was told of {}", shown(request), shown(result));
             Err(bad(operation, text))
         }
     }

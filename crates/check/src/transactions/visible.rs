@@ -7,13 +7,13 @@
 
 use super::circles::{READERS, WORK};
 use super::facts::{Facts, Read, Version, Versions};
-use super::graph::{Arc, Graph, Leaving, Paths, Reach, Sure, Why};
+use super::graph::{Arc, Certainty, Graph, OutArcs, Paths, Reach, Reason};
 use super::orders::{Level, Orders, Time};
-use super::search::{Clash, Found};
+use super::search::{Clash, SearchResult};
 use crate::verdict::Relation;
 
 /// A transaction read a version although it sees one who wrote another.
-struct Overlooked {
+struct MissedWrite {
     key: u32,
     read: Read,
     writer: u32,
@@ -21,56 +21,56 @@ struct Overlooked {
 
 impl Orders<'_> {
     /// Looks for an order of commits at a level that needs no tries.
-    pub fn see(&mut self, time: Time) -> Found {
-        let mut seen = self.graph.clone();
-        seen.arcs.retain(|arc| !matches!(arc.why, Why::Key { relation: Relation::WriteWrite, .. }));
-        let leaving = seen.leaving();
-        let sorted = match seen.sorted(&leaving, &self.ranks) {
+    pub fn order_by_visibility(&mut self, time: Time) -> SearchResult {
+        let mut observed = self.graph.clone();
+        observed.arcs.retain(|arc| !matches!(arc.why, Reason::Key { relation: Relation::WriteWrite, .. }));
+        let leaving = observed.leaving();
+        let sorted = match observed.sorted(&leaving, &self.ranks) {
             Ok(sorted) => sorted,
-            Err(core) => return Found::Circle(self.circle(&leaving, &core)),
+            Err(core) => return SearchResult::Circle(self.circle(&leaving, &core)),
         };
         let overlooked = match self.level {
-            Level::Causal => match self.led(&seen, &leaving, &sorted) {
+            Level::Causal => match self.missed_in_causal_past(&observed, &leaving, &sorted) {
                 Ok(overlooked) => overlooked,
-                Err(Clash::Spent(why)) => return Found::Unknown(why),
-                Err(Clash::Circle(circle)) => return Found::Circle(circle),
+                Err(Clash::OutOfBudget(why)) => return SearchResult::Unknown(why),
+                Err(Clash::Circle(circle)) => return SearchResult::Circle(circle),
             },
             _ => self.read(time),
         };
         let mut late = Vec::new();
-        for Overlooked { key, read, writer } in overlooked {
+        for MissedWrite { key, read, writer } in overlooked {
             let versions = &self.facts.versions[key as usize];
             match versions.writer(read.version) {
                 Some(first) if first == read.reader || first == writer => {}
                 Some(last) if matches!(read.version, Version::Of(_)) => {
-                    let sure = Sure::Read(read.reader);
-                    self.depend(Relation::WriteWrite, key, writer, last, sure);
+                    let certainty = Certainty::Read(read.reader);
+                    self.depend(Relation::WriteWrite, key, writer, last, certainty);
                 }
                 _ if is_later(versions, read.version, writer) => {
-                    let why = Why::Key { relation: Relation::ReadWrite, key, sure: Sure::Seen };
+                    let why = Reason::Key { relation: Relation::ReadWrite, key, certainty: Certainty::Seen };
                     late.push(Arc { from: read.reader, to: writer, why });
                 }
                 _ => {}
             }
         }
-        if let Some(circle) = self.shortest(&seen, &leaving, late) {
-            return Found::Circle(circle);
+        if let Some(circle) = self.shortest(&observed, &leaving, late) {
+            return SearchResult::Circle(circle);
         }
         let leaving = self.graph.leaving();
         match self.graph.sorted(&leaving, &self.ranks) {
-            Ok(sorted) => Found::Order(self.commits(&sorted)),
-            Err(core) => Found::Circle(self.circle(&leaving, &core)),
+            Ok(sorted) => SearchResult::Order(self.commits(&sorted)),
+            Err(core) => SearchResult::Circle(self.circle(&leaving, &core)),
         }
     }
 
     /// The shortest circle that one of these dependencies closes.
-    fn shortest(&self, graph: &Graph, leaving: &Leaving, mut late: Vec<Arc>) -> Option<Vec<Arc>> {
+    fn shortest(&self, graph: &Graph, leaving: &OutArcs, mut late: Vec<Arc>) -> Option<Vec<Arc>> {
         late.sort_by_key(|arc| self.back_in_time(arc));
         let mut paths = Paths::new(graph, leaving, WORK);
         let mut best: Option<(u32, Vec<Arc>)> = None;
         for arc in late {
             let limit = best.as_ref().map_or(u32::MAX, |(length, _)| *length);
-            if limit == 1 || (best.is_some() && paths.is_tired()) {
+            if limit == 1 || (best.is_some() && paths.is_exhausted()) {
                 break;
             }
             if let Some((length, way)) = paths.shortest(arc.to, arc.from, limit) {
@@ -81,7 +81,7 @@ impl Orders<'_> {
     }
 
     /// What is overlooked by transactions that see whom they read something of, and what their own client did before.
-    fn read(&self, time: Time) -> Vec<Overlooked> {
+    fn read(&self, time: Time) -> Vec<MissedWrite> {
         let facts = self.facts;
         let mut sources: Vec<Vec<(u32, u32)>> = vec![Vec::new(); facts.steps.len()];
         for versions in &facts.versions {
@@ -100,14 +100,19 @@ impl Orders<'_> {
                     .map(|&(_, writer)| writer)
                     .filter(|writer| versions.writers.binary_search(writer).is_ok());
                 let writers = writers.chain(latest(facts, &own, read.reader));
-                overlooked.extend(writers.map(|writer| Overlooked { key, read, writer }));
+                overlooked.extend(writers.map(|writer| MissedWrite { key, read, writer }));
             }
         }
         overlooked
     }
 
-    /// What is overlooked by transactions that see all that led to them.
-    fn led(&mut self, seen: &Graph, leaving: &Leaving, sorted: &[u32]) -> Result<Vec<Overlooked>, Clash> {
+    /// The writes that transactions missed although these are in their causal past.
+    fn missed_in_causal_past(
+        &mut self,
+        observed: &Graph,
+        leaving: &OutArcs,
+        sorted: &[u32],
+    ) -> Result<Vec<MissedWrite>, Clash> {
         let facts = self.facts;
         let mut readers: Vec<u32> = facts
             .versions
@@ -118,7 +123,7 @@ impl Orders<'_> {
         readers.dedup();
         let mut overlooked = Vec::new();
         for readers in readers.chunks(READERS) {
-            let reach = Reach::new(seen, leaving, sorted, readers);
+            let reach = Reach::new(observed, leaving, sorted, readers);
             for (key, versions) in (0..).zip(&facts.versions) {
                 self.spend((versions.reads.len() * versions.writers.len()) as u64 / 8)?;
                 for &read in &versions.reads {
@@ -126,7 +131,7 @@ impl Orders<'_> {
                     let writers = versions.writers.iter().copied();
                     let writers =
                         writers.filter(|&writer| writer != read.reader && reach.leads(writer, place));
-                    overlooked.extend(writers.map(|writer| Overlooked { key, read, writer }));
+                    overlooked.extend(writers.map(|writer| MissedWrite { key, read, writer }));
                 }
             }
         }

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::facts::{Facts, Read, Version};
-use super::graph::Sure;
+use super::graph::Certainty;
 use super::transcript::Access;
 use crate::judge::BadHistory;
 use crate::model::Data;
@@ -100,7 +100,14 @@ fn read_of(facts: &Facts<'_>, key: u32, reader: u32, writer: u32, is_its: bool) 
 }
 
 /// A step of a circle that is about a key.
-pub(super) fn edge(facts: &Facts<'_>, relation: Relation, key: u32, from: u32, to: u32, sure: Sure) -> Edge {
+pub(super) fn edge(
+    facts: &Facts<'_>,
+    relation: Relation,
+    key: u32,
+    from: u32,
+    to: u32,
+    certainty: Certainty,
+) -> Edge {
     let (first, second) = (name(facts, from), name(facts, to));
     let text = match relation {
         Relation::WriteRead => {
@@ -117,16 +124,20 @@ pub(super) fn edge(facts: &Facts<'_>, relation: Relation, key: u32, from: u32, t
         }
         Relation::ReadWrite => {
             let text = missed(facts, &first, &read_of(facts, key, from, to, false), to, key);
-            if sure == Sure::Tried { format!("say {second} wrote later: then {text}") } else { text }
+            if certainty == Certainty::Tried {
+                format!("say {second} wrote later: then {text}")
+            } else {
+                text
+            }
         }
         _ => {
             let text =
                 format!("{first} {} before {second} {}", wrote(facts, from, key), wrote(facts, to, key));
-            match sure {
-                Sure::Seen => text,
-                Sure::Derived => format!("{text}: the other way round contradicts what was read"),
-                Sure::Tried => format!("say {text}"),
-                Sure::Read(reader) => {
+            match certainty {
+                Certainty::Seen => text,
+                Certainty::Derived => format!("{text}: the other way round contradicts what was read"),
+                Certainty::Tried => format!("say {text}"),
+                Certainty::Read(reader) => {
                     let read = read_of(facts, key, reader, to, true);
                     format!("{text}: {} came after {first} and still read {read}", name(facts, reader))
                 }

@@ -48,19 +48,19 @@ impl Sequential for Queue {
         Ok(list(initial)?.iter().cloned().collect())
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
         Ok(match (f, answer) {
-            ("len", Answer::Told(told)) => return len(told),
+            ("len", Answer::Told(result)) => return len(result),
             ("enqueue" | "dequeue", Answer::Failed) | ("len", _) => None,
-            ("enqueue", _) => Some(Move::In(asked.clone())),
-            ("dequeue", Answer::Told(told)) => Some(Move::Out(Some(told.clone()))),
+            ("enqueue", _) => Some(Move::In(argument.clone())),
+            ("dequeue", Answer::Told(result)) => Some(Move::Out(Some(result.clone()))),
             ("dequeue", _) => Some(Move::Out(None)),
             _ => return Err(unknown(f, "`enqueue`, `dequeue` and `len`")),
         })
     }
 
     fn apply(&self, state: &VecDeque<Value>, call: &Move) -> Option<VecDeque<Value>> {
-        if !is_so(call, state.front(), state.len()) {
+        if !can_return(call, state.front(), state.len()) {
             return None;
         }
         let mut state = state.clone();
@@ -80,7 +80,7 @@ impl Sequential for Queue {
             // Who gets null cannot tell this from an empty queue.
             Move::In(Value::Null) => Leaves::Any,
             Move::In(value) => Leaves::In(alone(value)),
-            Move::Out(told) => Leaves::Out(told.as_ref().map(alone)),
+            Move::Out(result) => Leaves::Out(result.as_ref().map(alone)),
         };
         Hint { needs: None, leaves }
     }
@@ -101,19 +101,19 @@ impl Sequential for Stack {
         Ok(list(initial)?.to_vec())
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Move>, String> {
         Ok(match (f, answer) {
-            ("len", Answer::Told(told)) => return len(told),
+            ("len", Answer::Told(result)) => return len(result),
             ("push" | "pop", Answer::Failed) | ("len", _) => None,
-            ("push", _) => Some(Move::In(asked.clone())),
-            ("pop", Answer::Told(told)) => Some(Move::Out(Some(told.clone()))),
+            ("push", _) => Some(Move::In(argument.clone())),
+            ("pop", Answer::Told(result)) => Some(Move::Out(Some(result.clone()))),
             ("pop", _) => Some(Move::Out(None)),
             _ => return Err(unknown(f, "`push`, `pop` and `len`")),
         })
     }
 
     fn apply(&self, state: &Vec<Value>, call: &Move) -> Option<Vec<Value>> {
-        if !is_so(call, state.last(), state.len()) {
+        if !can_return(call, state.last(), state.len()) {
             return None;
         }
         let mut state = state.clone();
@@ -135,10 +135,10 @@ impl Sequential for Stack {
 }
 
 /// Whether a call can have returned what it did, with this to come out next and so many in all.
-fn is_so(call: &Move, next: Option<&Value>, len: usize) -> bool {
+fn can_return(call: &Move, next: Option<&Value>, len: usize) -> bool {
     match call {
-        Move::Out(Some(told)) => next.unwrap_or(&Value::Null) == told,
-        Move::Len(told) => *told == len as i128,
+        Move::Out(Some(result)) => next.unwrap_or(&Value::Null) == result,
+        Move::Len(result) => *result == len as i128,
         Move::In(_) | Move::Out(None) => true,
     }
 }
@@ -168,13 +168,14 @@ impl Sequential for Set {
         Ok(list(initial)?.iter().map(text).collect())
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<SetCall>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<SetCall>, String> {
         Ok(match (f, answer) {
-            ("add" | "broadcast", Answer::Told(_) | Answer::Unknown) => Some(SetCall::Add(text(asked))),
-            ("read", Answer::Told(told)) => {
-                let told =
-                    told.as_array().ok_or_else(|| format!("`read` returns a list, not {}", shown(told)))?;
-                Some(SetCall::Read(told.iter().map(text).collect()))
+            ("add" | "broadcast", Answer::Told(_) | Answer::Unknown) => Some(SetCall::Add(text(argument))),
+            ("read", Answer::Told(result)) => {
+                let result = result
+                    .as_array()
+                    .ok_or_else(|| format!("`read` returns a list, not {}", shown(result)))?;
+                Some(SetCall::Read(result.iter().map(text).collect()))
             }
             ("add" | "broadcast" | "read", _) => None,
             _ => return Err(unknown(f, "`add` and `read`")),
@@ -183,7 +184,7 @@ impl Sequential for Set {
 
     fn apply(&self, state: &BTreeSet<EcoString>, call: &SetCall) -> Option<BTreeSet<EcoString>> {
         match call {
-            SetCall::Read(told) => (told == state).then(|| state.clone()),
+            SetCall::Read(result) => (result == state).then(|| state.clone()),
             SetCall::Add(element) => {
                 let mut state = state.clone();
                 state.insert(element.clone());
@@ -194,7 +195,7 @@ impl Sequential for Set {
 
     fn hint(&self, call: &SetCall) -> Hint<BTreeSet<EcoString>> {
         match call {
-            SetCall::Read(told) => Hint { needs: Some(told.clone()), leaves: Leaves::Same },
+            SetCall::Read(result) => Hint { needs: Some(result.clone()), leaves: Leaves::Same },
             SetCall::Add(_) => Hint { needs: None, leaves: Leaves::More },
         }
     }

@@ -27,10 +27,10 @@ pub(crate) fn shown(value: &Value) -> String {
 }
 
 /// The two values of a `cas`.
-fn pair(asked: &Value) -> Result<(&Value, &Value), String> {
-    match asked.as_array().map(Vec::as_slice) {
+fn pair(argument: &Value) -> Result<(&Value, &Value), String> {
+    match argument.as_array().map(Vec::as_slice) {
         Some([from, to]) => Ok((from, to)),
-        _ => Err(format!("`cas` takes [from, to], not {}", shown(asked))),
+        _ => Err(format!("`cas` takes [from, to], not {}", shown(argument))),
     }
 }
 

@@ -101,15 +101,15 @@ impl Sequential for Register {
         Ok(initial.cloned().unwrap_or_default())
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Access<Value>>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Access<Value>>, String> {
         Ok(match (f, answer) {
             ("cas", Answer::Failed) if self.cas == Some(FailedCas::Refused) => None,
             ("cas", _) if self.cas.is_some() => {
-                let (from, to) = pair(asked)?;
+                let (from, to) = pair(argument)?;
                 Some(cas(from.clone(), to.clone(), answer))
             }
             ("read" | "get", Answer::Told(value)) => Some(Access::Read(value.clone())),
-            ("write" | "put", Answer::Told(_) | Answer::Unknown) => Some(Access::Write(asked.clone())),
+            ("write" | "put", Answer::Told(_) | Answer::Unknown) => Some(Access::Write(argument.clone())),
             ("read" | "get" | "write" | "put", _) => None,
             _ if self.cas.is_some() => return Err(unknown(f, "`read`, `write` and `cas`")),
             _ => return Err(unknown(f, "`read` and `write`")),
@@ -148,17 +148,22 @@ impl Sequential for Texts {
         initial.map_or(Ok(EcoString::new()), as_text)
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Access<EcoString>>, String> {
+    fn call(
+        &self,
+        f: &str,
+        argument: &Value,
+        answer: Answer<'_>,
+    ) -> Result<Option<Access<EcoString>>, String> {
         Ok(match (f, answer) {
             ("cas", Answer::Failed) if self.cas == FailedCas::Refused => None,
             ("cas", _) => {
-                let (from, to) = pair(asked)?;
+                let (from, to) = pair(argument)?;
                 Some(cas(as_text(from)?, as_text(to)?, answer))
             }
             ("get" | "read", Answer::Told(value)) => Some(Access::Read(as_text(value)?)),
             ("get" | "read", _) | ("put" | "write" | "append", Answer::Failed) => None,
-            ("put" | "write", _) => Some(Access::Write(as_text(asked)?)),
-            ("append", _) => Some(Access::Append(as_text(asked)?)),
+            ("put" | "write", _) => Some(Access::Write(as_text(argument)?)),
+            ("append", _) => Some(Access::Append(as_text(argument)?)),
             _ => return Err(unknown(f, "`get`, `put`, `append` and `cas`")),
         })
     }
@@ -207,13 +212,13 @@ impl Sequential for MultiRegister {
         }
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Vec<Step>>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Vec<Step>>, String> {
         if f != "txn" {
             return Err(unknown(f, "`txn`s"));
         }
         let steps = match answer {
-            Answer::Told(told @ Value::Array(_)) => told,
-            _ => asked,
+            Answer::Told(result @ Value::Array(_)) => result,
+            _ => argument,
         };
         let form =
             || format!("a transaction is [[\"read\" or \"write\", key, value], …], not {}", shown(steps));

@@ -53,23 +53,23 @@ impl Sequential for Consensus {
         Ok(initial.filter(|initial| !initial.is_null()).cloned())
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Self::Call>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Self::Call>, String> {
         match (f, answer) {
-            ("propose", Answer::Told(told)) => Ok(Some((asked.clone(), Some(told.clone())))),
-            ("propose", Answer::Unknown) => Ok(Some((asked.clone(), None))),
+            ("propose", Answer::Told(result)) => Ok(Some((argument.clone(), Some(result.clone())))),
+            ("propose", Answer::Unknown) => Ok(Some((argument.clone(), None))),
             ("propose", Answer::Failed) => Ok(None),
             _ => Err(unknown(f, "`propose`s")),
         }
     }
 
-    fn apply(&self, chosen: &Option<Value>, (proposed, told): &Self::Call) -> Option<Option<Value>> {
+    fn apply(&self, chosen: &Option<Value>, (proposed, result): &Self::Call) -> Option<Option<Value>> {
         let chosen = chosen.as_ref().unwrap_or(proposed);
-        told.as_ref().is_none_or(|told| told == chosen).then(|| Some(chosen.clone()))
+        result.as_ref().is_none_or(|result| result == chosen).then(|| Some(chosen.clone()))
     }
 
-    fn hint(&self, (proposed, told): &Self::Call) -> Hint<Option<Value>> {
-        let leaves = match told {
-            Some(told) => Leaves::This(Some(told.clone())),
+    fn hint(&self, (proposed, result): &Self::Call) -> Hint<Option<Value>> {
+        let leaves = match result {
+            Some(result) => Leaves::This(Some(result.clone())),
             None => Leaves::Maybe(Some(proposed.clone())),
         };
         Hint { needs: None, leaves }
@@ -101,13 +101,13 @@ impl Sequential for Counter {
         }
     }
 
-    fn call(&self, f: &str, asked: &Value, answer: Answer<'_>) -> Result<Option<Sum>, String> {
+    fn call(&self, f: &str, argument: &Value, answer: Answer<'_>) -> Result<Option<Sum>, String> {
         let number = |value: &Value| {
             whole(value).ok_or_else(|| format!("a whole number is wanted, not {}", shown(value)))
         };
         Ok(match (f, answer) {
-            ("add", Answer::Told(_) | Answer::Unknown) => Some(Sum::Add(number(asked)?)),
-            ("read", Answer::Told(told)) => Some(Sum::Read(number(told)?)),
+            ("add", Answer::Told(_) | Answer::Unknown) => Some(Sum::Add(number(argument)?)),
+            ("read", Answer::Told(result)) => Some(Sum::Read(number(result)?)),
             ("add" | "read", _) => None,
             _ => return Err(unknown(f, "`add` and `read`")),
         })
@@ -117,13 +117,13 @@ impl Sequential for Counter {
         match call {
             // Fewer than 2^64 numbers of 64 bits cannot overflow it.
             Sum::Add(added) => Some(state.wrapping_add(*added)),
-            Sum::Read(told) => (told == state).then_some(*state),
+            Sum::Read(result) => (result == state).then_some(*state),
         }
     }
 
     fn hint(&self, call: &Sum) -> Hint<i128> {
         match call {
-            Sum::Read(told) => Hint { needs: Some(*told), leaves: Leaves::Same },
+            Sum::Read(result) => Hint { needs: Some(*result), leaves: Leaves::Same },
             Sum::Add(_) => Hint { needs: None, leaves: Leaves::More },
         }
     }
