@@ -110,7 +110,7 @@ pub(crate) fn label(session: &dyn Session, id: EventId, event: &EventRecord) -> 
         Cause::Timer(seq) => session.timer(TimerId { node, seq }),
         Cause::Op(place) => {
             let op = session.trace().lane(node).and_then(|lane| lane.ops.get(place as usize));
-            op.and_then(|op| session.op(op.id)).map(|(asked, _)| asked)
+            op.and_then(|op| session.op(op.id)).map(|(request, _)| request)
         }
         _ => None,
     }

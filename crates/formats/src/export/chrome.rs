@@ -47,7 +47,7 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
         // Perfetto drops a slice that overlaps the one before it, even by a rounding error.
         let length = (next - at).saturating_sub(APART / 2).min(LONGEST);
         out.push(slice(session, (id, event), thread(id.node), (at, length)));
-        for message in trace.heard_at(id) {
+        for message in trace.received_at(id) {
             let Some(sent) = trace.sender(message).and_then(start) else { continue };
             flow += 1;
             let (name, args) = ("message", json!({"message": message}));
@@ -70,7 +70,7 @@ fn starts(session: &dyn Session, until: Ns) -> Vec<Vec<u64>> {
         let start = |of: EventId| {
             starts.get(trace.nodes().index(of.node)?)?.get(of.index.checked_sub(1)? as usize).copied()
         };
-        let senders = trace.heard_at(id).filter_map(|message| start(trace.sender(message)?));
+        let senders = trace.received_at(id).filter_map(|message| start(trace.sender(message)?));
         let before = senders.chain(starts[lane].last().copied()).max();
         let free = before.map_or(0, |before| before.saturating_add(APART));
         starts[lane].push(event.at().0.max(free));
@@ -111,13 +111,13 @@ fn ops(session: &dyn Session, until: Ns, thread: &dyn Fn(NodeId) -> usize, out: 
         let client = op.id.client;
         let time = |index| trace.event(EventId { node: client, index }).map(|event| event.at());
         let Some(called) = time(op.invoked).filter(|&at| at <= until) else { continue };
-        let (asked, told) = session.op(op.id).unwrap_or_default();
+        let (request, response) = session.op(op.id).unwrap_or_default();
         let mut put = |phase: &str, at: Ns, args: Value| {
-            out.push(json!({"ph": phase, "cat": "op", "name": asked, "id": op.id, "pid": 1, "tid": thread(client), "ts": us(at.0), "args": args}));
+            out.push(json!({"ph": phase, "cat": "op", "name": request, "id": op.id, "pid": 1, "tid": thread(client), "ts": us(at.0), "args": args}));
         };
         put("b", called, json!({"client": client}));
         if let Some(returned) = op.returned.and_then(time).filter(|&at| at <= until) {
-            put("e", returned, json!({"told": told}));
+            put("e", returned, json!({"told": response}));
         }
     }
 }

@@ -104,7 +104,7 @@ fn span(
     });
     if let Some(parent) = parent(session, id, event) {
         span["parentSpanId"] = json!(span_id(session, parent));
-        let others = session.trace().heard_at(id).filter_map(|message| session.trace().sender(message));
+        let others = session.trace().received_at(id).filter_map(|message| session.trace().sender(message));
         let others = others.filter(|&other| other != parent);
         let links: Vec<Value> = others
             .map(|other| json!({"traceId": trace_of(other), "spanId": span_id(session, other)}))

@@ -26,8 +26,8 @@ pub(super) fn write(session: &dyn Session, until: Ns) -> String {
     for (id, event) in events(session, until) {
         // Writing to a string cannot fail.
         let _ = write!(out, "{} {{", hosts.name(id.node));
-        let heard = std::iter::zip(&names, trace.past(id)).filter(|&(_, count)| count > 0);
-        for (place, (name, count)) in heard.enumerate() {
+        let entries = std::iter::zip(&names, trace.past(id)).filter(|&(_, count)| count > 0);
+        for (place, (name, count)) in entries.enumerate() {
             let comma = if place == 0 { "" } else { ", " };
             let _ = write!(out, "{comma}{name}: {count}");
         }

@@ -95,7 +95,7 @@ struct Entries {
 
 /// Reads a trace.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
-    let (mut json, mut entries) = (Json::new(text).that_may_stop(), Entries::default());
+    let (mut json, mut entries) = (Json::new(text).allow_truncation(), Entries::default());
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
         entries.take(json.value()?, line);
@@ -107,14 +107,14 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         return Err(BadTrace::new(1, "a trace is a list of events, or an object with a list `traceEvents`"));
     }
     if !json.is_over() {
-        return Err(json.lacks("nothing more"));
+        return Err(json.expected("nothing more"));
     }
     entries.slices.extend(ends::pair(std::mem::take(&mut entries.bounds)));
     if entries.is_ours {
         entries.slices.retain(|slice| !slice.is_point);
     }
     if entries.slices.is_empty() {
-        return Err(BadTrace::new(None, entries.nothing()));
+        return Err(BadTrace::new(None, entries.why_empty()));
     }
     let names = entries.drop_empty_lanes();
     entries.slices.sort_by_key(|slice| (slice.lane, slice.from, Reverse(slice.to), slice.line));
@@ -307,7 +307,7 @@ impl Entries {
     }
 
     /// Why a trace shows nothing.
-    fn nothing(&self) -> String {
+    fn why_empty(&self) -> String {
         match self.others.iter().max_by_key(|&(_, count)| count) {
             Some((phase, count)) => format!(
                 "there is no slice, instant or operation in this trace, but {count} entries of the phase `{}` (counters, samples and memory are not shown)",

@@ -96,8 +96,8 @@ impl Outside {
         let past = |(_, clock): &(Event, Clock)| -> Past {
             let mut past: Vec<(u32, u32)> = clock
                 .iter()
-                .map(|&(lane, heard)| {
-                    (lane, lines[lane as usize].partition_point(|&(own, _)| own <= heard) as u32)
+                .map(|&(lane, clock_entry)| {
+                    (lane, lines[lane as usize].partition_point(|&(own, _)| own <= clock_entry) as u32)
                 })
                 .filter(|&(_, count)| count > 0)
                 .collect();
@@ -134,24 +134,27 @@ impl Outside {
             for (done, &event) in line.iter().enumerate() {
                 pauses::after(done, pause).await;
                 let past = &pasts[event as usize];
-                let news = past.iter().filter(|&&(of, heard)| of != lane && heard > count(before, of));
-                let news: Vec<u32> =
-                    news.map(|&(of, heard)| self.lines[of as usize][heard as usize - 1]).collect();
+                let news =
+                    past.iter().filter(|&&(of, clock_entry)| of != lane && clock_entry > count(before, of));
+                let news: Vec<u32> = news
+                    .map(|&(of, clock_entry)| self.lines[of as usize][clock_entry as usize - 1])
+                    .collect();
                 let own = self.places[event as usize];
                 let previous = own.checked_sub(2).map(|previous| line[previous as usize]);
-                for &heard in news.iter().chain(&previous) {
-                    let Err(bad) = self.agree(pasts, heard, event) else { continue };
-                    conflicts.push(Conflict { bad, events: [heard, event] });
+                for &sender in news.iter().chain(&previous) {
+                    let Err(bad) = self.agree(pasts, sender, event) else { continue };
+                    conflicts.push(Conflict { bad, events: [sender, event] });
                     if search == Search::First {
                         return Err(conflicts);
                     }
                 }
-                let knows = |heard: u32, other: u32| {
-                    let lane = self.events[heard as usize].lane;
-                    heard != other && count(&pasts[other as usize], lane) >= self.places[heard as usize]
+                let knows = |sender: u32, other: u32| {
+                    let lane = self.events[sender as usize].lane;
+                    sender != other && count(&pasts[other as usize], lane) >= self.places[sender as usize]
                 };
-                let told = |&heard: &u32| !news.iter().any(|&other| knows(heard, other));
-                messages.extend(news.iter().filter(|heard| told(heard)).map(|&heard| (heard, event)));
+                let is_direct = |&sender: &u32| !news.iter().any(|&other| knows(sender, other));
+                messages
+                    .extend(news.iter().filter(|sender| is_direct(sender)).map(|&sender| (sender, event)));
                 before = past;
             }
         }
@@ -159,9 +162,9 @@ impl Outside {
     }
 
     /// Whether an event knows all that one knew of which it has heard, and that one had not heard of it.
-    fn agree(&self, pasts: &[Past], heard: u32, event: u32) -> Result<(), BadTrace> {
-        let [first, then] = [heard, event].map(|event| &self.events[event as usize]);
-        let (known, past) = (&pasts[heard as usize], &pasts[event as usize]);
+    fn agree(&self, pasts: &[Past], sender: u32, event: u32) -> Result<(), BadTrace> {
+        let [first, then] = [sender, event].map(|event| &self.events[event as usize]);
+        let (known, past) = (&pasts[sender as usize], &pasts[event as usize]);
         if count(known, then.lane) >= self.places[event as usize] {
             let text = "each of these two events happened before the other, by their clocks";
             return Err(BadTrace::between(first.line, then.line, text));

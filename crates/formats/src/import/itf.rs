@@ -41,7 +41,7 @@ pub(super) async fn read(
         Ok(())
     };
     if !json.list_named("states", pause, &mut each).await? {
-        states = dumped(text).ok_or_else(|| json.lacks("an object with a list `states`"))?;
+        states = dumped(text).ok_or_else(|| json.expected("an object with a list `states`"))?;
     }
     trace(&states, about(text), contradictions, pause).await
 }

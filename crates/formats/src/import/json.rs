@@ -26,7 +26,7 @@ impl<'a> Json<'a> {
     }
 
     /// The same, but the input may end inside a list because its writer was interrupted.
-    pub fn that_may_stop(self) -> Json<'a> {
+    pub fn allow_truncation(self) -> Json<'a> {
         Json { may_stop: true, ..self }
     }
 
@@ -81,7 +81,7 @@ impl<'a> Json<'a> {
     }
 
     /// Another thing was expected here.
-    pub fn lacks(&mut self, what: &str) -> BadTrace {
+    pub fn expected(&mut self, what: &str) -> BadTrace {
         let line = self.line();
         match self.is_over() {
             true => BadTrace::new(line, format!("the file ends where {what} should come")),
@@ -99,7 +99,7 @@ impl<'a> Json<'a> {
                 Ok(value)
             }
             Some(Err(error)) => Err(not_json(line + (error.line() as u32).saturating_sub(1), &error)),
-            None => Err(self.lacks("a value")),
+            None => Err(self.expected("a value")),
         }
     }
 
@@ -119,7 +119,7 @@ impl<'a> Json<'a> {
             }
             each(self)?;
             if !self.takes(b',') {
-                return if self.ends(b']') { Ok(true) } else { Err(self.lacks("`,` or `]`")) };
+                return if self.ends(b']') { Ok(true) } else { Err(self.expected("`,` or `]`")) };
             }
         }
         Ok(true)
@@ -159,7 +159,7 @@ impl<'a> Json<'a> {
             }
             let key: String = self.value()?;
             if !self.takes(b':') {
-                return Err(self.lacks("`:`"));
+                return Err(self.expected("`:`"));
             }
             if within.contains(&key.as_str()) && self.takes(b'{') {
                 depth += 1;
@@ -170,11 +170,11 @@ impl<'a> Json<'a> {
             } else if self.list(pause, each).await? {
                 is_there = true;
             } else if self.value::<Option<()>>().is_err() {
-                return Err(self.lacks("a list"));
+                return Err(self.expected("a list"));
             }
             let goes_on = self.takes(b',') || self.begins(b'}') || self.may_stop && self.is_over();
             if !goes_on {
-                return Err(self.lacks("`,` or `}`"));
+                return Err(self.expected("`,` or `}`"));
             }
         }
     }

@@ -55,7 +55,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         };
         let place = events.len() as u32;
         senders.extend(sends.into_iter().map(|message| (message, place)));
-        let heard = come.remove(&node).unwrap_or_default();
+        let received = come.remove(&node).unwrap_or_default();
         events.push(Event { lane: lanes.place(&node), label, at: Some(true_ns), line });
         if let Some(cause) = cause.filter(|_| message.is_some()) {
             let Some(&from) = places.get(&cause) else {
@@ -66,7 +66,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
                 return Err(BadTrace::new(line, text));
             };
             // A log may tell of several that came at once.
-            messages.extend(heard.into_iter().filter(|&other| other != from).map(|other| (other, place)));
+            messages.extend(received.into_iter().filter(|&other| other != from).map(|other| (other, place)));
             messages.push((from, place));
         }
         places.insert(id, place);

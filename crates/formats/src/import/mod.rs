@@ -167,12 +167,17 @@ impl Outside {
     }
 
     /// How many events of a lane happened before an event, or are that event.
-    pub fn heard(&self, event: u32, lane: u32) -> u32 {
+    pub fn vector_entry(&self, event: u32, lane: u32) -> u32 {
         let (Some(at), Some(&place)) = (self.events.get(event as usize), self.places.get(event as usize))
         else {
             return 0;
         };
-        self.pasts.heard((at.lane as usize, place), lane as usize)
+        self.pasts.vector_entry((at.lane as usize, place), lane as usize)
+    }
+
+    #[doc(hidden)]
+    pub fn heard(&self, event: u32, lane: u32) -> u32 {
+        self.vector_entry(event, lane)
     }
 
     /// Whether one event could have caused the other. O(log lanes).
@@ -181,7 +186,7 @@ impl Outside {
         else {
             return false;
         };
-        first != then && self.heard(then, event.lane) >= place
+        first != then && self.vector_entry(then, event.lane) >= place
     }
 }
 

@@ -16,13 +16,13 @@ pub fn open(kind: Kind, text: &str, parser: Option<&Parser>) -> Result<Vec<Recor
 /// A file read in chunks, so that the caller can show progress and cancel.
 #[derive(Debug)]
 pub struct Reading {
-    how: How,
+    how: Mode,
     contradictions: Contradictions,
 }
 
 /// A log is read as it comes, all else when it is all there.
 #[derive(Debug)]
-enum How {
+enum Mode {
     Log(Box<Pieces>),
     Whole(Kind, String),
 }
@@ -31,8 +31,8 @@ impl Reading {
     /// Nothing of it has come yet.
     pub fn new(kind: Kind, parser: Option<Parser>) -> Reading {
         let how = match kind {
-            Kind::ShiViz => How::Log(Box::new(Pieces::new(parser))),
-            kind => How::Whole(kind, String::new()),
+            Kind::ShiViz => Mode::Log(Box::new(Pieces::new(parser))),
+            kind => Mode::Whole(kind, String::new()),
         };
         Reading { how, contradictions: Contradictions::Refused }
     }
@@ -48,8 +48,8 @@ impl Reading {
     /// Takes the next piece, which may end anywhere. That costs no more than its length.
     pub fn push(&mut self, piece: &str) -> Result<(), BadTrace> {
         match &mut self.how {
-            How::Log(log) => log.push(piece)?,
-            How::Whole(_, text) => text.push_str(piece),
+            Mode::Log(log) => log.push(piece)?,
+            Mode::Whole(_, text) => text.push_str(piece),
         }
         Ok(())
     }
@@ -58,8 +58,8 @@ impl Reading {
     pub async fn finish(self, pause: &impl AsyncFn()) -> Result<Vec<Recorded>, BadTrace> {
         let contradictions = self.contradictions;
         let (kind, text) = match self.how {
-            How::Log(log) => return log.finish(contradictions, pause).await,
-            How::Whole(kind, text) => (kind, text),
+            Mode::Log(log) => return log.finish(contradictions, pause).await,
+            Mode::Whole(kind, text) => (kind, text),
         };
         let unnamed = |trace| Recorded { name: None, trace, unread: Vec::new() };
         let mut executions = match kind {

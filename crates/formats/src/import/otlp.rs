@@ -185,7 +185,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
             json.takes(b'[');
             while !json.takes(b']') {
                 if !json.begins(b'{') {
-                    return Err(json.lacks("an object with a list `resourceSpans`, or `]`,"));
+                    return Err(json.expected("an object with a list `resourceSpans`, or `]`,"));
                 }
                 spans.object(&mut json, is_console, pause).await?;
                 json.takes(b',');

@@ -44,7 +44,7 @@ pub(super) async fn read(
     } else {
         traces.push(schedule(&mut json, contradictions, pause).await?);
     }
-    if json.is_over() { Ok(traces) } else { Err(json.lacks("nothing more")) }
+    if json.is_over() { Ok(traces) } else { Err(json.expected("nothing more")) }
 }
 
 /// Reads one list of steps. What the checker says of itself, such as its strategy, has no clock and is no event. An assertion that
@@ -70,8 +70,8 @@ async fn schedule(
             return Err(BadTrace::new(line, text));
         };
         // Whose it is, its line says.
-        let said = log.strip_prefix(&who).map_or(log.as_str(), str::trim_start);
-        let label = if said.is_empty() { kind } else { said.to_owned() };
+        let rest = log.strip_prefix(&who).map_or(log.as_str(), str::trim_start);
+        let label = if rest.is_empty() { kind } else { rest.to_owned() };
         let event = Event { lane: lanes.place(&who), label, at: None, line };
         let count = |(name, count): (&String, &Value)| Some((lanes.place(name), whole(count)?));
         let Some(clock) = clock.iter().map(count).collect() else {
@@ -81,7 +81,7 @@ async fn schedule(
         Ok(())
     };
     if !json.list(pause, &mut each).await? {
-        return Err(json.lacks("a list of steps"));
+        return Err(json.expected("a list of steps"));
     }
     let trace = contradictions.trace(lanes, events, pause).await?;
     Ok(Outside { about, ..trace })

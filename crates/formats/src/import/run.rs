@@ -99,11 +99,11 @@ async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording
         trace.events.iter().filter_map(|event| lines[event.lane as usize].next().copied()).collect();
     let mut places = vec![0; order.len()];
     order.iter().zip(0..).for_each(|(&event, place)| places[event as usize] = place);
-    let told = |&event: &u32| {
+    let to_logged = |&event: &u32| {
         let event = &trace.events[event as usize];
         LoggedEvent { lane: event.lane, at: event.at, words: &event.label }
     };
-    let told: Vec<LoggedEvent<'_>> = order.iter().map(told).collect();
+    let logged: Vec<LoggedEvent<'_>> = order.iter().map(to_logged).collect();
     let message = |&(from, to): &Message| (places[from as usize], places[to as usize]);
     let messages: Vec<Message> = trace.messages.iter().map(message).collect();
     let place = |event: u32| places.get(event as usize).copied();
@@ -115,5 +115,5 @@ async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording
     });
     let details: Vec<Detail<'_>> = details.collect();
     pause().await;
-    Recording::with_details(trace.lanes.clone(), &told, &details, &messages, pause).await
+    Recording::with_details(trace.lanes.clone(), &logged, &details, &messages, pause).await
 }

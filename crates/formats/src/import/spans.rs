@@ -80,10 +80,10 @@ fn plain(id: &str) -> String {
 }
 
 /// Of each number the client's half, and the server's.
-type Known<'a> = BTreeMap<&'a Id, [Option<u32>; 2]>;
+type HalvesById<'a> = BTreeMap<&'a Id, [Option<u32>; 2]>;
 
 /// The span of this number: of its two halves the one on this lane, else the server's.
-fn half(spans: &[Span], known: &Known<'_>, id: &Id, lane: u32) -> Option<u32> {
+fn half(spans: &[Span], known: &HalvesById<'_>, id: &Id, lane: u32) -> Option<u32> {
     let &[client, server] = known.get(id)?;
     server
         .filter(|&server| spans[server as usize].lane == lane)
@@ -92,7 +92,7 @@ fn half(spans: &[Span], known: &Known<'_>, id: &Id, lane: u32) -> Option<u32> {
 }
 
 /// The span that waits for each: the client's half of the same call, else its parent.
-fn parents(spans: &[Span], known: &Known<'_>) -> Vec<Option<u32>> {
+fn parents(spans: &[Span], known: &HalvesById<'_>) -> Vec<Option<u32>> {
     let parent = |(span, place): (&Span, u32)| {
         let client = known.get(&span.id).and_then(|&[client, _]| client).filter(|_| span.is_shared);
         let parent = || half(spans, known, span.parent.as_ref()?, span.lane);
@@ -104,7 +104,7 @@ fn parents(spans: &[Span], known: &Known<'_>) -> Vec<Option<u32>> {
 /// Pairs of cause and effect, and the parent of each span.
 async fn causes(spans: &[Span], pause: &impl AsyncFn()) -> (Vec<(u32, u32)>, Vec<Option<u32>>) {
     // Of a shared span both halves, the client's first.
-    let mut known: Known<'_> = BTreeMap::new();
+    let mut known: HalvesById<'_> = BTreeMap::new();
     for (span, place) in spans.iter().zip(0..) {
         pauses::after(place as usize, pause).await;
         known.entry(&span.id).or_default()[usize::from(span.is_shared)] = Some(place);

@@ -95,7 +95,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         if json.begins(b'{') {
             each(&mut json)?;
         } else if !json.list(pause, &mut each).await? {
-            return Err(json.lacks("a list of spans"));
+            return Err(json.expected("a list of spans"));
         }
     }
     if spans.is_empty() {

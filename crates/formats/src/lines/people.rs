@@ -47,7 +47,7 @@ impl Columns {
             Line::Event(id, record) => {
                 let (what, source) = event_and_cause(session, record, id, &self.hosts);
                 let reasons = session.explain(id).filter(|_| session.words(id).is_none());
-                let reasons = reasons.map(|told| told.notes.join(" ")).unwrap_or_default();
+                let reasons = reasons.map(|explanation| explanation.notes.join(" ")).unwrap_or_default();
                 let gap = if source.is_empty() || reasons.is_empty() { "" } else { ": " };
                 let why = format!("{source}{gap}{reasons}");
                 self.row(to, record.at(), id.node, &what, &why)
@@ -96,9 +96,10 @@ fn event_and_cause(
 ) -> (String, String) {
     let label = || label(session, event, record);
     if session.words(event).is_some() {
-        let heard: Vec<&str> = session.trace().heard_at(event).map(|id| hosts.name(id.node)).collect();
-        let heard = if heard.is_empty() { String::new() } else { format!("heard from {}", heard.join(", ")) };
-        return (label(), heard);
+        let senders: Vec<&str> = session.trace().received_at(event).map(|id| hosts.name(id.node)).collect();
+        let senders =
+            if senders.is_empty() { String::new() } else { format!("heard from {}", senders.join(", ")) };
+        return (label(), senders);
     }
     match record.cause {
         Cause::Message(id) => (format!("got {}", label()), format!("{id} from {}", id.node)),

@@ -19,11 +19,13 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
     let usual_nodes = names.scenario(&scenario.protocol, None)?.nodes;
     let usual = names.scenario(&scenario.protocol, Some(scenario.nodes))?;
     let mut link = Writer::new(&scenario.protocol);
-    link.unless(scenario.nodes == usual_nodes, "nodes", || scenario.nodes.to_string());
-    link.unless(scenario.seed == usual.seed, "seed", || scenario.seed.to_string());
-    link.unless(scenario.until == usual.until, "until", || exact_time(scenario.until));
+    link.pair_unless(scenario.nodes == usual_nodes, "nodes", || scenario.nodes.to_string());
+    link.pair_unless(scenario.seed == usual.seed, "seed", || scenario.seed.to_string());
+    link.pair_unless(scenario.until == usual.until, "until", || exact_time(scenario.until));
     for (name, value) in &scenario.params {
-        link.unless(usual.params.get(name) == Some(value), &format!("{PARAM}{name}"), || param_text(value));
+        link.pair_unless(usual.params.get(name) == Some(value), &format!("{PARAM}{name}"), || {
+            param_text(value)
+        });
     }
     if let Some(playhead) = document.playhead {
         link.pair("t", &moment_text(playhead));
@@ -39,7 +41,7 @@ pub(super) fn write(document: &Document, names: &dyn Names) -> Option<String> {
         let (hash, trail) = seal.link_parts();
         link.pair("h", &hash);
         link.pair("trail", &trail);
-        link.unless(document.playhead == Some(seal.at), "at", || moment_text(seal.at));
+        link.pair_unless(document.playhead == Some(seal.at), "at", || moment_text(seal.at));
     }
     Some(link.link)
 }
@@ -69,7 +71,7 @@ impl Writer {
         push_encoded(&mut self.link, value);
     }
 
-    fn unless(&mut self, usual: bool, key: &str, value: impl FnOnce() -> String) {
+    fn pair_unless(&mut self, usual: bool, key: &str, value: impl FnOnce() -> String) {
         if !usual {
             self.pair(key, &value());
         }

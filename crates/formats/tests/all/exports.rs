@@ -62,7 +62,7 @@ fn difference(session: &dyn Session, until: Ns, outside: &Outside) -> Option<Str
         let lane = lanes.get(&event.node).map_or(&[][..], |&lane| outside.lane(lane));
         let Some(&there) = lane.get(event.index as usize - 1) else { return Some(format!("no {event}")) };
         for (node, past) in trace.nodes().iter().zip(trace.past(event)) {
-            let heard = lanes.get(&node).map_or(0, |&lane| outside.heard(there, lane));
+            let heard = lanes.get(&node).map_or(0, |&lane| outside.vector_entry(there, lane));
             if heard != past {
                 return Some(format!("{event} has heard of {heard} events of {node}, and not of {past}"));
             }

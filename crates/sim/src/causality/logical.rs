@@ -87,7 +87,7 @@ impl Ghosts {
         if !event.kind.is_activation() {
             return;
         }
-        let heard = match event.cause {
+        let received = match event.cause {
             Cause::Message(message) => trace.cause(id).and_then(|sent| {
                 let sender = trace.nodes.index(message.node)?;
                 self.stamps[sender].get(trace.event(sent)?.activation as usize).map(Stamp::peek)
@@ -95,7 +95,7 @@ impl Ghosts {
             _ => None,
         };
         if let Some(before) = self.stamps[lane].last() {
-            let after = heard.map_or_else(|| before.event(), |heard| before.join(&heard).event());
+            let after = received.map_or_else(|| before.event(), |received| before.join(&received).event());
             self.stamps[lane].push(after);
         }
     }

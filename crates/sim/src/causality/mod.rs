@@ -43,13 +43,18 @@ impl Trace {
 
     /// How many activations of a node have happened before an event, or are that event: an entry of its vector clock. An
     /// environment event has that of the activation before it. 0 if there is no such event or node. O(log nodes).
-    pub fn heard(&self, id: EventId, of: NodeId) -> u32 {
+    pub fn vector_entry(&self, id: EventId, of: NodeId) -> u32 {
         let (Some(event), Some(lane), Some(of)) =
             (self.event(id), self.nodes.index(id.node), self.nodes.index(of))
         else {
             return 0;
         };
         self.entry(lane, event.activation, of)
+    }
+
+    #[doc(hidden)]
+    pub fn heard(&self, id: EventId, of: NodeId) -> u32 {
+        self.vector_entry(id, of)
     }
 
     /// Whether one event could have caused the other. O(log nodes).
@@ -60,7 +65,7 @@ impl Trace {
         }
         // What follows an environment event is the activation after it.
         let from = event.activation + u32::from(!event.kind.is_activation());
-        self.heard(then, first.node) >= from
+        self.vector_entry(then, first.node) >= from
     }
 
     /// Whether neither of two events could have caused the other, and they are two. O(log nodes).
@@ -72,7 +77,7 @@ impl Trace {
     /// The past cone of an event: how many events of each node it holds, the event itself included; a consistent cut.
     /// Another event lies in it if its index is not greater. O(nodes · log events).
     pub fn past(&self, id: EventId) -> Vec<u32> {
-        let seen = |(node, lane): (NodeId, &crate::trace::Lane)| match self.heard(id, node) {
+        let seen = |(node, lane): (NodeId, &crate::trace::Lane)| match self.vector_entry(id, node) {
             _ if self.event(id).is_none() => 0,
             _ if node == id.node => id.index,
             0 => 0,

@@ -160,10 +160,10 @@ impl Pasts {
     }
 
     /// Adds an event to a line. It has heard of others: each is told by its line and by its place there, counted from 1.
-    pub fn add(&mut self, line: usize, heard: impl IntoIterator<Item = (usize, u32)>) {
+    pub fn add(&mut self, line: usize, incoming: impl IntoIterator<Item = (usize, u32)>) {
         let before = self.lines[line].last().copied().unwrap_or(ZERO);
         self.lines[line].push(before);
-        for (sender, place) in heard {
+        for (sender, place) in incoming {
             let [mine, theirs] = [line, sender].map(|lane| Line { lane, roots: &self.lines[lane] });
             let vector = self.vectors.heard(mine, theirs, place);
             self.lines[line].last_mut().into_iter().for_each(|last| *last = vector);
@@ -171,12 +171,17 @@ impl Pasts {
     }
 
     /// How many events of a line had happened before an event of another, that one included; 0 if there is no such line.
-    pub fn heard(&self, (line, place): (usize, u32), of: usize) -> u32 {
+    pub fn vector_entry(&self, (line, place): (usize, u32), of: usize) -> u32 {
         match self.lines.get(line) {
             Some(_) if line == of => place,
             Some(roots) if of < self.lines.len() => self.vectors.get(after(roots, place), of),
             _ => 0,
         }
+    }
+
+    #[doc(hidden)]
+    pub fn heard(&self, event: (usize, u32), of: usize) -> u32 {
+        self.vector_entry(event, of)
     }
 }
 

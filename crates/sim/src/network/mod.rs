@@ -144,7 +144,7 @@ pub(crate) struct Decided {
     pub copies: Vec<(u32, MessageRecord)>,
     pub acted: Vec<EntryId>,
     /// Forms that were forged on the way, and are still to be sent on it.
-    forged: Vec<(Sending, Way)>,
+    forged: Vec<(Sending, Journey)>,
 }
 
 /// All that decides what becomes of a message.
@@ -175,20 +175,20 @@ impl Decider<'_> {
         let link = self.links.get(id.node, to);
         let mut way = self.way(link, sending);
         if sending.left.is_none() {
-            return way.stayed(sending, false);
+            return way.unsent_record(sending, false);
         }
         let leaves = self.leaves(link, sending, decided);
         way.is_lost |= matches!(leaves, Leaves::Garbage);
         let (record, form) = match leaves {
             Leaves::Itself | Leaves::Garbage => (self.travel(sending, way, decided), 1),
             Leaves::Form { copy, by_hand } => {
-                let stayed = way.stayed(sending, by_hand);
+                let unsent_record = way.unsent_record(sending, by_hand);
                 let form = Sending { id: MsgId { copy, ..id }, ..sending };
                 let record = self.travel(form, way, decided);
                 decided.copies.push((copy, MessageRecord { by_hand: record.by_hand || by_hand, ..record }));
-                (stayed, copy)
+                (unsent_record, copy)
             }
-            Leaves::Nothing { by_hand } => return way.stayed(sending, by_hand),
+            Leaves::Nothing { by_hand } => return way.unsent_record(sending, by_hand),
         };
         if self.chance.is_duplicated(id.node, to, n, link.duplicate_ppm) {
             if form != 1 {
@@ -245,10 +245,10 @@ impl Decider<'_> {
 
     /// The way of a message or copy that nobody touches.
     #[inline]
-    fn way(&self, link: &Link, sending: Sending) -> Way {
+    fn way(&self, link: &Link, sending: Sending) -> Journey {
         let Sending { id, to, link_count: n, sent, .. } = sending;
         let natural = (self.links.arrival(self.chance, sending, link), 0);
-        Way::new(sent, natural, self.chance.is_lost(id, to, n, link.loss_ppm))
+        Journey::new(sent, natural, self.chance.is_lost(id, to, n, link.loss_ppm))
     }
 
     fn copy(&mut self, link: &Link, sending: Sending, (number, sent): (u32, Instant), decided: &mut Decided) {
@@ -258,7 +258,7 @@ impl Decider<'_> {
     }
 
     #[inline]
-    fn travel(&mut self, sending: Sending, mut way: Way, decided: &mut Decided) -> MessageRecord {
+    fn travel(&mut self, sending: Sending, mut way: Journey, decided: &mut Decided) -> MessageRecord {
         let Sending { id, to, sent, event, .. } = sending;
         let natural = way.natural;
         let is_untouched = self.plan.held.is_empty() && touches(self.plan, id).is_empty();
@@ -281,7 +281,7 @@ impl Decider<'_> {
 
     /// Applies all that a person does to a message on its way. Returns whether any touch found it.
     #[cold]
-    fn change(&mut self, sending: Sending, way: &mut Way, decided: &mut Decided) -> bool {
+    fn change(&mut self, sending: Sending, way: &mut Journey, decided: &mut Decided) -> bool {
         let mut by_hand = false;
         for touch in merged(self.plan, sending.id, sending.sent, way.natural) {
             match touch {
@@ -302,7 +302,7 @@ impl Decider<'_> {
     }
 
     /// A person puts a forged form in the place of what is on its way, and has not been cut off by then.
-    fn rewrite(&mut self, sending: Sending, touch: Touch, way: &mut Way, decided: &mut Decided) -> bool {
+    fn rewrite(&mut self, sending: Sending, touch: Touch, way: &mut Journey, decided: &mut Decided) -> bool {
         let Sending { id, to, sent, .. } = sending;
         let is_cut = self.links.cut_rule == CutRule::InFlight
             && self.plan.cut_between(id.node, to, sent, touch.at).is_some();
@@ -348,7 +348,7 @@ fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change
 
 /// A message's way, as the person changes it.
 #[derive(Debug)]
-struct Way {
+struct Journey {
     sent: Instant,
     /// When it would arrive if nothing befell it.
     natural: Instant,
@@ -364,28 +364,28 @@ struct Way {
     is_lost: bool,
 }
 
-impl Way {
-    fn new(sent: Instant, arrival: Instant, is_lost: bool) -> Way {
+impl Journey {
+    fn new(sent: Instant, arrival: Instant, is_lost: bool) -> Journey {
         let (natural, left) = (arrival, Ns::ZERO);
-        Way { sent, natural, arrival, left, is_held_by_hand: false, dropped: None, is_lost }
+        Journey { sent, natural, arrival, left, is_held_by_hand: false, dropped: None, is_lost }
     }
 
-    /// Never set out on: what was said never left.
-    fn stayed(&self, Sending { to, event, sent, .. }: Sending, by_hand: bool) -> MessageRecord {
+    /// The record of a message that never left its sender.
+    fn unsent_record(&self, Sending { to, event, sent, .. }: Sending, by_hand: bool) -> MessageRecord {
         let natural = self.natural;
         let fate = Fate { kind: FateKind::Dropped, at: natural, lost: sent, event: 0 };
         MessageRecord { to, event, sent, natural, fate, by_hand, arrived: Ns::NEVER }
     }
 
     /// What is on its way is lost here, and something else goes on with what was left of the way.
-    fn handed_over(&mut self, at: Instant) -> Way {
-        let natural = if self.stands() { (at.0 + Ns(self.left.0.max(1)), 0) } else { self.arrival };
-        let rest = Way { sent: at, natural, ..*self };
+    fn handed_over(&mut self, at: Instant) -> Journey {
+        let natural = if self.is_held() { (at.0 + Ns(self.left.0.max(1)), 0) } else { self.arrival };
+        let rest = Journey { sent: at, natural, ..*self };
         self.dropped = Some(at);
         rest
     }
 
-    fn stands(&self) -> bool {
+    fn is_held(&self) -> bool {
         self.arrival == NEVER
     }
 
@@ -394,14 +394,14 @@ impl Way {
     }
 
     fn hold(&mut self, at: Instant) {
-        if !self.stands() {
+        if !self.is_held() {
             self.left = self.arrival.0.since(at.0.max(self.sent.0));
             self.arrival = NEVER;
         }
     }
 
     fn release(&mut self, at: Instant) {
-        if self.stands() && at != NEVER {
+        if self.is_held() && at != NEVER {
             self.arrival = (at.0 + Ns(self.left.0.max(1)), 0);
             self.is_held_by_hand = false;
         }
@@ -436,7 +436,7 @@ impl Way {
                 self.hold(touch.at);
                 self.is_held_by_hand = true;
             }
-            TouchKind::Release if self.stands() => self.release(touch.at),
+            TouchKind::Release if self.is_held() => self.release(touch.at),
             TouchKind::Hold | TouchKind::Release | TouchKind::Duplicate | TouchKind::Rewrite => return false,
         }
         true
@@ -446,12 +446,12 @@ impl Way {
         match self.dropped {
             // Its fate stands where it would have arrived: what its absence changes comes after that.
             Some(lost) => {
-                let at = if self.stands() { lost } else { self.arrival };
+                let at = if self.is_held() { lost } else { self.arrival };
                 Fate { kind: FateKind::Dropped, at, lost: lost.min(at), event: 0 }
             }
             None => {
                 let kind =
-                    if self.is_lost && !self.stands() { FateKind::Dropped } else { FateKind::InFlight };
+                    if self.is_lost && !self.is_held() { FateKind::Dropped } else { FateKind::InFlight };
                 Fate { kind, at: self.arrival, lost: self.arrival, event: 0 }
             }
         }

@@ -50,14 +50,14 @@ pub struct Recording {
     /// What lasted on its lane from one event to a later one, or until the end, by where it began.
     pub(super) spans: Vec<Span>,
     /// What is known of single events beside their words, by place. The spans of a trace are events, at their start.
-    pub(super) details: Vec<Known>,
+    pub(super) details: Vec<StoredDetail>,
     /// All attributes, one after the other.
     pub(super) attributes: String,
 }
 
 /// A [`Detail`] as it is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Known {
+pub(super) struct StoredDetail {
     pub event: u32,
     pub lasted: Option<Ns>,
     pub parent: Option<u32>,
@@ -146,8 +146,8 @@ impl Recording {
         for (&(event, at), place) in order.events.iter().zip(0..) {
             pauses::after(place as usize, pause).await;
             places[event as usize] = place;
-            let LoggedEvent { lane, words: said, .. } = logged[event as usize];
-            words.push_str(said);
+            let LoggedEvent { lane, words: logged_words, .. } = logged[event as usize];
+            words.push_str(logged_words);
             events.push(Event { lane: lane as u16, at, end: words.len() as u32 });
         }
         let mut messages: Vec<Message> =
@@ -174,7 +174,7 @@ impl Recording {
         sorted.dedup_by_key(|&mut (event, _)| event);
         for (event, detail) in sorted {
             self.attributes.push_str(detail.attributes);
-            self.details.push(Known {
+            self.details.push(StoredDetail {
                 event,
                 lasted: detail.lasted.filter(|_| self.is_timed).map(Ns),
                 parent: detail.parent.and_then(place).filter(|&parent| parent != event),
@@ -233,7 +233,7 @@ impl Recording {
     /// When the last event happened, or all that lasted was over.
     pub fn end(&self) -> Ns {
         let last = self.events.last().map_or(Ns::ZERO, |event| event.at);
-        let end = |known: &Known| Some(self.events[known.event as usize].at + known.lasted?);
+        let end = |known: &StoredDetail| Some(self.events[known.event as usize].at + known.lasted?);
         self.details.iter().filter_map(end).fold(last, Ns::max)
     }
 
@@ -249,7 +249,7 @@ impl Recording {
     }
 
     /// The request of which a span is a part.
-    fn root<'a>(&'a self, mut known: &'a Known) -> Option<&'a Known> {
+    fn root<'a>(&'a self, mut known: &'a StoredDetail) -> Option<&'a StoredDetail> {
         // A damaged trace may go round in a circle.
         for _ in 0..self.details.len() {
             match known.parent {
@@ -261,7 +261,7 @@ impl Recording {
     }
 
     /// What is known of an event beside its words, by its place in the total order, with its attributes.
-    pub(super) fn known(&self, place: usize) -> Option<(&Known, &str)> {
+    pub(super) fn known(&self, place: usize) -> Option<(&StoredDetail, &str)> {
         let found = self.details.binary_search_by_key(&place, |known| known.event as usize).ok()?;
         let from = found.checked_sub(1).map_or(0, |before| self.details[before].end as usize);
         let known = &self.details[found];

@@ -8,15 +8,15 @@
 //! by which it is found among those that this process was given.
 
 mod events;
-mod kept;
 mod notable;
 mod order;
 mod session;
+mod store;
 mod text;
 
 pub use self::events::{Detail, LoggedEvent, Message, Recording, STEP, Span};
-pub use self::kept::{scenario, scenario_with_pauses, whole};
 pub use self::notable::reports_error;
+pub use self::store::{scenario, scenario_with_pauses, whole};
 
 use crate::ids::Nodes;
 use crate::registry::ProtocolEntry;
@@ -46,9 +46,9 @@ pub const ENTRY: ProtocolEntry = ProtocolEntry {
         ("title", "what the log is called"),
     ],
     scenario: |nodes| Scenario::new(NAME, nodes.unwrap_or(1)),
-    start: |scenario| Ok(Box::new(session::Replayed::start(scenario)?)),
+    start: |scenario| Ok(Box::new(session::Replay::start(scenario)?)),
     resume: |run, scenario| {
-        let run = run.as_any().downcast_ref::<session::Replayed>();
+        let run = run.as_any().downcast_ref::<session::Replay>();
         run.map_or(Ok(None), |run| Ok(run.resumed(scenario)?.map(|run| Box::new(run) as Box<dyn Session>)))
     },
     check_op: |_| Err(UNCHANGEABLE.to_owned()),

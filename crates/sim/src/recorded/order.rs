@@ -124,7 +124,7 @@ struct Causes {
     /// Of each event, the one before it on its lane.
     previous: Vec<Option<u32>>,
     /// Messages by receiver.
-    heard: Vec<Message>,
+    incoming: Vec<Message>,
     /// Where those of each event begin, and where the last end.
     begins: Vec<u32>,
 }
@@ -134,15 +134,15 @@ impl Causes {
         let mut last = vec![None; lanes];
         let previous =
             logged.iter().zip(0..).map(|(event, place)| last[event.lane as usize].replace(place)).collect();
-        let mut heard = messages.to_vec();
-        heard.sort_unstable_by_key(|&(from, to)| (to, from));
-        let begins = begins(logged.len(), heard.iter().map(|&(_, to)| to));
-        Causes { previous, heard, begins }
+        let mut incoming = messages.to_vec();
+        incoming.sort_unstable_by_key(|&(from, to)| (to, from));
+        let begins = begins(logged.len(), incoming.iter().map(|&(_, to)| to));
+        Causes { previous, incoming, begins }
     }
 
-    fn heard(&self, event: u32) -> impl Iterator<Item = u32> + '_ {
+    fn incoming(&self, event: u32) -> impl Iterator<Item = u32> + '_ {
         let [from, to] = [event, event + 1].map(|event| self.begins[event as usize] as usize);
-        self.heard[from..to].iter().map(|&(from, _)| from)
+        self.incoming[from..to].iter().map(|&(from, _)| from)
     }
 
     /// How many events at most lead to each: its Lamport clock.
@@ -157,7 +157,7 @@ impl Causes {
         let begins = begins(count, sent.iter().map(|&(from, _)| from));
         let mut missing: Vec<u32> = (0..count as u32)
             .map(|event| {
-                self.heard(event).count() as u32 + u32::from(self.previous[event as usize].is_some())
+                self.incoming(event).count() as u32 + u32::from(self.previous[event as usize].is_some())
             })
             .collect();
         pause().await;
@@ -200,12 +200,12 @@ impl Causes {
                 let (at, number) = settled[cause as usize];
                 (at, number + 1)
             };
-            let heard = self.heard(event).map(after).max().unwrap_or_default();
+            let incoming = self.incoming(event).map(after).max().unwrap_or_default();
             // The clock was behind, and what follows on it is as much later.
-            *offset = offset.saturating_add(heard.0.saturating_sub(own));
+            *offset = offset.saturating_add(incoming.0.saturating_sub(own));
             behind[event as usize] = *offset;
             let previous = self.previous[event as usize].map(after).unwrap_or_default();
-            settled[event as usize] = (own, 0).max(heard).max(previous);
+            settled[event as usize] = (own, 0).max(incoming).max(previous);
         }
         (settled, behind, offsets)
     }

@@ -10,9 +10,9 @@ use crate::hash::PortableHasher;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::order::Key;
 use crate::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
-use crate::recorded::events::{Known, Recording};
+use crate::recorded::events::{Recording, StoredDetail};
 use crate::recorded::order::begins;
-use crate::recorded::{check, kept};
+use crate::recorded::{check, store};
 use crate::scenario::{ClockSpec, Scenario};
 use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progress, Session, SpanView};
 use crate::time::Ns;
@@ -26,8 +26,8 @@ use crate::vectors::{Line, Vectors, ZERO};
 /// All hosts are of one kind, of which a log says nothing.
 const HOST: Status = Status { role: "", weight: Weight::Thin, epoch: None };
 
-/// A recording that happens again.
-pub(super) struct Replayed {
+/// Plays a recording as a session.
+pub(super) struct Replay {
     scenario: Scenario,
     past: Arc<Past>,
     trace: Arc<Trace>,
@@ -41,9 +41,9 @@ struct Past {
     /// Where the messages of each event begin among those of the recording.
     sent: Vec<u32>,
     /// Messages by receiver, as places among those of the recording.
-    heard: Vec<u32>,
+    incoming: Vec<u32>,
     /// Where those of each event begin.
-    heard_from: Vec<u32>,
+    incoming_starts: Vec<u32>,
     /// What lasted, by the events at which it began and ended: its place among what lasted on its lane, from 1.
     begun: BTreeMap<u32, u32>,
     ended: BTreeMap<u32, u32>,
@@ -61,9 +61,9 @@ impl Past {
         let places = recording.events.iter().map(place).collect();
         let messages = &recording.messages;
         let sent = begins(recording.len(), messages.iter().map(|&(from, _)| from));
-        let mut heard: Vec<u32> = (0..messages.len() as u32).collect();
-        heard.sort_by_key(|&message| messages[message as usize].1);
-        let heard_from = begins(recording.len(), messages.iter().map(|&(_, to)| to));
+        let mut incoming: Vec<u32> = (0..messages.len() as u32).collect();
+        incoming.sort_by_key(|&message| messages[message as usize].1);
+        let incoming_starts = begins(recording.len(), messages.iter().map(|&(_, to)| to));
         let mut counts = vec![0u32; recording.lanes.len()];
         let (mut begun, mut ended) = (BTreeMap::new(), BTreeMap::new());
         for &(from, to) in &recording.spans {
@@ -72,10 +72,10 @@ impl Past {
             begun.insert(from, *count);
             ended.extend(to.map(|to| (to, *count)));
         }
-        let part = |known: &Known| Some((known.parent?, known.event));
+        let part = |known: &StoredDetail| Some((known.parent?, known.event));
         let mut parts: Vec<(u32, u32)> = recording.details.iter().filter_map(part).collect();
         parts.sort_unstable();
-        Past { places, sent, heard, heard_from, begun, ended, parts, recording }
+        Past { places, sent, incoming, incoming_starts, begun, ended, parts, recording }
     }
 
     fn id(&self, event: usize) -> EventId {
@@ -87,9 +87,9 @@ impl Past {
     }
 }
 
-impl Replayed {
-    pub fn start(scenario: Scenario) -> Result<Replayed, BadScenario> {
-        let recording = kept::of(&scenario)?;
+impl Replay {
+    pub fn start(scenario: Scenario) -> Result<Replay, BadScenario> {
+        let recording = store::of(&scenario)?;
         check(&scenario, &recording)?;
         let trace = Trace {
             nodes: scenario.node_set(),
@@ -104,11 +104,11 @@ impl Replayed {
             marks: Vec::new(),
             vectors: Vectors::new(recording.lanes.len()),
         };
-        Ok(Replayed { scenario, past: Arc::new(Past::new(recording)), trace: Arc::new(trace) })
+        Ok(Replay { scenario, past: Arc::new(Past::new(recording)), trace: Arc::new(trace) })
     }
 
     /// The same recording under an edited scenario. Nothing of it can have changed but notes and names.
-    pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Replayed>, BadScenario> {
+    pub fn resumed(&self, scenario: &Scenario) -> Result<Option<Replay>, BadScenario> {
         if scenario.protocol != self.scenario.protocol
             || scenario.params != self.scenario.params
             || scenario.until < self.trace.reached
@@ -116,7 +116,7 @@ impl Replayed {
             return Ok(None);
         }
         check(scenario, &self.past.recording)?;
-        Ok(Some(Replayed { scenario: scenario.clone(), past: self.past.clone(), trace: self.trace.clone() }))
+        Ok(Some(Replay { scenario: scenario.clone(), past: self.past.clone(), trace: self.trace.clone() }))
     }
 
     /// The place of an event in the recording, which has the order of the trace.
@@ -157,19 +157,19 @@ fn clocks(recording: &Recording) -> Vec<Clock> {
 fn happen(trace: &mut Trace, past: &Past, event: usize) {
     let EventId { node, index } = past.id(event);
     let (lane, at) = (usize::from(node.number()), past.at(event));
-    let [from, to] = [event, event + 1].map(|event| past.heard_from[event] as usize);
-    let mut heard: Vec<MsgId> =
-        past.heard[from..to].iter().map(|&message| arrive(trace, past, message)).collect();
-    let lamport = tick(trace, lane, &heard);
-    heard.sort_unstable();
+    let [from, to] = [event, event + 1].map(|event| past.incoming_starts[event] as usize);
+    let mut incoming: Vec<MsgId> =
+        past.incoming[from..to].iter().map(|&message| arrive(trace, past, message)).collect();
+    let lamport = tick(trace, lane, &incoming);
+    incoming.sort_unstable();
     // The last in the total order, so that all others have come before it.
-    let (key, kind, cause) = match heard.pop() {
+    let (key, kind, cause) = match incoming.pop() {
         Some(id) => (Key::message((at, 0), node, id), EventKind::Message, Cause::Message(id)),
         None => (Key::local(at, node, index), EventKind::Local, Cause::Local),
     };
     let sent = past.sent[event] as usize..past.sent[event + 1] as usize;
     let line = &mut trace.lanes[lane];
-    line.also.extend(heard.into_iter().map(|id| (index, id)));
+    line.also.extend(incoming.into_iter().map(|id| (index, id)));
     line.messages.extend(past.recording.messages[sent].iter().map(|&(_, to)| {
         let arrival = (past.at(to as usize), 0);
         MessageRecord {
@@ -223,12 +223,12 @@ fn arrive(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
 }
 
 /// Ticks the lane's clocks once, after those of all that it has heard of.
-fn tick(trace: &mut Trace, lane: usize, heard: &[MsgId]) -> u32 {
+fn tick(trace: &mut Trace, lane: usize, incoming: &[MsgId]) -> u32 {
     let Trace { nodes, lanes, vectors, .. } = trace;
     let mut lamport = lanes[lane].events.last().map_or(0, |event| event.lamport);
     let before = lanes[lane].vectors.last().copied().unwrap_or(ZERO);
     lanes[lane].vectors.push(before);
-    for id in heard {
+    for id in incoming {
         let Some(sender) = nodes.index(id.node) else { continue };
         let sent = lanes[sender].events[lanes[sender].messages[id.seq as usize - 1].event as usize - 1];
         lamport = lamport.max(sent.lamport);
@@ -240,7 +240,7 @@ fn tick(trace: &mut Trace, lane: usize, heard: &[MsgId]) -> u32 {
     lamport + 1
 }
 
-impl Session for Replayed {
+impl Session for Replay {
     fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -316,14 +316,14 @@ impl Session for Replayed {
 
     fn explain(&self, event: EventId) -> Option<Explained> {
         let title = format!("{}: {}", self.name(event.node), self.words(event)?);
-        let heard = self.trace.heard_at(event).filter_map(|id| {
+        let incoming = self.trace.received_at(event).filter_map(|id| {
             let (from, _) = self.message_between(id)?;
             Some(format!("Heard from {}: {}", self.name(id.node), self.past.recording.words(from)))
         });
         let span = self.span(event).unwrap_or_default();
         let lasted = span.lasted.map(|length| format!("It took {length}."));
         let failed = span.failed.then(|| "It failed.".to_owned());
-        let notes = lasted.into_iter().chain(failed).chain(heard).collect();
+        let notes = lasted.into_iter().chain(failed).chain(incoming).collect();
         Some(Explained { title, notes, ..Explained::default() })
     }
 
@@ -372,11 +372,11 @@ impl Session for Replayed {
         let lane = self.trace.lane(id.client)?;
         let record = lane.ops.get(number.checked_sub(1)? as usize)?;
         let words = |index| self.words(EventId { node: id.client, index });
-        let asked = words(record.invoked)?;
+        let request = words(record.invoked)?;
         // `write x 1: ok`
-        let answer = |logged: &str| logged.strip_prefix(asked)?.strip_prefix(": ").map(str::to_owned);
+        let answer = |logged: &str| logged.strip_prefix(request)?.strip_prefix(": ").map(str::to_owned);
         let logged = record.returned.and_then(words);
-        Some((asked.to_owned(), logged.map(|logged| answer(logged).unwrap_or_else(|| logged.to_owned()))))
+        Some((request.to_owned(), logged.map(|logged| answer(logged).unwrap_or_else(|| logged.to_owned()))))
     }
 
     fn epoch_name(&self, _: u64) -> String {
@@ -405,7 +405,7 @@ impl Session for Replayed {
     }
 }
 
-impl Replayed {
+impl Replay {
     fn hash_event(&self, event: EventId, hasher: &mut PortableHasher) {
         let Some(record) = self.trace.event(event) else { return };
         (event, record.key, record.kind, record.lamport, self.words(event)).hash(hasher);

@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::ids::excerpt;
-use crate::recorded::events::{Event, Known, Recording, STEP};
+use crate::recorded::events::{Event, Recording, STEP, StoredDetail};
 use crate::recorded::order::{Shift, begins};
 use crate::time::Ns;
 use crate::validate::BadScenario;
@@ -29,9 +29,9 @@ use crate::validate::BadScenario;
 impl Recording {
     /// The recording as text. Reads back as the same.
     pub fn to_text(&self) -> String {
-        let mut heard = self.messages.clone();
-        heard.sort_unstable_by_key(|&(from, to)| (to, std::cmp::Reverse(from)));
-        let begins = begins(self.events.len(), heard.iter().map(|&(_, to)| to));
+        let mut incoming = self.messages.clone();
+        incoming.sort_unstable_by_key(|&(from, to)| (to, std::cmp::Reverse(from)));
+        let begins = begins(self.events.len(), incoming.iter().map(|&(_, to)| to));
         let mut text = String::with_capacity(self.words.len() + 8 * self.events.len());
         text.push_str(if self.is_timed { "time\n" } else { "order\n" });
         for (place, lane) in self.lanes.iter().enumerate() {
@@ -54,7 +54,7 @@ impl Recording {
                 before = event.at;
             }
             for (number, &(from, to)) in
-                heard[begins[place] as usize..begins[place + 1] as usize].iter().enumerate()
+                incoming[begins[place] as usize..begins[place + 1] as usize].iter().enumerate()
             {
                 let _ = write!(text, "{}{}", if number == 0 { '<' } else { ',' }, to - from);
             }
@@ -127,7 +127,8 @@ impl Recording {
         let (head, words) = line.split_once(' ')?;
         let (head, known) = head.split_once('~').map_or((head, None), |(head, known)| (head, Some(known)));
         let (head, span) = head.split_once('|').map_or((head, None), |(head, span)| (head, Some(span)));
-        let (head, heard) = head.split_once('<').map_or((head, None), |(head, heard)| (head, Some(heard)));
+        let (head, incoming) =
+            head.split_once('<').map_or((head, None), |(head, incoming)| (head, Some(incoming)));
         let (lane, after) = head.split_once('+').map_or((head, None), |(lane, after)| (lane, Some(after)));
         let lane = lane.parse().ok().filter(|&lane: &u16| usize::from(lane) < self.lanes.len())?;
         let place = u32::try_from(self.events.len()).ok()?;
@@ -145,9 +146,9 @@ impl Recording {
             let end = u32::try_from(self.attributes.len()).ok()?;
             let known = read_known(known.unwrap_or_default(), place)?;
             known.lasted.is_none_or(|_| self.is_timed).then_some(())?;
-            self.details.push(Known { end, ..known });
+            self.details.push(StoredDetail { end, ..known });
         }
-        for back in heard.into_iter().flat_map(|heard| heard.split(',')) {
+        for back in incoming.into_iter().flat_map(|incoming| incoming.split(',')) {
             let from = place.checked_sub(back.parse().ok().filter(|&back: &u32| back > 0)?)?;
             self.messages.push((from, place));
         }
@@ -168,7 +169,7 @@ impl Recording {
 }
 
 /// Writes what is known of an event: `~90000^3!`.
-fn push_known(text: &mut String, known: &Known) {
+fn push_known(text: &mut String, known: &StoredDetail) {
     // Memory takes all that is written to it.
     if known.lasted.is_some() || known.parent.is_some() || known.failed {
         text.push('~');
@@ -185,7 +186,7 @@ fn push_known(text: &mut String, known: &Known) {
 }
 
 /// Reads the same without the tilde; `None`: it is none.
-fn read_known(text: &str, event: u32) -> Option<Known> {
+fn read_known(text: &str, event: u32) -> Option<StoredDetail> {
     let (text, failed) = text.strip_suffix('!').map_or((text, false), |text| (text, true));
     let (length, parent) = text.split_once('^').map_or((text, None), |(text, back)| (text, Some(back)));
     let lasted = match length {
@@ -199,7 +200,7 @@ fn read_known(text: &str, event: u32) -> Option<Known> {
             Some(u32::try_from(i64::from(event).checked_sub(back)?).ok()?)
         }
     };
-    Some(Known { event, lasted, parent, failed, end: 0 })
+    Some(StoredDetail { event, lasted, parent, failed, end: 0 })
 }
 
 /// Words, and the attributes after them. No backslash that is written for itself stands before a bar.

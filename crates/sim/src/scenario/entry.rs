@@ -26,12 +26,12 @@ impl Fields {
         self.rest.remove(name).filter(|value| !value.is_null())
     }
 
-    fn lacks<T>(&self, name: &str) -> Read<T> {
+    fn missing<T>(&self, name: &str) -> Read<T> {
         Err(format!("`{}` needs `{name}`", excerpt(&self.what)))
     }
 
     pub fn must<T>(&self, name: &str, found: Option<T>) -> Read<T> {
-        found.map_or_else(|| self.lacks(name), Ok)
+        found.map_or_else(|| self.missing(name), Ok)
     }
 
     /// A whole number within bounds.

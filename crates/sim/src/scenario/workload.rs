@@ -18,9 +18,9 @@ impl Workload {
             + Ns((u128::from(self.every.0) * u128::from(number) / u128::from(self.clients.max(1))) as u64)
     }
 
-    /// Whether a client that has called `asked` times calls again.
-    pub(crate) fn has_more(&self, asked: u32) -> bool {
-        !self.ops.is_empty() && self.count.is_none_or(|count| asked < count)
+    /// Whether a client that has called `calls` times calls again.
+    pub(crate) fn has_more(&self, calls: u32) -> bool {
+        !self.ops.is_empty() && self.count.is_none_or(|count| calls < count)
     }
 
     /// The client's n-th operation, drawn by weight.

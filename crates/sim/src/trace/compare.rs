@@ -62,11 +62,11 @@ impl Common {
                 self.has_sent(first.trace(), message) && first.message(message) == second.message(message)
             }
             Cause::Op(place) => {
-                let asked = |session: &dyn Session| {
+                let request_of = |session: &dyn Session| {
                     let op = session.trace().lane(id.node)?.ops.get(place as usize)?.id;
                     Some(session.op(op)?.0)
                 };
-                asked(first) == asked(second)
+                request_of(first) == request_of(second)
             }
             Cause::Start
             | Cause::Timer(_)

@@ -258,7 +258,7 @@ impl Trace {
     }
 
     /// All messages that an event handled: one in a run of ours, and as many as a log tells of in a recording.
-    pub fn heard_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
+    pub fn received_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
         let also = self.lane(id.node).map_or(&[][..], |lane| &lane.also);
         let first = also.partition_point(|&(index, _)| index < id.index);
         let also = also[first..]
@@ -270,6 +270,11 @@ impl Trace {
             _ => None,
         });
         also.chain(cause)
+    }
+
+    #[doc(hidden)]
+    pub fn heard_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
+        self.received_at(id)
     }
 
     /// How many marks stand at or before `now`.

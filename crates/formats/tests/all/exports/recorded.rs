@@ -41,7 +41,8 @@ pub(super) fn difference(trace: &Outside) -> Option<String> {
         return Some(format!("{} events instead of {}", run.trace().order().len(), ids.len()));
     }
     for ((event, &id), place) in trace.events().iter().zip(&ids).zip(0..) {
-        let past: Vec<u32> = (0..trace.lanes().len() as u32).map(|lane| trace.heard(place, lane)).collect();
+        let past: Vec<u32> =
+            (0..trace.lanes().len() as u32).map(|lane| trace.vector_entry(place, lane)).collect();
         if run.trace().past(id) != past {
             return Some(format!("{id} has the past {:?}, and not {past:?}", run.trace().past(id)));
         }
@@ -77,7 +78,7 @@ fn an_event_may_have_heard_from_several_others() {
     // Hosts in the order in which the log has them.
     let [a, c, b] = [0, 1, 2].map(NodeId::server);
     let both = EventId { node: b, index: 1 };
-    let heard: Vec<NodeId> = trace.heard_at(both).map(|message| message.node).collect();
+    let heard: Vec<NodeId> = trace.received_at(both).map(|message| message.node).collect();
     assert_eq!(heard, [a, c]);
     assert_eq!(trace.past(both), [1, 1, 1]);
     assert_eq!(trace.vector(EventId { node: a, index: 2 }), [2, 1, 1]);

@@ -17,31 +17,31 @@ use crate::validate::BadScenario;
 /// the scenario nor its link costs more.
 const MOST_INSIDE: usize = 100_000;
 /// So many recordings are kept; then the oldest is forgotten.
-const MOST_KEPT: usize = 16;
+const CACHE_SIZE: usize = 16;
 /// So many bytes are hashed at once.
 const HASHED: usize = 1 << 20;
 /// How many bytes a name may have, as in any scenario.
 const MOST_NAME: usize = 40;
 
 /// Recordings by their hashes, the oldest first.
-static KEPT: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
+static CACHE: Mutex<Vec<(String, Arc<Recording>)>> = Mutex::new(Vec::new());
 
 /// Keeps a recording for scenarios that refer to it, and tells its hash.
 async fn keep(recording: Recording, pause: &impl AsyncFn()) -> String {
     let hash = recording.hash(pause).await;
-    let mut kept = KEPT.lock().unwrap_or_else(PoisonError::into_inner);
-    if !kept.iter().any(|(known, _)| *known == hash) {
-        if kept.len() == MOST_KEPT {
-            kept.remove(0);
+    let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    if !cache.iter().any(|(known, _)| *known == hash) {
+        if cache.len() == CACHE_SIZE {
+            cache.remove(0);
         }
-        kept.push((hash.clone(), Arc::new(recording)));
+        cache.push((hash.clone(), Arc::new(recording)));
     }
     hash
 }
 
-fn kept(hash: &str) -> Option<Arc<Recording>> {
-    let kept = KEPT.lock().unwrap_or_else(PoisonError::into_inner);
-    kept.iter().find(|(known, _)| known == hash).map(|(_, recording)| recording.clone())
+fn find_cached(hash: &str) -> Option<Arc<Recording>> {
+    let cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    cache.iter().find(|(known, _)| known == hash).map(|(_, recording)| recording.clone())
 }
 
 /// The scenario that opens a recording. What it is called is told where the recording is missing.
@@ -91,7 +91,7 @@ pub(super) fn of(scenario: &Scenario) -> Result<Arc<Recording>, BadScenario> {
     let text = |name: &str| scenario.params.get(name).and_then(Value::as_str);
     match (text("log"), text("kept")) {
         (Some(log), _) => Recording::from_text(log).map(Arc::new),
-        (None, Some(hash)) => kept(hash).ok_or_else(|| {
+        (None, Some(hash)) => find_cached(hash).ok_or_else(|| {
             let title = text("title").map_or("the log".to_owned(), |title| format!("`{}`", excerpt(title)));
             BadScenario(format!(
                 "this run was recorded, and its log is too long to be included: open {title} again"
