@@ -53,7 +53,7 @@ impl<'a> Present<'a> {
         let flow = self.layout.view.flow;
         // A sentence is seen whole or not at all.
         let own = || Area::of(&caption.words);
-        let area = caption.block.as_ref().map_or_else(own, |(area, _)| *area).aired(3.0, 3.0);
+        let area = caption.block.as_ref().map_or_else(own, |(area, _)| *area).padded(3.0, 3.0);
         let is_crossed = self.line.windows(2).any(|pair| area.is_crossed(flow.xy(pair[0]), flow.xy(pair[1])));
         let middle = flow.place(area.x, area.y);
         let is_beyond = !matches!(caption.about, About::Other) && middle.along > self.along(middle.across);

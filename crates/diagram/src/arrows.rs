@@ -7,7 +7,7 @@ use lightcone_sim::trace::FateKind;
 
 use crate::lanes::Lanes;
 use crate::moment::Moment;
-use crate::pen::{CROSS, PAUSE, Pen, Place, at};
+use crate::pen::{LOST, PAUSE, Pen, Place, at};
 use crate::scene::Target;
 use crate::text::grouped;
 use crate::weave::{Arrow, Chunk, Weave};
@@ -105,8 +105,8 @@ pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &A
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
     let class = format!("{}{}", classes(arrow), style.more);
     let key = arrow.id.to_string();
-    let told = moment.session.message(arrow.id);
-    let title = title(moment, arrow, told.as_ref());
+    let content = moment.session.message(arrow.id);
+    let title = title(moment, arrow, content.as_ref());
     if arrow.from == arrow.to {
         return to_itself(pen, &key, &class, arrow, shaft, lanes.gap, title);
     }
@@ -169,7 +169,7 @@ pub(crate) fn under_way(
 ) {
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
     let key = arrow.id.to_string();
-    let told = moment.session.message(arrow.id);
+    let content = moment.session.message(arrow.id);
     let part = progress(moment, weave, arrow, shaft);
     let end = shaft.after(part);
     let client = if arrow.client { " client" } else { "" };
@@ -179,7 +179,7 @@ pub(crate) fn under_way(
     pen.line(&key, class, shaft.from, end).hue(arrow.epoch).target(Target::Message(arrow.id)).title(title(
         moment,
         arrow,
-        told.as_ref(),
+        content.as_ref(),
     ));
     if arrow.held {
         if !moment.hides_future {
@@ -224,10 +224,10 @@ fn name_of_fate(arrow: &Arrow) -> &'static str {
 }
 
 /// A tooltip: who said what to whom, and what became of it as far as it is known.
-fn title(moment: &Moment<'_>, arrow: &Arrow, told: Option<&MsgView>) -> String {
+fn title(moment: &Moment<'_>, arrow: &Arrow, content: Option<&MsgView>) -> String {
     let nodes = moment.trace.nodes();
-    let what = told.map_or("", |told| told.label.as_str());
-    let sentence = told.map_or("", |told| told.sentence.as_str());
+    let what = content.map_or("", |content| content.label.as_str());
+    let sentence = content.map_or("", |content| content.sentence.as_str());
     let sent = arrow.sent.0;
     let known = arrow.over <= moment.now.instant() || !moment.hides_future && !moment.is_under_way(arrow);
     let fate = match arrow.fate {
@@ -281,7 +281,7 @@ pub(crate) fn head<'a>(
 }
 
 fn cross(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, style: Style<'_>) {
-    let way = pen.way().glyph(shaft.after(arrow.part), CROSS, style.unit);
+    let way = pen.way().glyph(shaft.after(arrow.part), LOST, style.unit);
     let what = if arrow.fate == FateKind::Cut { "cut" } else { "dropped" };
     pen.path(format!("{key}x"), format!("cross {what}{}", style.more), way).target(Target::Message(arrow.id));
 }

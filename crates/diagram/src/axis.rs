@@ -126,7 +126,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
         let key = format!("{}", gap.from as i64);
         let span = idle(gap.span);
         let title = format!("{span} left out: nothing is drawn in them");
-        let edge = |along: f64, mut way: crate::pen::Way, down: bool| {
+        let edge = |along: f64, mut way: crate::pen::PathBuilder, down: bool| {
             let (from, to) = (top.min(bottom), top.max(bottom));
             let steps = ((to - from) / 8.0).ceil() as usize;
             for step in 0..=steps {

@@ -66,7 +66,7 @@ pub(crate) fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> 
     writer.violations();
     if layout.weave.chunks.get(chunk).is_some_and(Chunk::is_dense) {
         writer.bands();
-        writer.too_much();
+        writer.density_caption();
         return writer.captions;
     }
     writer.events();
@@ -84,11 +84,11 @@ pub(crate) fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> 
 pub(crate) fn captions_of_two(
     first: (&Layout, &dyn Session),
     second: (&Layout, &dyn Session),
-    said: &dyn Fn(EventId) -> bool,
+    has_caption: &dyn Fn(EventId) -> bool,
     chunk: usize,
 ) -> [Vec<Caption>; 2] {
     let mut two = [Writer::new(first.0, first.1, chunk), Writer::new(second.0, second.1, chunk)];
-    two[1].said = Some(said);
+    two[1].has_caption = Some(has_caption);
     let is_dense =
         [first.0, second.0].map(|layout| layout.weave.chunks.get(chunk).is_some_and(Chunk::is_dense));
     // Both write on one ground, each thing of the first before the same of the second.
@@ -108,7 +108,7 @@ pub(crate) fn captions_of_two(
     });
     turn(&|writer, _| writer.notes());
     turn(&|writer, _| writer.bands());
-    turn(&|writer, dense| if dense { writer.too_much() } else { writer.pulses() });
+    turn(&|writer, dense| if dense { writer.density_caption() } else { writer.pulses() });
     turn(&|writer, dense| {
         if !dense {
             writer.arrows()
@@ -127,7 +127,7 @@ pub(crate) struct Writer<'a> {
     pub ground: Ground,
     captions: Vec<Caption>,
     /// Events of which nothing is said: another run says it.
-    said: Option<&'a dyn Fn(EventId) -> bool>,
+    has_caption: Option<&'a dyn Fn(EventId) -> bool>,
 }
 
 impl<'a> Writer<'a> {
@@ -139,7 +139,16 @@ impl<'a> Writer<'a> {
         let (left, top) = flow.xy(at(from, layout.lanes.from - text * 0.3));
         let (right, bottom) = flow.xy(at(to, layout.lanes.to + text * 0.3));
         let ground = Ground::new((left, top, right, bottom));
-        Writer { layout, session, chunk, span: (from, to), text, ground, captions: Vec::new(), said: None }
+        Writer {
+            layout,
+            session,
+            chunk,
+            span: (from, to),
+            text,
+            ground,
+            captions: Vec::new(),
+            has_caption: None,
+        }
     }
 
     pub fn flow(&self) -> Flow {
@@ -257,7 +266,7 @@ impl<'a> Writer<'a> {
     }
 
     pub fn event_here(&self, event: EventId) -> Option<(usize, f64)> {
-        if self.said.is_some_and(|said| said(event)) {
+        if self.has_caption.is_some_and(|has_caption| has_caption(event)) {
             return None;
         }
         let lane = self.session.trace().nodes().index(event.node)?;
@@ -329,24 +338,25 @@ impl<'a> Writer<'a> {
             return;
         }
         // Of a broadcast that says one thing to all, one arrow says it to either side first; of routine, one of all.
-        let mut said: Vec<(usize, u32, bool, String)> = Vec::new();
+        let mut labelled: Vec<(usize, u32, bool, String)> = Vec::new();
         let mut rest = Vec::new();
         for place in self.own_arrows() {
             let arrow = &layout.weave.arrows[place as usize];
-            let Some(told) = self.session.message(arrow.id) else { continue };
-            let label = if layout.view.labels == Labels::Kinds { told.kind.to_owned() } else { told.label };
+            let Some(content) = self.session.message(arrow.id) else { continue };
+            let label =
+                if layout.view.labels == Labels::Kinds { content.kind.to_owned() } else { content.label };
             let is_up = self.goes_up(arrow);
-            let is_said = said.iter().any(|(from, event, up, text)| {
+            let is_labelled = labelled.iter().any(|(from, event, up, text)| {
                 (*from, *event) == (arrow.from, arrow.event)
                     && (*up == is_up || arrow.routine)
                     && *text == label
             });
-            if is_said && !arrow.routine {
+            if is_labelled && !arrow.routine {
                 rest.push((place, label));
-            } else if !is_said && !label.is_empty() && self.arrow(place, &label, false) {
-                said.push((arrow.from, arrow.event, is_up, label));
-                if said.len() > 64 {
-                    said.remove(0);
+            } else if !is_labelled && !label.is_empty() && self.arrow(place, &label, false) {
+                labelled.push((arrow.from, arrow.event, is_up, label));
+                if labelled.len() > 64 {
+                    labelled.remove(0);
                 }
             }
         }
@@ -376,7 +386,7 @@ impl<'a> Writer<'a> {
 
     /// Whether the same words stand right beside these.
     fn stutters(&self, words: &Words, apart: f64) -> bool {
-        let area = Area::of(words).aired(self.text * 1.2 * apart, self.text * 0.9 * apart);
+        let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
         let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);
         same.any(|caption| Area::of(&caption.words).overlaps(&area))
     }

@@ -20,7 +20,7 @@ pub(crate) fn title(session: &dyn Session) -> String {
 /// A few sentences: what is drawn, where everyone stands now, what cuts the network, and what went wrong.
 pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     let trace = moment.trace;
-    let mut said = vec![format!(
+    let mut sentences = vec![format!(
         "A space-time diagram in {}: a line for each node, an arrow for each message. At {}, {} events have happened",
         name_of_scale(layout.view.scale),
         trace.when(moment.now.at),
@@ -34,24 +34,24 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     });
     let roles: Vec<String> = roles.take(12).collect();
     if !roles.is_empty() {
-        said.push(roles.join(", "));
+        sentences.push(roles.join(", "));
     }
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
-        said.push(format!("{} from {}", capital(&band.name), band.from.0));
+        sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }
     // Counted at every step: with a look at every arrow, that alone would take a long run's frame.
     let lost = layout.weave.lost.partition_point(|&over| over <= moment.now.instant());
     match lost {
         0 => {}
-        1 => said.push("One message has been lost".to_owned()),
-        count => said.push(format!("{} messages have been lost", grouped(count))),
+        1 => sentences.push("One message has been lost".to_owned()),
+        count => sentences.push(format!("{} messages have been lost", grouped(count))),
     }
     for violation in
         trace.violations().iter().filter(|violation| moment.has_happened(violation.event)).take(3)
     {
-        said.push(format!("Broken at {}: {}", violation.event, violation.text.trim_end_matches('.')));
+        sentences.push(format!("Broken at {}: {}", violation.event, violation.text.trim_end_matches('.')));
     }
-    said.join(". ") + "."
+    sentences.join(". ") + "."
 }
 
 fn capital(text: &str) -> String {

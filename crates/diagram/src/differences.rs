@@ -234,13 +234,13 @@ impl Differences {
                 what(1, other),
                 two.names[1]
             ),
-            [Some(only), None] => self.alone(two, 0, only, &what(0, only)),
-            [None, Some(only)] => self.alone(two, 1, only, &what(1, only)),
+            [Some(only), None] => self.only_in_one(two, 0, only, &what(0, only)),
+            [None, Some(only)] => self.only_in_one(two, 1, only, &what(1, only)),
             [None, None] => String::new(),
         }
     }
 
-    fn alone(&self, two: Two<'_>, run: usize, only: Stretch, what: &str) -> String {
+    fn only_in_one(&self, two: Two<'_>, run: usize, only: Stretch, what: &str) -> String {
         let scenario = [two.first, two.second][run].scenario();
         let (name, host) = (two.names[run], name_of(scenario, only.node));
         match self.partner(run, only.node) {
@@ -294,7 +294,7 @@ fn text_of(session: &dyn Session, id: EventId) -> Cow<'_, str> {
     match session.words(id) {
         Some(words) => Cow::Borrowed(words.trim()),
         None => {
-            let title = session.explain(id).map(|told| told.title).unwrap_or_default();
+            let title = session.explain(id).map(|explanation| explanation.title).unwrap_or_default();
             // Whose event it is stands before the sentence.
             let own = title.strip_prefix(&format!("{}: ", id.node)).map(str::to_owned);
             Cow::Owned(own.unwrap_or(title))

@@ -7,7 +7,7 @@ use lightcone_sim::session::{PendingWhat, Session};
 use lightcone_sim::trace::{Cause, EventKind};
 
 use crate::annotations::{Depth, Present};
-use crate::layout::{Drawn, Layout};
+use crate::layout::{LayerInputs, Layout};
 use crate::moment::{Moment, Related};
 use crate::pen::{Pen, TIMER, at};
 use crate::scene::{Layer, Scene, Shape, Target};
@@ -155,7 +155,7 @@ impl Painter<'_> {
         by_selection: bool,
         draw: &dyn Fn(&mut Pen),
     ) {
-        let drawn = Drawn {
+        let drawn = LayerInputs {
             now: by_now.then_some(self.frame.now),
             selected: if by_selection { self.frame.selected } else { None },
         };

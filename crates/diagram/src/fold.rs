@@ -54,7 +54,7 @@ pub(crate) struct Stretch {
 #[derive(Debug, Default)]
 pub(crate) struct Folds {
     /// By sender, then by message.
-    pub told: Vec<Vec<MessageSummary>>,
+    pub messages: Vec<Vec<MessageSummary>>,
     /// Summaries of rewritten messages, which differ from those sent.
     pub forged: Map<MsgId, MessageSummary>,
     /// By node, then by event: only routine happens at it.
@@ -71,7 +71,7 @@ pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
     let trace = session.trace();
     let mut folds = Folds::default();
     for (node, lane) in trace.lanes() {
-        folds.told.push(summaries(session, view, node, lane));
+        folds.messages.push(summaries(session, view, node, lane));
         folds.forged.extend(forged(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
@@ -109,10 +109,10 @@ impl Folds {
     }
 
     pub fn summary(&self, sender: usize, id: MsgId) -> Option<MessageSummary> {
-        if let Some(told) = self.forged.get(&id) {
-            return Some(*told);
+        if let Some(summary) = self.forged.get(&id) {
+            return Some(*summary);
         }
-        self.told.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
+        self.messages.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
     }
 
     pub fn is_quiet(&self, lane: usize, event: u32) -> bool {
@@ -122,7 +122,7 @@ impl Folds {
 
 /// The last message on a link that could fold.
 #[derive(Clone)]
-struct Last {
+struct LastMessage {
     epoch: Option<u64>,
     fate: FateKind,
     label: String,
@@ -131,42 +131,42 @@ struct Last {
 
 fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<(MsgId, MessageSummary)> {
     let forms = lane.copies.keys().map(|&(seq, copy)| MsgId { node, seq, copy });
-    let told = |id| {
+    let summary_of = |id| {
         let MsgView { kind, epoch, routine, .. } = session.message(id)?;
         let hidden = view.hidden_kinds.contains(kind);
         Some((id, MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded: false }))
     };
-    forms.filter(|&id| session.is_forged(id)).filter_map(told).collect()
+    forms.filter(|&id| session.is_forged(id)).filter_map(summary_of).collect()
 }
 
 fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<MessageSummary> {
     let nodes = session.trace().nodes();
-    let mut last: Vec<Option<Last>> = vec![None; nodes.len()];
-    let mut told = Vec::with_capacity(lane.messages.len());
+    let mut last: Vec<Option<LastMessage>> = vec![None; nodes.len()];
+    let mut summaries = Vec::with_capacity(lane.messages.len());
     for (message, seq) in lane.messages.iter().zip(1..) {
-        let Some(said) = session.message(MsgId::new(node, seq)) else { continue };
-        let MsgView { kind, label, epoch, routine, .. } = said;
+        let Some(content) = session.message(MsgId::new(node, seq)) else { continue };
+        let MsgView { kind, label, epoch, routine, .. } = content;
         let hidden = view.hidden_kinds.contains(kind);
         let to = nodes.index(message.to).filter(|_| view.fold_routine);
         let folded = to.is_some_and(|to| {
             // What is still under way where the run ends brings no news by that.
             let settled = message.fate.kind != FateKind::InFlight;
             let fate = if settled { message.fate.kind } else { FateKind::Delivered };
-            let now = Last { epoch, fate, label, routine };
+            let now = LastMessage { epoch, fate, label, routine };
             let news = last[to].as_ref().is_none_or(|before| is_news(before, &now));
             if routine || fate != FateKind::Delivered {
                 last[to] = Some(now);
             }
             !news && !message.by_hand && !changes_receiver(session, message)
         });
-        told.push(MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded });
+        summaries.push(MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded });
     }
-    told
+    summaries
 }
 
 /// Whether a message says more than the one before it on its link: routine another epoch or another fate, anything else
 /// another text or that it arrived. The end of a single random loss is not news.
-fn is_news(before: &Last, now: &Last) -> bool {
+fn is_news(before: &LastMessage, now: &LastMessage) -> bool {
     if !now.routine {
         return now.fate == FateKind::Delivered || now.fate != before.fate || now.label != before.label;
     }
@@ -197,7 +197,7 @@ fn pinned(session: &dyn Session) -> Vec<EventId> {
 
 fn quiet(session: &dyn Session, folds: &Folds, node: NodeId, lane: &Lane, pinned: &[EventId]) -> Vec<bool> {
     let nodes = session.trace().nodes();
-    let told = |id: MsgId| nodes.index(id.node).and_then(|sender| folds.summary(sender, id));
+    let summary_of = |id: MsgId| nodes.index(id.node).and_then(|sender| folds.summary(sender, id));
     let answered: Vec<u32> = lane.ops.iter().filter_map(|op| op.returned).collect();
     let mut sent = 0;
     lane.events
@@ -206,14 +206,16 @@ fn quiet(session: &dyn Session, folds: &Folds, node: NodeId, lane: &Lane, pinned
         .map(|(event, index)| {
             let sends = sent + 1..=event.sent;
             sent = event.sent;
-            let heard_routine = match event.cause {
-                Cause::Message(id) => told(id).is_some_and(|told| told.folded) && !id.is_copy(),
+            let received_routine = match event.cause {
+                Cause::Message(id) => summary_of(id).is_some_and(|summary| summary.folded) && !id.is_copy(),
                 Cause::Timer(_) => !sends.is_empty(),
                 _ => false,
             };
-            heard_routine
+            received_routine
                 && matches!(event.kind, EventKind::Message | EventKind::Timer)
-                && sends.clone().all(|seq| told(MsgId::new(node, seq)).is_some_and(|told| told.folded))
+                && sends
+                    .clone()
+                    .all(|seq| summary_of(MsgId::new(node, seq)).is_some_and(|summary| summary.folded))
                 && !changes_status(lane, index)
                 && answered.binary_search(&index).is_err()
                 && pinned.binary_search(&EventId { node, index }).is_err()
@@ -228,13 +230,13 @@ fn unfold(session: &dyn Session, folds: &mut Folds) {
     let nodes = trace.nodes();
     for (index, (_, lane)) in trace.lanes().enumerate() {
         for (place, message) in lane.messages.iter().enumerate() {
-            let Some(to) = nodes.index(message.to).filter(|_| folds.told[index][place].folded) else {
+            let Some(to) = nodes.index(message.to).filter(|_| folds.messages[index][place].folded) else {
                 continue;
             };
             let mut answers = trace.sends(EventId { node: message.to, index: message.fate.event });
-            let speaks =
-                answers.any(|seq| folds.told[to].get(seq as usize - 1).is_some_and(|told| !told.routine));
-            folds.told[index][place].folded = !(message.fate.event > 0 && speaks);
+            let speaks = answers
+                .any(|seq| folds.messages[to].get(seq as usize - 1).is_some_and(|summary| !summary.routine));
+            folds.messages[index][place].folded = !(message.fate.event > 0 && speaks);
         }
     }
     for (index, (_, lane)) in trace.lanes().enumerate() {
@@ -242,9 +244,9 @@ fn unfold(session: &dyn Session, folds: &mut Folds) {
         for event in &lane.events {
             let sends = sent as usize..event.sent as usize;
             sent = event.sent;
-            let told = &mut folds.told[index][sends];
-            if event.kind == EventKind::Timer && told.iter().any(|told| !told.folded) {
-                told.iter_mut().for_each(|told| told.folded = false);
+            let sent = &mut folds.messages[index][sends];
+            if event.kind == EventKind::Timer && sent.iter().any(|summary| !summary.folded) {
+                sent.iter_mut().for_each(|summary| summary.folded = false);
             }
         }
     }
@@ -279,7 +281,7 @@ pub(crate) fn stretches(folds: &mut Folds, index: usize, node: NodeId, lane: &La
             }
             None => {
                 let id = MsgId::new(node, first);
-                let epoch = folds.summary(index, id).and_then(|told| told.epoch);
+                let epoch = folds.summary(index, id).and_then(|summary| summary.epoch);
                 open = Some(Stretch {
                     node,
                     first: id,

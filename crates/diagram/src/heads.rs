@@ -223,9 +223,9 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
 fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
     let Some(y) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
-    let said = summary(layout, session, node, now);
+    let summary = summary(layout, session, node, now);
     let name = name_at(layout, session, node);
-    let title = title(&name, &said);
+    let title = title(&name, &summary);
     let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
     let name = distinct(layout, session, name, text * 1.25, room);
     pen.shapes.push(hit(layout, node, y));
@@ -233,7 +233,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
         let wide = if class == "head-name" { size * BOLD } else { size };
         let Some(content) = shorten(content, wide, room) else { return };
         let words = Words { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
-        let epoch = if class.contains("role") { said.hue } else { None };
+        let epoch = if class.contains("role") { summary.hue } else { None };
         pen.words(format!("{node}-{key}"), class, &words)
             .hue(epoch)
             .target(Target::Lane(node))
@@ -241,7 +241,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     };
     // As many lines as there is room for between two lanes.
     let lines = ((layout.lanes.gap - text * 0.4) / (text * 1.25)).floor();
-    let state = [said.role.as_str(), said.condition, &said.clock];
+    let state = [summary.role.as_str(), summary.condition, &summary.clock];
     let classes = ["head-role", "head-condition", "head-clock"];
     let below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
     let size = text * 1.25;
@@ -255,16 +255,16 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
         put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
         let after = bold_width(&name, size) + text * 0.6;
         // That it still leads matters more than in which epoch.
-        let role = session.trace().status(node, now).filter(|_| said.hue.is_some());
-        let role = role.map_or(said.role.as_str(), |status| status.role);
-        let stale = [format!("{}, stale", said.role), format!("stale {role}"), format!("old {role}")]
+        let role = session.trace().status(node, now).filter(|_| summary.hue.is_some());
+        let role = role.map_or(summary.role.as_str(), |status| status.role);
+        let stale = [format!("{}, stale", summary.role), format!("stale {role}"), format!("old {role}")]
             .into_iter()
             .find(|words| width(words, text) <= room - after)
             .unwrap_or_else(|| "stale".to_owned());
-        let content = match said.condition {
+        let content = match summary.condition {
             // The colour tells the epoch, too.
-            "" if width(&said.role, text) > room - after => role,
-            "" => said.role.as_str(),
+            "" if width(&summary.role, text) > room - after => role,
+            "" => summary.role.as_str(),
             "stale" => &stale,
             condition => condition,
         };
@@ -275,24 +275,24 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
 fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
     let Some(x) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
-    let said = summary(layout, session, node, now);
+    let summary = summary(layout, session, node, now);
     let name = name_at(layout, session, node);
-    let title = title(&name, &said);
+    let title = title(&name, &summary);
     // Two heads side by side must not read as one.
     let room = layout.lanes.gap - text * 0.5;
     let name = distinct(layout, session, name, text, room);
-    let (role, epoch) = said.role.rsplit_once(' ').unwrap_or((&said.role, ""));
-    let stale = format!("{epoch} {}", said.condition);
-    let last = match said.condition {
+    let (role, epoch) = summary.role.rsplit_once(' ').unwrap_or((&summary.role, ""));
+    let stale = format!("{epoch} {}", summary.condition);
+    let last = match summary.condition {
         "" => epoch,
         "stale" if width(&stale, text) <= room => stale.as_str(),
         condition => condition,
     };
-    let short_clock = said.clock.trim_start_matches("clock ");
+    let short_clock = summary.clock.trim_start_matches("clock ");
     let lines = [
         ("head-name", name.as_str(), text * 1.25, text * 1.5),
         ("head-role", role, text, text * 2.8),
-        (if said.condition.is_empty() { "head-role" } else { "head-condition" }, last, text, text * 3.9),
+        (if summary.condition.is_empty() { "head-role" } else { "head-condition" }, last, text, text * 3.9),
         ("head-clock", if last.is_empty() { short_clock } else { "" }, text, text * 3.9),
     ];
     for (place, (class, content, size, y)) in lines.into_iter().enumerate() {
@@ -303,7 +303,7 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, no
         };
         let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
         let words = Words { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
-        let epoch = if class == "head-role" { said.hue } else { None };
+        let epoch = if class == "head-role" { summary.hue } else { None };
         pen.words(format!("{node}-{place}"), class, &words)
             .hue(epoch)
             .target(Target::Lane(node))
@@ -321,8 +321,8 @@ fn name_within(name: &str, large: f64, small: f64, room: f64) -> (f64, Option<St
     (small, cut.or_else(|| Some(name.chars().take(2).collect())))
 }
 
-fn title(name: &str, said: &Summary) -> String {
-    let parts = [name, &said.role, said.condition, &said.clock];
+fn title(name: &str, summary: &Summary) -> String {
+    let parts = [name, &summary.role, summary.condition, &summary.clock];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
 }
 

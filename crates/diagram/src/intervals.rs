@@ -30,9 +30,9 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let along = |local: i64| axis.x_of((Ns(local.max(0) as u64), u32::MAX)).min(layout.weave.length);
         let (from, to, high) = (along(earliest), along(latest), layout.view.text_px * 0.5);
         let (near, far) = (across - high, across + high);
-        let said =
+        let tooltip =
             format!("at {} {node} believes it to be between {} and {}", when.at, ms(earliest), ms(latest));
-        pen.rect(node.to_string(), honest, at(from, near), at(to, far), 0.0).title(said);
+        pen.rect(node.to_string(), honest, at(from, near), at(to, far), 0.0).title(tooltip);
         for (end, x) in [("from", from), ("to", to)] {
             pen.line(format!("{node}-{end}"), honest, at(x, near), at(x, far));
         }

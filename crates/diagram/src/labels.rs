@@ -61,8 +61,8 @@ impl Area {
         Area::upright(from.0 + half.0, from.1 + half.1, half.0, half.1)
     }
 
-    /// The same with air about it along its line and across.
-    pub fn aired(self, along: f64, across: f64) -> Area {
+    /// The same area with a margin along its line and across it.
+    pub fn padded(self, along: f64, across: f64) -> Area {
         Area { half: (self.half.0 + along, self.half.1 + across), ..self }
     }
 
@@ -177,7 +177,7 @@ impl Ground {
 
     /// Takes a text's area, and the air about it.
     fn take_text(&mut self, words: &Words) {
-        self.take(Area::of(words).aired(words.size * AIR.0, words.size * AIR.1));
+        self.take(Area::of(words).padded(words.size * AIR.0, words.size * AIR.1));
     }
 
     /// Draws a line over the ground.
@@ -209,7 +209,7 @@ impl Ground {
             return None;
         }
         let mut lines: Vec<u32> = Vec::new();
-        let near = area.aired(CLEAR, 0.0);
+        let near = area.padded(CLEAR, 0.0);
         for cell in self.cells_of(area) {
             let cell = &self.cells[cell];
             if cell.areas.iter().any(|&index| self.areas[index as usize].overlaps(area)) {

@@ -165,14 +165,14 @@ fn least_gap(view: &View, count: usize, is_log: bool) -> f64 {
 
 /// The nodes that a view shows, in its order.
 pub(crate) fn shown(nodes: Nodes, view: &View) -> Vec<NodeId> {
-    let mut seen = view.hidden_nodes.clone();
+    let mut covered = view.hidden_nodes.clone();
     let known = view.order.iter().copied().filter(|&node| nodes.index(node).is_some());
     let mut lanes = Vec::new();
     for node in known.chain(nodes.iter()) {
-        if seen.insert(node) {
+        if covered.insert(node) {
             lanes.push(node);
             // The others of its group stand on its lane.
-            seen.extend(view.groups.iter().filter(|group| group.contains(&node)).flatten().copied());
+            covered.extend(view.groups.iter().filter(|group| group.contains(&node)).flatten().copied());
         }
     }
     lanes

@@ -26,9 +26,9 @@ use crate::measures::natural_zoom;
 use crate::moment::Related;
 use crate::numbers::Numbers;
 use crate::ops::{Bars, bars};
-use crate::overview::{Counted, Index};
+use crate::overview::{CachedWindow, Index};
 use crate::scene::{Shape, Target};
-use crate::stamps::Known;
+use crate::stamps::ClockCache;
 use crate::through::{Through, throughs};
 use crate::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
 use crate::weave::{CHUNK, Weave};
@@ -67,20 +67,20 @@ pub struct Layout {
 #[derive(Debug, Default)]
 pub(crate) struct Cache {
     /// By name and chunk: the last shapes of a layer, and what they were drawn for.
-    pub layers: Map<(&'static str, u32), Kept>,
+    pub layers: Map<(&'static str, u32), CachedLayer>,
     pub captions: Map<u32, Rc<Vec<Caption>>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
-    pub overview: Option<Counted>,
+    pub overview: Option<CachedWindow>,
     /// Clocks of events, as far as they were asked for.
-    pub ghosts: Known,
+    pub ghosts: ClockCache,
 }
 
 /// A layer as it was last drawn.
-pub(crate) type Kept = (Drawn, Rc<Vec<Shape>>);
+pub(crate) type CachedLayer = (LayerInputs, Rc<Vec<Shape>>);
 
 /// What a layer was drawn for: while that is the same, so is the layer.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Drawn {
+pub(crate) struct LayerInputs {
     /// The playhead, if anything in the layer depends on it.
     pub now: Option<Key>,
     pub selected: Option<Selected>,
@@ -89,22 +89,22 @@ pub(crate) struct Drawn {
 impl Layout {
     /// Gives everything in a run its place.
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::knowing(None, session, view, space)
+        Layout::reusing(None, session, view, space)
     }
 
     /// The same run, as far as it was computed for this layout, in another room or view. What follows from the run alone
     /// is not worked out again: to ask what each message says costs more than to place it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::knowing(Some(self), session, view, space)
+        Layout::reusing(Some(self), session, view, space)
     }
 
-    fn knowing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
+    fn reusing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
         let trace = session.trace();
         let (view, space) = sane(view, space, trace.reached());
         let lanes = lanes_of(trace.nodes(), session.scenario(), &view, &space);
         if view.overview {
-            return Layout::from_afar(known, session, (view, space), lanes);
+            return Layout::far(known, session, (view, space), lanes);
         }
         let folds = match known.filter(|known| known.folds_as(&view)) {
             Some(known) => known.folds.clone(),
@@ -157,7 +157,7 @@ impl Layout {
     }
 
     /// Time is true, and no event has a place of its own: nothing is done for each of them.
-    fn from_afar(
+    fn far(
         known: Option<&Layout>,
         session: &dyn Session,
         (view, space): (View, Space),

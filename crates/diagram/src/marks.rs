@@ -53,9 +53,9 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave)
                 continue;
             }
             let id = MsgId::new(stretch.node, sends.start);
-            let told = folds.summary(lane, id);
-            let epoch = told.and_then(|told| told.epoch);
-            let is_retry = told.is_some_and(|told| !told.routine);
+            let summary = folds.summary(lane, id);
+            let epoch = summary.and_then(|summary| summary.epoch);
+            let is_retry = summary.is_some_and(|summary| !summary.routine);
             let fits = open.as_ref().is_some_and(|(pulse, from)| {
                 x - from < PULSE && pulse.stretch.epoch == epoch && pulse.is_retry == is_retry
             });
@@ -242,8 +242,12 @@ pub(crate) fn title(session: &dyn Session, trace: &Trace, id: EventId, event: &E
     }
     let what = match (event.kind, event.cause) {
         (EventKind::Message, Cause::Message(message)) => {
-            let told = session.message(message);
-            format!("{node} got {} from {}", told.map(|told| told.label).unwrap_or_default(), message.node)
+            let content = session.message(message);
+            format!(
+                "{node} got {} from {}",
+                content.map(|content| content.label).unwrap_or_default(),
+                message.node
+            )
         }
         (EventKind::Timer, Cause::Timer(seq)) => {
             let timer = session.timer(TimerId { node, seq });

@@ -66,7 +66,7 @@ impl Writer<'_> {
     }
 
     /// How much is drawn together where there is no room for each.
-    pub fn too_much(&mut self) {
+    pub fn density_caption(&mut self) {
         let drawn = self.layout.weave.chunks[self.chunk].drawn;
         let content = format!("{} messages here; zoom in to see each", grouped(drawn));
         let words = Words::unplaced(content, self.text, true);

@@ -93,7 +93,7 @@ impl Bars {
     }
 
     /// Some of them, each as it is changed.
-    pub fn some(&self, pick: impl FnMut(&Bar) -> Option<Bar>) -> Bars {
+    pub fn filter_map(&self, pick: impl FnMut(&Bar) -> Option<Bar>) -> Bars {
         Bars::of(self.list.iter().filter_map(pick).collect())
     }
 
@@ -191,7 +191,7 @@ fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
 fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), viewport: Viewport) {
     let text = viewport.text;
     let lead = text * 0.45;
-    let told = moment.session.op(bar.id);
+    let texts = moment.session.op(bar.id);
     let open = is_open(moment, bar);
     let end = end(bar, viewport);
     let first = ((from - bar.from) / AGAIN).ceil().max(0.0) as usize;
@@ -204,7 +204,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
         let before = if count == 0 { "" } else { "… " };
         let room = (end - start).min(AGAIN) - 2.0 * lead - width(before, text);
         let beside = if count == 0 { bar.free.min(to) - end - 2.0 * lead } else { 0.0 };
-        let (fits, start) = match fitting(told.as_ref(), open, text, (room, beside)) {
+        let (fits, start) = match fitting(texts.as_ref(), open, text, (room, beside)) {
             Some((fits, true)) => (fits, end),
             Some((fits, _)) if count == 0 || !fits.ends_with('…') || open => (fits, start),
             _ => continue,
@@ -227,27 +227,27 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
 }
 
 /// A bar's label: the request, and the response once it has arrived.
-fn words(told: Option<&(String, Option<String>)>, open: bool) -> String {
-    match told {
-        Some((asked, Some(answer))) if !open => format!("{asked} → {answer}"),
-        Some((asked, _)) => format!("{asked} …"),
+fn words(texts: Option<&(String, Option<String>)>, open: bool) -> String {
+    match texts {
+        Some((request, Some(answer))) if !open => format!("{request} → {answer}"),
+        Some((request, _)) => format!("{request} …"),
         None => String::new(),
     }
 }
 
 /// The most that fits on a bar, or if all of it does, beside it; and whether it is that.
 fn fitting(
-    told: Option<&(String, Option<String>)>,
+    texts: Option<&(String, Option<String>)>,
     open: bool,
     text: f64,
     (room, beside): (f64, f64),
 ) -> Option<(String, bool)> {
-    let whole = words(told, open);
+    let whole = words(texts, open);
     let wide = width(&whole, text);
     if wide > room && wide <= beside {
         return Some((whole, true));
     }
-    if wide <= room { Some((whole, false)) } else { Some((shorten(&told?.0, text, room)?, false)) }
+    if wide <= room { Some((whole, false)) } else { Some((shorten(&texts?.0, text, room)?, false)) }
 }
 
 /// How far a bar reaches with what stands beside it, where that ends before a place along the axis.

@@ -118,7 +118,12 @@ impl Pen {
         self.put(key.into(), class.into(), geometry)
     }
 
-    pub fn path(&mut self, key: impl Into<String>, class: impl Into<String>, path: Way) -> &mut Shape {
+    pub fn path(
+        &mut self,
+        key: impl Into<String>,
+        class: impl Into<String>,
+        path: PathBuilder,
+    ) -> &mut Shape {
         self.put(key.into(), class.into(), Geometry::Path(path.d))
     }
 
@@ -153,8 +158,8 @@ impl Pen {
     }
 
     /// Begins a path of this flow.
-    pub fn way(&self) -> Way {
-        Way { flow: self.flow, d: String::new() }
+    pub fn way(&self) -> PathBuilder {
+        PathBuilder { flow: self.flow, d: String::new() }
     }
 
     pub fn words(&mut self, key: impl Into<String>, class: impl Into<String>, words: &Words) -> &mut Shape {
@@ -182,8 +187,10 @@ impl Shape {
     }
 }
 
-/// A cross.
+/// A cross, the sign of a crash.
 pub(crate) const CROSS: &str = "m-5 -5l10 10m0 -10l-10 10";
+/// The sign of a lost message.
+pub(crate) const LOST: &str = CROSS;
 /// A ring with a clock's hands.
 pub(crate) const TIMER: &str = "m-4.6 0c0 -2.5 2.1 -4.6 4.6 -4.6c2.5 0 4.6 2.1 4.6 4.6c0 2.5 -2.1 4.6 -4.6 4.6c-2.5 0 -4.6 -2.1 -4.6 -4.6m4.6 -2.9v2.9h2.3";
 /// A heart.
@@ -195,43 +202,44 @@ pub(crate) const PAUSE: &str = "m-2 -3.5v7m4 -7v7";
 /// A small flag.
 pub(crate) const FLAG: &str = "m0 0v-14l9 3.5l-9 3.5";
 
-/// A path in the making.
+/// Builds the data of an SVG path.
 #[derive(Clone, Debug)]
-pub(crate) struct Way {
+pub(crate) struct PathBuilder {
     flow: Flow,
     d: String,
 }
 
-impl Way {
-    fn step(mut self, letter: char, place: Place) -> Way {
+impl PathBuilder {
+    fn step(mut self, letter: char, place: Place) -> PathBuilder {
         let (x, y) = self.flow.xy(place);
         // Writing to a string cannot fail.
         let _ = write!(self.d, "{letter}{} {}", px(x), px(y));
         self
     }
 
-    pub fn to(self, place: Place) -> Way {
+    pub fn to(self, place: Place) -> PathBuilder {
         self.step('M', place)
     }
 
-    pub fn line(self, place: Place) -> Way {
+    pub fn line(self, place: Place) -> PathBuilder {
         self.step('L', place)
     }
 
     /// A quadratic curve by way of a control point.
-    pub fn curve(mut self, control: Place, end: Place) -> Way {
+    pub fn curve(mut self, control: Place, end: Place) -> PathBuilder {
         let ((cx, cy), (x, y)) = (self.flow.xy(control), self.flow.xy(end));
         let _ = write!(self.d, "Q{} {} {} {}", px(cx), px(cy), px(x), px(y));
         self
     }
 
-    pub fn close(mut self) -> Way {
+    pub fn close(mut self) -> PathBuilder {
         self.d.push('Z');
         self
     }
 
     /// A small sign at a point on the screen, upright whatever the flow: `d` in relative commands, `u` times as large.
-    pub fn glyph(mut self, place: Place, d: &str, u: f64) -> Way {
+    /// Every number is scaled, so `d` must have no arcs: their flags would be scaled, too.
+    pub fn glyph(mut self, place: Place, d: &str, u: f64) -> PathBuilder {
         let (x, y) = self.flow.xy(place);
         let _ = write!(self.d, "M{} {}", px(x), px(y));
         let mut rest = d;

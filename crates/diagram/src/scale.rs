@@ -49,16 +49,16 @@ impl Curve {
 
     /// How far along instants are that come in order: each is looked for from the one before it on.
     fn walk(&self) -> impl FnMut(Instant) -> f64 + '_ {
-        let mut seen = 0;
+        let mut cursor = 0;
         move |at| {
             let mut step = 1;
-            while self.points.get(seen + step).is_some_and(|&(point, _)| point <= at) {
-                seen += step;
+            while self.points.get(cursor + step).is_some_and(|&(point, _)| point <= at) {
+                cursor += step;
                 step *= 2;
             }
-            let last = (seen + step).min(self.points.len());
-            let after = seen + self.points[seen..last].partition_point(|&(point, _)| point <= at);
-            seen = after.saturating_sub(1);
+            let last = (cursor + step).min(self.points.len());
+            let after = cursor + self.points[cursor..last].partition_point(|&(point, _)| point <= at);
+            cursor = after.saturating_sub(1);
             self.between(after, at)
         }
     }

@@ -25,7 +25,7 @@ pub struct Slower {
 const LEAST: Ns = Ns::ms(1);
 
 /// By host, and words without numbers.
-type Done = BTreeMap<(String, String), Sum>;
+type Totals = BTreeMap<(String, String), Sum>;
 
 /// Something that a host did.
 #[derive(Clone, Default)]
@@ -38,24 +38,24 @@ struct Sum {
     own: u64,
 }
 
-fn done(session: &dyn Session) -> Done {
-    let mut done = Done::new();
+fn totals(session: &dyn Session) -> Totals {
+    let mut totals = Totals::new();
     for &id in session.trace().order() {
         let (Some(words), Some(lasted)) = (session.words(id), session.lasted(id)) else { continue };
         let parts: u64 = session.parts(id).iter().filter_map(|&part| Some(session.lasted(part)?.0)).sum();
-        let sum = done.entry((name_of(session.scenario(), id.node), without_numbers(words))).or_default();
+        let sum = totals.entry((name_of(session.scenario(), id.node), without_numbers(words))).or_default();
         if sum.times == 0 {
             sum.what = words.to_owned();
         }
         (sum.times, sum.took) = (sum.times + 1, sum.took + lasted.0);
         sum.own += lasted.0.saturating_sub(parts);
     }
-    done
+    totals
 }
 
 /// What both logs have, and what by itself took most of the time that one of them took longer.
 pub fn slower(two: Two<'_>) -> Option<Slower> {
-    let (first, second) = (done(two.first), done(two.second));
+    let (first, second) = (totals(two.first), totals(two.second));
     let both = first.iter().filter_map(|(key, one)| Some((&key.0, [one, second.get(key)?])));
     let by = |[one, other]: [&Sum; 2]| (one.own / one.times).abs_diff(other.own / other.times);
     let (host, sums) = both.max_by_key(|&(_, sums)| by(sums))?;

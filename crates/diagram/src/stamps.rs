@@ -47,11 +47,11 @@ pub fn tell_ghosts(
     }
 }
 
-/// What has been computed of a run's clocks, if anything has.
-pub(crate) type Known = Option<Box<Ghosts>>;
+/// The logical clocks that have been computed for a run.
+pub(crate) type ClockCache = Option<Box<Ghosts>>;
 
 /// What a logical clock shows at an event, as its paper writes it; `None` for what ticks no clock.
-fn stamp(session: &dyn Session, ghosts: &mut Known, event: EventId, stamps: Stamps) -> Option<String> {
+fn stamp(session: &dyn Session, ghosts: &mut ClockCache, event: EventId, stamps: Stamps) -> Option<String> {
     let trace = session.trace();
     let record = trace.event(event).filter(|record| record.kind.is_activation())?;
     match stamps {
@@ -104,8 +104,8 @@ impl Writer<'_> {
         }
         self.at_events("log-word", &mut |event, (lane, x)| {
             // A fold is labelled by its first event.
-            let is_told = !layout.folds.is_quiet(lane, event.index) && !is_named(layout, session, event);
-            let Some(words) = session.words(event).filter(|_| is_told) else { return Vec::new() };
+            let has_label = !layout.folds.is_quiet(lane, event.index) && !is_named(layout, session, event);
+            let Some(words) = session.words(event).filter(|_| has_label) else { return Vec::new() };
             let last = layout.folds.bunch(lane, event.index).map_or(event.index, |bunch| bunch.last);
             let room = |after: u32| match layout.view.flow {
                 Flow::LeftToRight => layout.weave.event(lane, last + after).map_or(CHUNK, |next| next - x),

@@ -64,15 +64,15 @@ pub fn sort_of(kind: EventKind) -> &'static str {
     SORTS.iter().find(|(_, kinds)| kinds.contains(&kind)).map_or("", |(name, _)| name)
 }
 
-/// The events up to a moment that are asked for, in order. Fates are known as they are at `told`.
-pub fn events(session: &dyn Session, filter: &Filter, until: Key, told: Key) -> Vec<EventId> {
+/// The events up to a moment that are asked for, in order. Fates are known as they are at `known_until`.
+pub fn events(session: &dyn Session, filter: &Filter, until: Key, known_until: Key) -> Vec<EventId> {
     let trace = session.trace();
     let text = filter.text.trim().to_ascii_lowercase();
-    let is_asked = |id: &EventId| {
+    let is_match = |id: &EventId| {
         filter.takes(trace, *id)
-            && (text.is_empty() || sentence(session, *id, told).to_ascii_lowercase().contains(&text))
+            && (text.is_empty() || sentence(session, *id, known_until).to_ascii_lowercase().contains(&text))
     };
-    trace.order()[..trace.count_until(until)].iter().copied().filter(is_asked).collect()
+    trace.order()[..trace.count_until(until)].iter().copied().filter(is_match).collect()
 }
 
 /// What an event was, in a few words: `D got vote? 2 from A`. It is the title of its explanation with the nodes' own
@@ -87,7 +87,7 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
     }
     match event.cause {
         Cause::Message(message) => {
-            let label = session.message(message).map(|told| told.label).unwrap_or_default();
+            let label = session.message(message).map(|content| content.label).unwrap_or_default();
             [&own, " got ", &label, " from ", &name(message.node)].concat()
         }
         Cause::Timer(seq) => {
@@ -96,8 +96,8 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
         }
         Cause::Op(place) => {
             let op = trace.lane(id.node).and_then(|lane| lane.ops.get(place as usize));
-            let asked = op.and_then(|op| session.op(op.id)).map(|(asked, _)| asked).unwrap_or_default();
-            [&own, " calls ", &asked].concat()
+            let request = op.and_then(|op| session.op(op.id)).map(|(request, _)| request).unwrap_or_default();
+            [&own, " calls ", &request].concat()
         }
         Cause::Start | Cause::Entry(_) | Cause::Chance | Cause::Local | Cause::Write(_) => {
             let title = session.explain(id).unwrap_or_default().title;
@@ -108,14 +108,14 @@ pub fn title(session: &dyn Session, id: EventId) -> String {
 }
 
 /// What an event was, and what it sent: `D: election timeout; sends vote? 2 to A, B (lost), C`.
-pub fn sentence(session: &dyn Session, id: EventId, told: Key) -> String {
+pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String {
     let trace = session.trace();
     // A message sent to several nodes is listed once.
     let mut sent: Vec<(String, String)> = Vec::new();
     for seq in trace.sends(id) {
         let message = MsgId::new(id.node, seq);
         let (Some(record), Some(view)) = (trace.message(message), session.message(message)) else { continue };
-        let fate = match record.fate_at(told.instant()) {
+        let fate = match record.fate_at(known_until.instant()) {
             FateKind::InFlight | FateKind::Delivered => "",
             FateKind::Dropped if trace.replaced_by(message).is_some() => " (altered)",
             FateKind::Dropped => " (lost)",
@@ -128,9 +128,9 @@ pub fn sentence(session: &dyn Session, id: EventId, told: Key) -> String {
             None => sent.push((view.label, to)),
         }
     }
-    let mut said = title(session, id);
+    let mut text = title(session, id);
     for (place, (label, to)) in sent.iter().enumerate() {
-        said.push_str(&[if place == 0 { "; sends " } else { "; " }, label, " to ", to].concat());
+        text.push_str(&[if place == 0 { "; sends " } else { "; " }, label, " to ", to].concat());
     }
-    said
+    text
 }

@@ -44,33 +44,34 @@ pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, fold
     let mut known: Vec<Vec<Vec<EventId>>> = vec![Vec::new(); nodes.len()];
     for &id in trace.order() {
         let Some(lane) = nodes.index(id.node) else { continue };
-        let mut heard: Vec<EventId> = Vec::new();
-        for message in trace.heard_at(id) {
+        let mut sources: Vec<EventId> = Vec::new();
+        for message in trace.received_at(id) {
             let (Some(sender), Some(record)) = (nodes.index(message.node), trace.message(message)) else {
                 continue;
             };
-            let said = EventId { node: message.node, index: record.event };
+            let send = EventId { node: message.node, index: record.event };
             if !is_hidden(message.node) {
-                heard.push(said);
+                sources.push(send);
                 continue;
             }
             let passed =
-                known[sender].get((said.index as usize).wrapping_sub(1)).cloned().unwrap_or_default();
-            let is_folded = folds.summary(sender, message).is_some_and(|told| told.folded || told.hidden);
+                known[sender].get((send.index as usize).wrapping_sub(1)).cloned().unwrap_or_default();
+            let is_folded =
+                folds.summary(sender, message).is_some_and(|summary| summary.folded || summary.hidden);
             if !is_hidden(id.node) && !is_folded {
                 let others = passed.iter().filter(|source| source.node != id.node);
                 found
                     .extend(others.filter_map(|&from| through(session, (lanes, weave), (from, id), message)));
             }
-            heard.extend(passed);
+            sources.extend(passed);
         }
         if is_hidden(id.node) {
-            if heard.is_empty() && inherits {
-                heard = known[lane].last().cloned().unwrap_or_default();
+            if sources.is_empty() && inherits {
+                sources = known[lane].last().cloned().unwrap_or_default();
             }
-            heard.dedup();
-            heard.drain(..heard.len().saturating_sub(MOST));
-            known[lane].push(heard);
+            sources.dedup();
+            sources.drain(..sources.len().saturating_sub(MOST));
+            known[lane].push(sources);
         }
     }
     sort_by(&mut found, |one, other| one.shaft.from.along < other.shaft.from.along);

@@ -33,7 +33,7 @@ pub enum Way {
 impl Layout {
     /// The mark that lies this way from another. Up to `until` all is known, and nothing beyond it is gone to.
     pub fn walk(&self, trace: &Trace, from: Selected, way: Way, until: Key) -> Option<Selected> {
-        let (node, x) = self.stands(trace, from)?;
+        let (node, x) = self.position(trace, from)?;
         // Those that share a lane are traversed together.
         let node = self.nodes.index(node).map_or(node, |lane| self.nodes.at(self.lanes.row(lane)));
         let marks = |node| self.marks_of(trace, node, until);
@@ -72,12 +72,12 @@ impl Layout {
 
     /// Where a mark stands, as (x, y) in the body: of a message the place where it sets out.
     pub fn mark_at(&self, trace: &Trace, mark: Selected) -> Option<(f64, f64)> {
-        let (node, along) = self.stands(trace, mark)?;
+        let (node, along) = self.position(trace, mark)?;
         Some(self.view.flow.xy(at(along, self.lanes.across(node)?)))
     }
 
     /// The lane that something stands on, and how far along.
-    pub(crate) fn stands(&self, trace: &Trace, mark: Selected) -> Option<(NodeId, f64)> {
+    pub(crate) fn position(&self, trace: &Trace, mark: Selected) -> Option<(NodeId, f64)> {
         let (node, index) = match mark {
             Selected::Event(id) => (id.node, id.index),
             Selected::Message(id) => {
@@ -116,8 +116,8 @@ impl Layout {
 
     /// A mark in a sentence: what it is, where and when, and whence and whither. After `until` nothing is told.
     pub fn tell(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
-        let told = match mark {
-            Selected::Event(id) => tell_event(session, id),
+        let description = match mark {
+            Selected::Event(id) => describe_event(session, id),
             Selected::Message(id) => {
                 let pulse = self.pulses.iter().find(|pulse| pulse.stretch.first == id);
                 match pulse.filter(|pulse| pulse.stretch.messages > 1) {
@@ -128,16 +128,16 @@ impl Layout {
                         pulse.stretch.from.0,
                         grouped(pulse.stretch.messages as usize),
                     )),
-                    None => tell_message(session, id, until),
+                    None => describe_message(session, id, until),
                 }
             }
         };
-        told.unwrap_or_default()
+        description.unwrap_or_default()
     }
 }
 
 /// What happened, and what was sent then.
-fn tell_event(session: &dyn Session, id: EventId) -> Option<String> {
+fn describe_event(session: &dyn Session, id: EventId) -> Option<String> {
     let trace = session.trace();
     let event = trace.event(id)?;
     let name = |node| name_of(session.scenario(), node);
@@ -162,10 +162,10 @@ fn tell_event(session: &dyn Session, id: EventId) -> Option<String> {
 }
 
 /// Who sent what to whom, and what became of it as far as that is known.
-fn tell_message(session: &dyn Session, id: MsgId, until: Key) -> Option<String> {
+fn describe_message(session: &dyn Session, id: MsgId, until: Key) -> Option<String> {
     let record = session.trace().message(id)?;
     let name = |node| name_of(session.scenario(), node);
-    let what = session.message(id).map(|told| told.label).unwrap_or_default();
+    let what = session.message(id).map(|content| content.label).unwrap_or_default();
     let fate = match record.fate_at(until.instant()) {
         _ if record.is_held() => "held back".to_owned(),
         FateKind::InFlight => "under way".to_owned(),

@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, MessageRecord, Trace};
 
 use self::marks::{Marks, axis, place_quiet};
-pub(crate) use self::marks::{Owner, Wanted, wanted};
+pub(crate) use self::marks::{Owner, Slot, collect_slots};
 use crate::fold::{Folds, MessageSummary};
 use crate::lanes::Lanes;
 use crate::measures::{COLUMN, measures};
@@ -133,11 +133,11 @@ impl Weave {
         let measures = measures(session, view, space);
         let marks = Marks::of(known, trace, view, lanes, folds);
         let placed = axis(trace, view, space, &marks, measures);
-        Weave { marks: Some(marks), ..Weave::upon(trace, view, (lanes, folds), placed, measures) }
+        Weave { marks: Some(marks), ..Weave::on_axis(trace, view, (lanes, folds), placed, measures) }
     }
 
     /// Gives all but what is drawn of events its place along an axis (those have theirs; others: NaN).
-    pub fn upon(
+    pub fn on_axis(
         trace: &Trace,
         view: &View,
         (lanes, folds): (&Lanes, &Folds),
@@ -261,7 +261,7 @@ impl Weave {
         gaps: Gaps,
         (id, from, message): (MsgId, usize, &MessageRecord),
     ) -> Arrow {
-        let told = folds.summary(from, id).unwrap_or(MessageSummary {
+        let summary = folds.summary(from, id).unwrap_or(MessageSummary {
             epoch: None,
             routine: false,
             hidden: false,
@@ -304,12 +304,12 @@ impl Weave {
             by_hand: message.by_hand,
             landed: fate.event,
             event: message.event,
-            epoch: told.epoch.map(hue),
-            routine: told.routine,
+            epoch: summary.epoch.map(hue),
+            routine: summary.routine,
             client: id.node.is_client() || message.to.is_client(),
             forged: folds.forged.contains_key(&id),
-            folded: told.folded && !id.is_copy(),
-            hidden: told.hidden
+            folded: summary.folded && !id.is_copy(),
+            hidden: summary.hidden
                 || lanes.across_at(from).is_none()
                 || lanes.across_at(to).is_none()
                 || from != to && lanes.row(from) == lanes.row(to),

@@ -239,7 +239,7 @@ fn along([start, control, end]: [Place; 3], part: f64) -> Place {
     at(mix(start.along, control.along, end.along), mix(start.across, control.across, end.across))
 }
 
-fn head(pen: &Pen, [_, control, end]: [Place; 3], long: f64) -> crate::pen::Way {
+fn head(pen: &Pen, [_, control, end]: [Place; 3], long: f64) -> crate::pen::PathBuilder {
     let (dx, dy) = (end.along - control.along, end.across - control.across);
     let length = dx.hypot(dy).max(1e-6);
     let (dx, dy) = (dx / length * long, dy / length * long);

@@ -17,7 +17,7 @@ use crate::describe;
 use crate::labels::{Area, Ground, Line};
 use crate::lanes;
 use crate::palette::hue;
-use crate::pen::{CROSS, PAUSE, Pen, Place, Words, at};
+use crate::pen::{LOST, PAUSE, Pen, Place, Words, at};
 use crate::scene::{Anchor, Layer, Target};
 use crate::table::title;
 use crate::text::{shorten, wrap};
@@ -50,14 +50,14 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     let places = Places::new(&shown, room, view.text_px);
     let mut flights = flights(session, view, frame.now);
     flights.retain(|flight| {
-        let told = session.message(flight.id);
-        let is_hidden = told.is_none_or(|told| view.hidden_kinds.contains(told.kind));
+        let content = session.message(flight.id);
+        let is_hidden = content.is_none_or(|content| view.hidden_kinds.contains(content.kind));
         !is_hidden && places.of(flight.id.node).is_some() && places.of(flight.to).is_some()
     });
     let cuts = cuts(session, &places, frame.now);
-    let ways = Ways { places: &places, unit: view.text_px / 12.0 };
+    let routes = Routes { places: &places, unit: view.text_px / 12.0 };
     for flight in flights.iter_mut().filter(|flight| flight.is_cut) {
-        if let Some(Shaft { from, to }) = ways.of(flight) {
+        if let Some(Shaft { from, to }) = routes.of(flight) {
             flight.part = flight.part.min(meets(&cuts, from, to));
         }
     }
@@ -84,13 +84,13 @@ pub(crate) struct Painter<'a> {
 const SIDE: f64 = 6.0;
 
 /// Where messages go.
-struct Ways<'a> {
+struct Routes<'a> {
     places: &'a Places,
     /// The size of text over 12 px.
     unit: f64,
 }
 
-impl Ways<'_> {
+impl Routes<'_> {
     /// A message's way from edge to edge. It keeps to its right, so that what goes to and fro keeps apart; copies keep
     /// farther to it.
     fn of(&self, flight: &Flight) -> Option<Shaft> {
@@ -127,7 +127,7 @@ impl Painter<'_> {
     }
 
     fn track(&self, flight: &Flight) -> Option<Track> {
-        let shaft = Ways { places: &self.places, unit: self.unit() }.of(flight)?;
+        let shaft = Routes { places: &self.places, unit: self.unit() }.of(flight)?;
         Some(Track { shaft, here: shaft.after(flight.part) })
     }
 
@@ -190,9 +190,9 @@ impl Painter<'_> {
 
     fn flight(&self, pen: &mut Pen, flight: &Flight, Track { shaft, here }: &Track) {
         let (shaft, here, key, unit) = (*shaft, *here, flight.id.to_string(), self.unit());
-        let told = self.session.message(flight.id);
-        let epoch = told.as_ref().and_then(|told| told.epoch).map(hue);
-        let routine = told.as_ref().is_some_and(|told| told.routine);
+        let content = self.session.message(flight.id);
+        let epoch = content.as_ref().and_then(|content| content.epoch).map(hue);
+        let routine = content.as_ref().is_some_and(|content| content.routine);
         let client = flight.id.node.is_client() || flight.to.is_client();
         let mut more = String::new();
         for (is, word) in [(flight.id.is_copy(), " copy"), (routine, " routine"), (client, " client")] {
@@ -220,7 +220,7 @@ impl Painter<'_> {
                 pen.path(format!("{key}p"), format!("held-bars{more}"), bars).hue(epoch).target(target);
             }
             State::Lost(FateKind::Dropped | FateKind::Cut) => {
-                let way = pen.way().glyph(here, CROSS, unit * 1.2);
+                let way = pen.way().glyph(here, LOST, unit * 1.2);
                 pen.path(format!("{key}x"), "cross", way).target(target);
             }
             State::UnderWay | State::Landed | State::Lost(_) => {
@@ -244,7 +244,7 @@ impl Painter<'_> {
     /// A tooltip: who says what to whom, and what became of it so far.
     fn tooltip(&self, flight: &Flight) -> String {
         let name = |node| name_of(self.session.scenario(), node);
-        let what = self.session.message(flight.id).map(|told| told.label).unwrap_or_default();
+        let what = self.session.message(flight.id).map(|content| content.label).unwrap_or_default();
         format!("{}: {what}, {} to {}, {}", flight.id, name(flight.id.node), name(flight.to), flight.words())
     }
 
@@ -262,25 +262,25 @@ impl Painter<'_> {
             self.cross(from, to);
         }
         self.names_of_cuts(pen, cuts);
-        self.happened(pen);
+        self.last_event_caption(pen);
         // What is not routine comes first.
         for routine in [false, true] {
             for (flight, track) in &tracks {
-                let Some(told) = self.session.message(flight.id) else { continue };
-                let content = match self.view.labels {
-                    Labels::Full if !told.routine || !self.view.fold_routine => told.label,
-                    Labels::Kinds if !told.routine || !self.view.fold_routine => told.kind.to_owned(),
+                let Some(content) = self.session.message(flight.id) else { continue };
+                let label = match self.view.labels {
+                    Labels::Full if !content.routine || !self.view.fold_routine => content.label,
+                    Labels::Kinds if !content.routine || !self.view.fold_routine => content.kind.to_owned(),
                     _ => continue,
                 };
-                let content = shorten(&content, text, text * 12.0).unwrap_or_default();
-                if told.routine != routine {
+                let label = shorten(&label, text, text * 12.0).unwrap_or_default();
+                if content.routine != routine {
                     continue;
                 }
-                if let Some(words) = self.ground.place(beside(track, content, text), 2) {
+                if let Some(words) = self.ground.place(beside(track, label, text), 2) {
                     let client = flight.id.node.is_client() || flight.to.is_client();
                     let class = if client { "label client" } else { "label" };
                     pen.words(format!("{}l", flight.id), class, &words)
-                        .hue(told.epoch.map(hue))
+                        .hue(content.epoch.map(hue))
                         .target(Target::Message(flight.id));
                 }
             }
@@ -309,24 +309,24 @@ impl Painter<'_> {
     }
 
     /// What has happened last, below everything.
-    fn happened(&mut self, pen: &mut Pen) {
+    fn last_event_caption(&mut self, pen: &mut Pen) {
         let (text, now) = (self.view.text_px, self.frame.now);
         let Some(last) = self.session.trace().last_event(now) else { return };
-        let said = title(self.session, last);
-        let Some(said) = shorten(&said, text, self.room.0 - text * 2.0) else { return };
+        let caption = title(self.session, last);
+        let Some(caption) = shorten(&caption, text, self.room.0 - text * 2.0) else { return };
         let (x, y) = (self.room.0 / 2.0, self.room.1 - text * 0.9);
-        let words = Words { x, y, anchor: Anchor::Middle, ..Words::unplaced(said, text, false) };
+        let words = Words { x, y, anchor: Anchor::Middle, ..Words::unplaced(caption, text, false) };
         self.ground.take(Area::of(&words));
         pen.words("happened", "happened", &words).target(Target::Event(last));
     }
 
     fn desc(&self, flights: &[Flight], cuts: &[Cut]) -> String {
-        let mut said =
+        let mut sentences =
             vec![format!("Servers in a ring, and the messages between them, at {}", self.frame.now.at)];
-        said.extend(self.roles());
-        said.extend(flights.iter().take(20).map(|flight| self.tooltip(flight)));
-        said.extend(cuts.iter().map(|cut| cut.name.clone()));
-        said.join(". ")
+        sentences.extend(self.roles());
+        sentences.extend(flights.iter().take(20).map(|flight| self.tooltip(flight)));
+        sentences.extend(cuts.iter().map(|cut| cut.name.clone()));
+        sentences.join(". ")
     }
 }
 

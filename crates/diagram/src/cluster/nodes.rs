@@ -62,12 +62,12 @@ impl Painter<'_> {
     pub(super) fn nodes(&mut self, pen: &mut Pen) {
         let last = self.session.trace().last_event(self.frame.now);
         for (node, place) in self.places.nodes.clone() {
-            let said = self.summary(node);
-            self.node(pen, node, place, &said, last);
+            let summary = self.summary(node);
+            self.node(pen, node, place, &summary, last);
         }
     }
 
-    fn node(&mut self, pen: &mut Pen, node: NodeId, place: Place, said: &Summary, last: Option<EventId>) {
+    fn node(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, last: Option<EventId>) {
         let half =
             if node.is_client() { self.places.client } else { (self.places.radius, self.places.radius) };
         self.ground.take(Area::upright(place.along, place.across, half.0 + 2.0, half.1 + 2.0));
@@ -84,26 +84,26 @@ impl Painter<'_> {
         if self.has_violated(node) {
             ring("violation", 10.0);
         }
-        let weight = match said.status.map(|status| status.weight) {
+        let weight = match summary.status.map(|status| status.weight) {
             Some(Weight::Thick) => "thick",
             Some(Weight::Dashed) => "dashed",
             Some(Weight::Thin) => "thin",
             None => "down",
         };
-        let still = if said.condition == "paused" { " still" } else { "" };
-        let epoch = said.status.and_then(|status| status.epoch).map(hue);
+        let still = if summary.condition == "paused" { " still" } else { "" };
+        let epoch = summary.status.and_then(|status| status.epoch).map(hue);
         let client = if node.is_client() { " client" } else { "" };
         self.outline(pen, (node, place), node.to_string(), format!("node {weight}{still}{client}"), 0.0)
             .hue(epoch)
             .target(Target::Lane(node))
-            .title(self.title(said));
-        if said.condition == "stale" {
+            .title(self.title(summary));
+        if summary.condition == "stale" {
             self.outline(pen, (node, place), format!("{node}-stale"), "node-stale".to_owned(), 0.0)
                 .target(Target::Lane(node));
         }
         if node.is_client() || !self.places.are_dots {
-            self.inside(pen, node, place, said, epoch);
-            self.below(pen, node, place, said);
+            self.inside(pen, node, place, summary, epoch);
+            self.below(pen, node, place, summary);
         }
     }
 
@@ -129,7 +129,7 @@ impl Painter<'_> {
     }
 
     /// Name, role and epoch in a server, as far as there is room; in a client the name alone.
-    fn inside(&self, pen: &mut Pen, node: NodeId, place: Place, said: &Summary, epoch: Option<u8>) {
+    fn inside(&self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, epoch: Option<u8>) {
         let (text, radius) = (self.view.text_px, self.places.radius);
         let mut put = |key: &str, class: &str, contents: &[&str], down: f64, size: f64| {
             let chord = (radius * radius - (down.abs() + size * 0.3).powi(2)).max(0.0).sqrt();
@@ -149,14 +149,14 @@ impl Painter<'_> {
             return put(
                 "name",
                 "node-name",
-                &[&said.name],
+                &[&summary.name],
                 0.0,
                 text * if node.is_client() { 1.1 } else { 1.25 },
             );
         }
         let up = if size == Room::All { (-1.05, 1.4) } else { (-0.75, 1.25) };
-        put("name", "node-name", &[&said.name], text * up.0, text * up.1);
-        if let Some(status) = said.status {
+        put("name", "node-name", &[&summary.name], text * up.0, text * up.1);
+        if let Some(status) = summary.status {
             let short = abbreviation(status.role);
             let epoch = status.epoch.map(|epoch| self.session.epoch_name(epoch)).unwrap_or_default();
             if size == Room::All {
@@ -174,10 +174,10 @@ impl Painter<'_> {
             }
         }
         let mark = at(place.along, place.across + text * 0.9);
-        if said.is_down() {
+        if summary.is_down() {
             let way = pen.way().glyph(mark, CROSS, self.unit() * 1.3);
             pen.path(format!("{node}-cross"), "crash", way).target(Target::Lane(node));
-        } else if said.condition == "paused" {
+        } else if summary.condition == "paused" {
             let mark = at(place.along + radius * 0.72, place.across - radius * 0.72);
             pen.circle(format!("{node}-held"), "held-ground", mark, 9.0 * self.unit())
                 .target(Target::Lane(node));
@@ -196,15 +196,15 @@ impl Painter<'_> {
     }
 
     /// What stands below a node: whether it runs, what its clock does, and the role of a server that is small.
-    fn below(&mut self, pen: &mut Pen, node: NodeId, place: Place, said: &Summary) {
+    fn below(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary) {
         let text = self.view.text_px;
         let half = if node.is_client() { self.places.client.1 } else { self.places.radius };
-        let role = said.status.filter(|_| !node.is_client() && self.room() == Room::Name);
+        let role = summary.status.filter(|_| !node.is_client() && self.room() == Room::Name);
         let role = role.map(|status| self.session.role_words(status)).unwrap_or_default();
         let lines = [
             ("node-role", role.as_str()),
-            ("node-condition", said.condition),
-            ("node-condition", &said.clock),
+            ("node-condition", summary.condition),
+            ("node-condition", &summary.clock),
         ];
         let lines = lines.into_iter().filter(|(_, line)| !line.is_empty());
         for (line, (class, content)) in lines.enumerate() {
@@ -216,7 +216,7 @@ impl Painter<'_> {
             let words =
                 Words { x: place.along, y, anchor: Anchor::Middle, ..Words::unplaced(content, text, true) };
             self.ground.take(Area::of(&words));
-            let epoch = said.status.and_then(|status| status.epoch).filter(|_| class == "node-role");
+            let epoch = summary.status.and_then(|status| status.epoch).filter(|_| class == "node-role");
             pen.words(format!("{node}-below-{line}"), class, &words)
                 .hue(epoch.map(hue))
                 .target(Target::Lane(node));
@@ -230,9 +230,9 @@ impl Painter<'_> {
         trace.violations().iter().any(|violation| violation.event.node == node && has(violation.event))
     }
 
-    fn title(&self, said: &Summary) -> String {
-        let role = said.status.map(|status| self.session.role_words(status)).unwrap_or_default();
-        let parts = [said.name.as_str(), &role, said.condition, &said.clock];
+    fn title(&self, summary: &Summary) -> String {
+        let role = summary.status.map(|status| self.session.role_words(status)).unwrap_or_default();
+        let parts = [summary.name.as_str(), &role, summary.condition, &summary.clock];
         parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
     }
 

@@ -9,10 +9,10 @@ use crate::fold::Folds;
 use crate::lanes::Lanes;
 use crate::scale::{Axis, Gaps, Mark, order, warp};
 use crate::view::{Space, TimeScale, View};
-use crate::weave::{LEAD, Owner, Wanted, wanted};
+use crate::weave::{LEAD, Owner, Slot, collect_slots};
 
 /// Where the events of two runs stand.
-pub(super) struct Placed {
+pub(super) struct Placement {
     /// The axis; in causal order, where lines have places of their own, for each run its own lines.
     pub axes: [Axis; 2],
     /// By run, lane and event; what is not drawn: NaN.
@@ -27,15 +27,15 @@ pub(super) fn common(
     (lanes, folds): (&[Lanes; 2], &[Folds; 2]),
     common: &Common,
     (gaps, column): (Gaps, f64),
-) -> Placed {
+) -> Placement {
     let mut events =
         traces.map(|trace| trace.lanes().map(|(_, lane)| vec![f64::NAN; lane.events.len()]).collect());
     if view.scale == TimeScale::True {
         let axis = Axis::straight(LEAD, space.px_per_s);
-        return Placed { axes: [axis.clone(), axis], events };
+        return Placement { axes: [axis.clone(), axis], events };
     }
-    let all = [0, 1].map(|run| wanted(traces[run], view, &lanes[run], &folds[run]));
-    let (marks, owners) = woven(traces, all, common, view.scale == TimeScale::Warped);
+    let all = [0, 1].map(|run| collect_slots(traces[run], view, &lanes[run], &folds[run]));
+    let (marks, owners) = interleave(traces, all, common, view.scale == TimeScale::Warped);
     let counts = traces.map(|trace| trace.nodes().len());
     let (axes, xs) = if view.scale == TimeScale::Warped {
         let (curve, breaks, xs) = warp(&marks, counts[0] + counts[1], LEAD, space.px_per_s, gaps);
@@ -53,23 +53,23 @@ pub(super) fn common(
             lanes[lane][index as usize - 1] = x;
         }
     }
-    Placed { axes, events }
+    Placement { axes, events }
 }
 
 /// The marks of both in order of time. Each run has lines of its own; on those of the second, what both have follows the
 /// same on the first and takes no column, so that it stands where that does.
-fn woven(
+fn interleave(
     traces: [&Trace; 2],
-    all: [Vec<Wanted>; 2],
+    all: [Vec<Slot>; 2],
     common: &Common,
     is_timed: bool,
 ) -> (Vec<Mark>, Vec<(usize, Owner)>) {
-    let mut both: Vec<(usize, Wanted)> = Vec::new();
-    for (run, wanted) in all.into_iter().enumerate() {
-        both.extend(wanted.into_iter().map(|wanted| (run, wanted)));
+    let mut both: Vec<(usize, Slot)> = Vec::new();
+    for (run, slots) in all.into_iter().enumerate() {
+        both.extend(slots.into_iter().map(|slot| (run, slot)));
     }
     // The first run's before the second's at one instant.
-    sort_by_key(&mut both, |(run, wanted)| (wanted.at, *run));
+    sort_by_key(&mut both, |(run, slot)| (slot.at, *run));
     let mut place_of: [Vec<Vec<usize>>; 2] =
         traces.map(|trace| trace.lanes().map(|(_, lane)| vec![usize::MAX; lane.events.len()]).collect());
     let known = |place_of: &[Vec<Vec<usize>>; 2], run: usize, id: EventId| {
@@ -79,27 +79,27 @@ fn woven(
     };
     let own_lines = traces[0].nodes().len();
     let (mut marks, mut owners) = (Vec::with_capacity(both.len()), Vec::with_capacity(both.len()));
-    for (run, wanted) in both {
-        let id = wanted.owner.map(|(lane, index)| EventId { node: traces[run].nodes().at(lane), index });
+    for (run, slot) in both {
+        let id = slot.owner.map(|(lane, index)| EventId { node: traces[run].nodes().at(lane), index });
         let twin = id.filter(|&id| run == 1 && common.has(id)).and_then(|id| known(&place_of, 0, id));
-        let cause = wanted.cause.and_then(|message| {
+        let cause = slot.cause.and_then(|message| {
             let event = traces[run].message(message.original())?.event;
             known(&place_of, run, EventId { node: message.node, index: event })
         });
-        if let Some((lane, index)) = wanted.owner {
+        if let Some((lane, index)) = slot.owner {
             place_of[run][lane][index as usize - 1] = marks.len();
         }
-        let lane = match wanted.lane {
+        let lane = match slot.lane {
             usize::MAX => usize::MAX,
             lane => lane + run * own_lines,
         };
         let (after, drawn) = match twin {
             Some(_) if is_timed => (None, false),
             Some(_) => (twin, false),
-            None => (cause, wanted.drawn),
+            None => (cause, slot.drawn),
         };
-        marks.push(Mark { at: wanted.at, lane, after, room: wanted.room, drawn });
-        owners.push((run, wanted.owner));
+        marks.push(Mark { at: slot.at, lane, after, room: slot.room, drawn });
+        owners.push((run, slot.owner));
     }
     (marks, owners)
 }

@@ -19,7 +19,7 @@ use crate::weave::{Arrow, Chunk};
 use crate::{arrows, axis, bands, describe, ops};
 
 /// Layers as they were last drawn, by name and chunk, and for which playhead if they depend on it.
-pub(super) type Drawn = Map<(&'static str, u32), (Option<Key>, Rc<Vec<Shape>>)>;
+pub(super) type LayerCache = Map<(&'static str, u32), (Option<Key>, Rc<Vec<Shape>>)>;
 
 /// The sides in the order in which they are drawn, each with the names of its layers.
 const SIDES: [Side; 3] = [Side::Both, Side::First, Side::Second];
@@ -65,9 +65,9 @@ impl Overlay {
         };
         let window = frame.window.unwrap_or((0.0, self.first.weave.length));
         let moments = [moment(two.first), moment(two.second)];
-        let eye = Eye { overlay: self, two, moments: &moments, frame, window };
+        let context = Context { overlay: self, two, moments: &moments, frame, window };
         let mut stack = Stack { overlay: self, now: frame.now, names: two.names, layers: Vec::new() };
-        eye.body(&mut stack, side);
+        context.body(&mut stack, side);
         let layers = stack.layers;
         let mut pen = Pen::new(self.first.view.flow);
         // Heads think in x and y.
@@ -113,8 +113,8 @@ impl Overlay {
     }
 }
 
-/// What is looked at.
-struct Eye<'a> {
+/// The inputs for drawing one frame.
+struct Context<'a> {
     overlay: &'a Overlay,
     two: Two<'a>,
     moments: &'a [Moment<'a>; 2],
@@ -122,7 +122,7 @@ struct Eye<'a> {
     window: (f64, f64),
 }
 
-impl Eye<'_> {
+impl Context<'_> {
     fn body(&self, stack: &mut Stack<'_>, chosen: Side) {
         let overlay = self.overlay;
         let (layout, moment) = (&*overlay.first, &self.moments[0]);
@@ -345,9 +345,9 @@ impl Eye<'_> {
         if first.cache.borrow().captions.get(&(chunk as u32)).is_some() {
             return;
         }
-        let said = |event: EventId| self.overlay.common.has(event);
+        let has_caption = |event: EventId| self.overlay.common.has(event);
         let runs = ((first, self.two.first), (second, self.two.second));
-        let [mine, theirs] = captions_of_two(runs.0, runs.1, &said, chunk);
+        let [mine, theirs] = captions_of_two(runs.0, runs.1, &has_caption, chunk);
         first.cache.borrow_mut().captions.insert(chunk as u32, Rc::new(mine));
         second.cache.borrow_mut().captions.insert(chunk as u32, Rc::new(theirs));
     }
@@ -412,7 +412,7 @@ impl Eye<'_> {
             Some(Selected::Message(id)) => self.overlay.side_of_message(self.two, chosen, id),
             None => Side::Both,
         };
-        dress(&mut pen.shapes, side, self.two.names);
+        style_for_side(&mut pen.shapes, side, self.two.names);
     }
 }
 
@@ -431,7 +431,7 @@ impl Stack<'_> {
             let names = self.names;
             self.layer(name(part, side), chunk, by_now, &|pen| {
                 draw(pen, side);
-                dress(&mut pen.shapes, side, names);
+                style_for_side(&mut pen.shapes, side, names);
             });
         }
     }
@@ -460,7 +460,7 @@ impl Stack<'_> {
 }
 
 /// Gives shapes the look of their side: its class instead of an epoch's hue, its form, and a word in what they say.
-fn dress(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
+fn style_for_side(shapes: &mut [Shape], side: Side, names: [&str; 2]) {
     for shape in shapes {
         shape.epoch = None;
         shape.class.push(' ');

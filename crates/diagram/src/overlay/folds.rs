@@ -14,12 +14,12 @@ pub(super) fn agree([one, other]: [&Trace; 2], common: &Common, [first, second]:
         };
         for seq in 1..=lane.messages.len() as u32 {
             let place = seq as usize - 1;
-            if let (Some(a), Some(b)) = (first.told[mine].get(place), second.told[theirs].get(place))
+            if let (Some(a), Some(b)) = (first.messages[mine].get(place), second.messages[theirs].get(place))
                 && common.has_message(one, other, MsgId::new(node, seq))
             {
                 let folded = a.folded && b.folded;
-                first.told[mine][place].folded = folded;
-                second.told[theirs][place].folded = folded;
+                first.messages[mine][place].folded = folded;
+                second.messages[theirs][place].folded = folded;
             }
         }
         for index in 1..=common.count(node) {

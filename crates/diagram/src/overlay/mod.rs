@@ -26,7 +26,7 @@ use crate::layout::{Layout, lanes_of, sane};
 use crate::marks::Pulse;
 use crate::measures::measures;
 use crate::ops::{Bar, Bars};
-use crate::overlay::draw::Drawn;
+use crate::overlay::draw::LayerCache;
 use crate::overlay::lanes::Rails;
 use crate::pen::at;
 use crate::scene::Target;
@@ -89,7 +89,7 @@ pub struct Overlay {
     bars: [Bars; 3],
     /// How many of the first one's bands both have: they stand first.
     bands: usize,
-    drawn: RefCell<Drawn>,
+    drawn: RefCell<LayerCache>,
 }
 
 impl Overlay {
@@ -107,7 +107,7 @@ impl Overlay {
         let [one, other] = lanes;
         let [mut weave, mut twin] = [(&one, 0), (&other, 1)].map(|(lanes, place)| {
             let placed = (placed.axes[place].clone(), placed.events[place].clone());
-            let mut weave = Weave::upon(traces[place], &view, (lanes, &folds[place]), placed, measures);
+            let mut weave = Weave::on_axis(traces[place], &view, (lanes, &folds[place]), placed, measures);
             part_arrows(two, &common, place, view.text_px / 12.0, &mut weave);
             weave
         });
@@ -118,10 +118,10 @@ impl Overlay {
         }
         let [mine, theirs] = folds.map(Rc::new);
         let stale = traces.map(|trace| Rc::new(stales(trace)));
-        let told = (mine, stale[0].clone());
-        let mut first = Layout::assemble(two.first, (view.clone(), space), one, told, weave);
-        let told = (theirs, stale[1].clone());
-        let mut second = Layout::assemble(two.second, (view.clone(), space), other, told, twin);
+        let folding = (mine, stale[0].clone());
+        let mut first = Layout::assemble(two.first, (view.clone(), space), one, folding, weave);
+        let folding = (theirs, stale[1].clone());
+        let mut second = Layout::assemble(two.second, (view.clone(), space), other, folding, twin);
         first.gutter = heads::gutter(&first, &second);
         second.gutter = first.gutter;
         let bands = part_bands(&mut first, &mut second);
@@ -213,7 +213,7 @@ impl Overlay {
         if !matches!(way, Way::Up | Way::Down) {
             return Some((side, self.layout(side).walk(trace, from, way, until)?));
         }
-        let (node, x) = self.layout(side).stands(trace, from)?;
+        let (node, x) = self.layout(side).position(trace, from)?;
         let all = self.first.lanes.shown().iter();
         let more = self.second.lanes.shown().iter().filter(|&&node| self.first.lanes.across(node).is_none());
         let tracks: Vec<(NodeId, Side)> =
@@ -245,15 +245,15 @@ impl Overlay {
 
     /// A mark in a sentence, with the run that alone has it.
     pub fn tell(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
-        let told = self.layout(side).tell(two.of(side), mark, until);
+        let description = self.layout(side).tell(two.of(side), mark, until);
         let of = match mark {
             Selected::Event(id) => self.side_of(side, id),
             Selected::Message(id) => self.side_of_message(two, side, id),
         };
         match of {
-            Side::Both => told,
-            Side::First => format!("Only in {}: {told}", two.names[0]),
-            Side::Second => format!("Only in {}: {told}", two.names[1]),
+            Side::Both => description,
+            Side::First => format!("Only in {}: {description}", two.names[0]),
+            Side::Second => format!("Only in {}: {description}", two.names[1]),
         }
     }
 
@@ -344,8 +344,8 @@ fn part_bars([one, other]: [&Trace; 2], common: &Common, [first, second]: [&Layo
     let down = if first.lanes.gap >= text * 3.9 { text * 1.5 + 2.0 } else { 0.0 };
     let lowered = |bar: &Bar| Bar { near: bar.near + down, far: bar.far + down, ..bar.clone() };
     [
-        first.bars.some(|bar| same.contains(&bar.id).then(|| bar.clone())),
-        first.bars.some(|bar| (!same.contains(&bar.id)).then(|| bar.clone())),
-        second.bars.some(|bar| (!same.contains(&bar.id)).then(|| lowered(bar))),
+        first.bars.filter_map(|bar| same.contains(&bar.id).then(|| bar.clone())),
+        first.bars.filter_map(|bar| (!same.contains(&bar.id)).then(|| bar.clone())),
+        second.bars.filter_map(|bar| (!same.contains(&bar.id)).then(|| lowered(bar))),
     ]
 }

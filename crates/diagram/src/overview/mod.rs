@@ -66,7 +66,7 @@ impl Overview {
 
 /// A window that has been counted, and what it looked like.
 #[derive(Clone, Debug)]
-pub(crate) struct Counted {
+pub(crate) struct CachedWindow {
     window: (f64, f64),
     /// The playhead, where the future is hidden.
     until: Option<Key>,
@@ -196,7 +196,7 @@ impl<'a> Viewport<'a> {
 }
 
 /// The ground of a window, counted anew only if it is another one.
-fn counted(viewport: &Viewport<'_>) -> Counted {
+fn counted(viewport: &Viewport<'_>) -> CachedWindow {
     let layout = viewport.layout;
     let until = viewport.moment.hides_future.then_some(viewport.moment.now);
     let known = layout.cache.borrow().overview.clone();
@@ -219,7 +219,7 @@ fn counted(viewport: &Viewport<'_>) -> Counted {
         layer("lanes", &|pen| marks::lanes(pen, viewport)),
         layer("labels", &|pen| marks::leaders(pen, viewport)),
     ];
-    let counted = Counted { window: viewport.window, until, ground, scale: counts.scale(viewport) };
+    let counted = CachedWindow { window: viewport.window, until, ground, scale: counts.scale(viewport) };
     layout.cache.borrow_mut().overview = Some(counted.clone());
     counted
 }

@@ -56,11 +56,11 @@ pub fn strip(session: &dyn Session, (until, whole): (Ns, Ns), (width, height): (
     for (hue, rects) in rects.iter() {
         pen.rects(format!("{hue:?}"), "count", rects).hue(*hue);
     }
-    let seen = |at: Instant| at.0 <= until;
+    let is_known = |at: Instant| at.0 <= until;
     let cuts: Vec<(Place, Place)> = trace
         .cuts()
         .iter()
-        .filter(|cut| seen(cut.from))
+        .filter(|cut| is_known(cut.from))
         .map(|cut| {
             (
                 at(x_of(cut.from), floor + 1.0),
@@ -71,7 +71,7 @@ pub fn strip(session: &dyn Session, (until, whole): (Ns, Ns), (width, height): (
     pen.rects("cuts", "count lost", &cuts);
     let broken = trace.violations().iter().filter_map(|violation| trace.event(violation.event));
     let broken: Vec<(Place, Place)> = broken
-        .filter(|event| seen(event.key.instant()))
+        .filter(|event| is_known(event.key.instant()))
         .map(|event| (at(x_of(event.key.instant()) - 1.0, 0.0), at(x_of(event.key.instant()) + 1.0, height)))
         .collect();
     pen.rects("broken", "count lost", &broken);

@@ -9,7 +9,7 @@ use lightcone_sim::trace::{FateKind, Instant, Trace};
 use super::motif::Motif;
 use super::occurrences::occurrences;
 use super::pattern;
-use super::query::{Query, Term, Trait, What};
+use super::query::{Criterion, Query, Term, Trait};
 use crate::critical::requests;
 use crate::table::{SORTS, is_error, sentence};
 
@@ -101,7 +101,7 @@ impl Index {
         let mut found = vec![true; self.events.len()];
         // Check cheap terms first; each text term takes one pass over the whole index.
         let (texts, others): (Vec<&Term>, Vec<&Term>) =
-            terms.iter().partition(|term| matches!(term.what, What::Text(_)));
+            terms.iter().partition(|term| matches!(term.what, Criterion::Text(_)));
         for term in others {
             let slowest = self.slowest();
             for (found, &event) in found.iter_mut().zip(&self.events) {
@@ -109,7 +109,7 @@ impl Index {
             }
         }
         for term in texts {
-            let What::Text(text) = &term.what else { continue };
+            let Criterion::Text(text) = &term.what else { continue };
             let has = self.with_text(text);
             for (found, has) in found.iter_mut().zip(has) {
                 *found = *found && has != term.not;
@@ -138,23 +138,23 @@ impl Index {
         self.requests.iter().find(|&&(_, lasted)| lasted == longest).map(|&(event, _)| event)
     }
 
-    fn is(&self, session: &dyn Session, id: EventId, what: &What, slowest: Option<EventId>) -> bool {
+    fn is(&self, session: &dyn Session, id: EventId, what: &Criterion, slowest: Option<EventId>) -> bool {
         let trace = session.trace();
         let Some(event) = trace.event(id) else { return false };
         match what {
-            What::Text(_) => false,
-            What::Host(hosts) => hosts.contains(&id.node),
-            What::Kind(kinds) => kinds.iter().any(|&kind| SORTS[kind].1.contains(&event.kind)),
-            What::After(time) => event.at() >= *time,
-            What::Before(time) => event.at() < *time,
-            What::Longer(length) => self.lasted(session, id).is_some_and(|lasted| lasted > *length),
-            What::Shorter(length) => self.lasted(session, id).is_some_and(|lasted| lasted < *length),
-            What::Is(Trait::Error) => {
+            Criterion::Text(_) => false,
+            Criterion::Host(hosts) => hosts.contains(&id.node),
+            Criterion::Kind(kinds) => kinds.iter().any(|&kind| SORTS[kind].1.contains(&event.kind)),
+            Criterion::After(time) => event.at() >= *time,
+            Criterion::Before(time) => event.at() < *time,
+            Criterion::Longer(length) => self.lasted(session, id).is_some_and(|lasted| lasted > *length),
+            Criterion::Shorter(length) => self.lasted(session, id).is_some_and(|lasted| lasted < *length),
+            Criterion::Is(Trait::Error) => {
                 is_error(session, id) || trace.violations().iter().any(|violation| violation.event == id)
             }
-            What::Is(Trait::Lost) => has_lost(trace, id, self.known.instant()),
-            What::Is(Trait::Request) => self.request(trace, id).is_some(),
-            What::Is(Trait::Slowest) => slowest == Some(id),
+            Criterion::Is(Trait::Lost) => has_lost(trace, id, self.known.instant()),
+            Criterion::Is(Trait::Request) => self.request(trace, id).is_some(),
+            Criterion::Is(Trait::Slowest) => slowest == Some(id),
         }
     }
 

@@ -29,8 +29,10 @@ impl Graph {
     fn new(trace: &Trace, events: &[EventId]) -> Graph {
         let mut events = events.to_vec();
         sort(&mut events);
-        let heard = |&to: &EventId| trace.heard_at(to).filter_map(move |id| Some((trace.sender(id)?, to)));
-        let by_receiver: Vec<Ends> = events.iter().flat_map(heard).filter(|(from, to)| from != to).collect();
+        let incoming =
+            |&to: &EventId| trace.received_at(to).filter_map(move |id| Some((trace.sender(id)?, to)));
+        let by_receiver: Vec<Ends> =
+            events.iter().flat_map(incoming).filter(|(from, to)| from != to).collect();
         let mut by_sender = by_receiver.clone();
         sort(&mut by_sender);
         let mut talkers: Vec<EventId> = by_sender.iter().flat_map(|&(from, to)| [from, to]).collect();
@@ -47,7 +49,7 @@ impl Graph {
     }
 
     /// The host's next event with a message, or its previous one.
-    fn talker(&self, event: EventId, forward: bool) -> Option<EventId> {
+    fn next_with_message(&self, event: EventId, forward: bool) -> Option<EventId> {
         let place = match forward {
             true => self.talkers.partition_point(|&other| other <= event),
             false => self.talkers.partition_point(|&other| other < event).checked_sub(1)?,
@@ -112,7 +114,7 @@ impl Matcher<'_> {
             let next = EventId { index: if forward { event.index + 1 } else { event.index - 1 }, ..event };
             return self.graph.is_local(next).then_some((next, next)).into_iter().collect();
         }
-        let events = [Some(event), self.graph.talker(event, forward)].into_iter().flatten();
+        let events = [Some(event), self.graph.next_with_message(event, forward)].into_iter().flatten();
         events.flat_map(|event| self.graph.messages(event, own.from == lane)).copied().collect()
     }
 
@@ -145,7 +147,7 @@ impl Matcher<'_> {
             // One event receives before it sends.
             return self.motif.0[first].to == lane || self.motif.0[second].from == lane;
         }
-        one < other && self.graph.talker(one, true).is_none_or(|next| next >= other)
+        one < other && self.graph.next_with_message(one, true).is_none_or(|next| next >= other)
     }
 }
 

@@ -16,14 +16,14 @@ pub(super) fn joined(
     // There: only what follows from the step before. And back: only what leads to the step after.
     for (place, link) in links.iter().enumerate() {
         let after = match link {
-            Link::Message => heard_from(trace, events, &steps[place], &steps[place + 1]).1,
+            Link::Message => joined_by_message(trace, events, &steps[place], &steps[place + 1]).1,
             Link::Before => after(trace, events, &steps[place], &steps[place + 1]),
         };
         steps[place + 1] = after;
     }
     for (place, link) in links.iter().enumerate().rev() {
         let before = match link {
-            Link::Message => heard_from(trace, events, &steps[place], &steps[place + 1]).0,
+            Link::Message => joined_by_message(trace, events, &steps[place], &steps[place + 1]).0,
             Link::Before => before(trace, events, &steps[place], &steps[place + 1]),
         };
         steps[place] = before;
@@ -31,11 +31,16 @@ pub(super) fn joined(
     steps
 }
 
-/// Of some events and some others those that a message joins: who sent it, and who heard it.
-fn heard_from(trace: &Trace, events: &[EventId], from: &[bool], to: &[bool]) -> (Vec<bool>, Vec<bool>) {
+/// The senders among `from` and the receivers among `to` that a message joins.
+fn joined_by_message(
+    trace: &Trace,
+    events: &[EventId],
+    from: &[bool],
+    to: &[bool],
+) -> (Vec<bool>, Vec<bool>) {
     let (mut senders, mut receivers) = (vec![false; events.len()], vec![false; events.len()]);
     for (place, &event) in events.iter().enumerate().filter(|&(place, _)| to[place]) {
-        for sender in trace.heard_at(event).filter_map(|message| trace.sender(message)) {
+        for sender in trace.received_at(event).filter_map(|message| trace.sender(message)) {
             let key = trace.event(sender).map(|event| event.key);
             let sent = events.binary_search_by_key(&key, |&id| trace.event(id).map(|event| event.key));
             if let Some(sent) = sent.ok().filter(|&sent| from[sent]) {

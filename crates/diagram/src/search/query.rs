@@ -45,12 +45,12 @@ pub(super) enum Link {
 pub(super) struct Term {
     /// Whether events must not be like this.
     pub not: bool,
-    pub what: What,
+    pub what: Criterion,
 }
 
-/// What an event may be like.
+/// A condition on an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum What {
+pub(super) enum Criterion {
     /// This is in its text; in lower case.
     Text(String),
     /// It belongs to one of these.
@@ -210,7 +210,7 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
                 },
             )?
         }
-        None => What::Text(term.replace('"', "").to_lowercase()),
+        None => Criterion::Text(term.replace('"', "").to_lowercase()),
     };
     Ok(Term { not, what })
 }
@@ -221,7 +221,7 @@ enum Bad {
     Value(String),
 }
 
-fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<What, Bad> {
+fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion, Bad> {
     let known = KEYS.iter().find(|(name, others)| *name == key || others.contains(&key));
     let time = || time(value, session).map_err(Bad::Value);
     let length = || match value.parse() {
@@ -229,22 +229,22 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<What, Bad
         _ => Err(Bad::Value("this needs a length of time: 200ms or 1.5s".to_owned())),
     };
     Ok(match known.map_or("", |(name, _)| *name) {
-        "host" => What::Host(hosts(value, session)?),
-        "kind" => What::Kind(each(value, |name| {
+        "host" => Criterion::Host(hosts(value, session)?),
+        "kind" => Criterion::Kind(each(value, |name| {
             let place = SORTS.iter().position(|(sort, _)| *sort == name);
             place
                 .map(|place| vec![place])
                 .ok_or_else(|| unknown("kind", name, SORTS.iter().map(|(sort, _)| *sort)))
         })?),
-        "after" => What::After(time()?),
-        "before" => What::Before(time()?),
-        "longer" => What::Longer(length()?),
-        "shorter" => What::Shorter(length()?),
+        "after" => Criterion::After(time()?),
+        "before" => Criterion::Before(time()?),
+        "longer" => Criterion::Longer(length()?),
+        "shorter" => Criterion::Shorter(length()?),
         "is" => {
             let found = TRAITS.iter().find(|(name, _)| *name == value.to_ascii_lowercase());
             let (_, found) =
                 found.ok_or_else(|| unknown("`is:`", value, TRAITS.iter().map(|(name, _)| *name)))?;
-            What::Is(*found)
+            Criterion::Is(*found)
         }
         _ => {
             let keys = KEYS.map(|(name, _)| [name, ":"].concat()).join(", ");
@@ -269,28 +269,28 @@ fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, Bad>) -> Res
 fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, Bad> {
     let names: Vec<(NodeId, String)> =
         session.trace().nodes().iter().map(|node| (node, name_of(session.scenario(), node))).collect();
-    each(value, |asked| {
+    each(value, |given| {
         let is_called = |(node, name): &&(NodeId, String)| {
-            name.to_lowercase() == asked || node.to_string().to_lowercase() == asked
+            name.to_lowercase() == given || node.to_string().to_lowercase() == given
         };
         let exact: Vec<NodeId> = names.iter().filter(is_called).map(|&(node, _)| node).collect();
         let similar =
-            names.iter().filter(|(_, name)| !asked.is_empty() && name.to_lowercase().contains(asked));
+            names.iter().filter(|(_, name)| !given.is_empty() && name.to_lowercase().contains(given));
         let similar: Vec<NodeId> = similar.map(|&(node, _)| node).collect();
         match (exact.is_empty(), similar.is_empty()) {
             (false, _) => Ok(exact),
             (true, false) => Ok(similar),
-            (true, true) => Err(unknown("host", asked, names.iter().map(|(_, name)| name.as_str()))),
+            (true, true) => Err(unknown("host", given, names.iter().map(|(_, name)| name.as_str()))),
         }
     })
 }
 
 /// Nothing is called so, but something else is.
-fn unknown<'a>(what: &str, asked: &str, names: impl ExactSizeIterator<Item = &'a str>) -> Bad {
+fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> Bad {
     let more = names.len().saturating_sub(OFFERED);
-    let mut text = match asked {
+    let mut text = match given {
         "" => format!("which {what}?"),
-        _ => format!("no {what} is called `{}`:", asked.chars().take(40).collect::<String>()),
+        _ => format!("no {what} is called `{}`:", given.chars().take(40).collect::<String>()),
     };
     text.push_str(" there are ");
     text.push_str(&names.take(OFFERED).collect::<Vec<_>>().join(", "));

@@ -51,8 +51,8 @@ pub(super) fn axis(
 /// A lane and an event of it.
 pub(crate) type Owner = Option<(usize, u32)>;
 
-/// Something that wants a place, before it is known what it follows from.
-pub(crate) struct Wanted {
+/// A place that is needed on the axis. It becomes a `Mark` once its cause has been looked up.
+pub(crate) struct Slot {
     pub at: Instant,
     pub lane: usize,
     pub owner: Owner,
@@ -62,9 +62,9 @@ pub(crate) struct Wanted {
 }
 
 /// The lanes that are shown, and of each node the first node on its lane.
-type Standing = (Vec<NodeId>, Vec<usize>);
+type LaneOrder = (Vec<NodeId>, Vec<usize>);
 
-/// Everything that wants a place. That does not depend on the zoom, so it is kept from one to the next.
+/// Everything that needs a place. That does not depend on the zoom, so it is kept from one to the next.
 #[derive(Debug)]
 pub(crate) struct Marks {
     /// In order of time.
@@ -72,7 +72,7 @@ pub(crate) struct Marks {
     /// The event that each belongs to.
     owners: Vec<Owner>,
     /// What it follows from, besides the run: the scale, the size of text, the lanes and what folds.
-    of: (TimeScale, f64, Standing, Rc<Folds>),
+    of: (TimeScale, f64, LaneOrder, Rc<Folds>),
 }
 
 impl Marks {
@@ -102,14 +102,14 @@ impl Marks {
     }
 }
 
-/// Everything that wants a place, in order of time, and the event that each belongs to.
+/// Everything that needs a place, in order of time, and the event that each belongs to.
 fn marks(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> (Vec<Mark>, Vec<Owner>) {
     let nodes = trace.nodes();
-    let wanted = wanted(trace, view, lanes, folds);
+    let slots = collect_slots(trace, view, lanes, folds);
     let mut place_of: Vec<Vec<u32>> =
         trace.lanes().map(|(_, lane)| vec![u32::MAX; lane.events.len()]).collect();
-    let mut marks = Vec::with_capacity(wanted.len());
-    for &Wanted { at, lane, owner, room, drawn, cause } in &wanted {
+    let mut marks = Vec::with_capacity(slots.len());
+    for &Slot { at, lane, owner, room, drawn, cause } in &slots {
         let after = cause.and_then(|id| {
             let sender = nodes.index(id.node)?;
             let event = trace.message(id.original())?.event;
@@ -121,15 +121,15 @@ fn marks(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> (Vec<Mark>
         }
         marks.push(Mark { at, lane, after, room, drawn });
     }
-    (marks, wanted.into_iter().map(|wanted| wanted.owner).collect())
+    (marks, slots.into_iter().map(|slot| slot.owner).collect())
 }
 
-/// Everything that wants a place, in order of time.
-pub(crate) fn wanted(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> Vec<Wanted> {
+/// Everything that needs a place, in order of time.
+pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> Vec<Slot> {
     let nodes = trace.nodes();
     let first = |stretch: &Stretch| EventId { node: stretch.node, index: stretch.events.0 };
     let firsts: Set<EventId> = folds.stretches.iter().map(first).collect();
-    let mut wanted = Vec::with_capacity(trace.order().len());
+    let mut slots = Vec::with_capacity(trace.order().len());
     for &id in trace.order() {
         let (Some(lane), Some(record)) = (nodes.index(id.node), trace.event(id)) else { continue };
         if lanes.across_at(lane).is_none() {
@@ -143,11 +143,11 @@ pub(crate) fn wanted(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -
         }
         let at = record.key.instant();
         let sent = |message: &MsgId| trace.message(*message).map(|message| message.sent);
-        let cause = trace.heard_at(id).max_by_key(sent);
+        let cause = trace.received_at(id).max_by_key(sent);
         if view.scale == TimeScale::Logical {
             // Where an event heard of several others, each of them pushes it on.
-            let others = trace.heard_at(id).filter(|&message| Some(message) != cause);
-            wanted.extend(others.map(|message| Wanted {
+            let others = trace.received_at(id).filter(|&message| Some(message) != cause);
+            slots.extend(others.map(|message| Slot {
                 at,
                 lane: lanes.row(lane),
                 owner: None,
@@ -161,25 +161,25 @@ pub(crate) fn wanted(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -
             None if is_first => stretch_room(view.text_px),
             None => 0.0,
         };
-        wanted.push(Wanted { at, lane: lanes.row(lane), owner: Some((lane, id.index)), room, drawn, cause });
+        slots.push(Slot { at, lane: lanes.row(lane), owner: Some((lane, id.index)), room, drawn, cause });
     }
     for (id, message) in trace.messages() {
         let Some(lane) = nodes.index(message.to) else { continue };
-        let mut want = |at, lane| {
-            wanted.push(Wanted { at, lane, owner: None, room: 0.0, drawn: true, cause: Some(id) });
+        let mut add_slot = |at, lane| {
+            slots.push(Slot { at, lane, owner: None, room: 0.0, drawn: true, cause: Some(id) });
         };
         if message.fate.kind == FateKind::ToCrashed {
-            want(message.fate.at, lane);
+            add_slot(message.fate.at, lane);
         }
         // What waits for its receiver arrives somewhere.
         let waits = message.waits_from().filter(|_| view.scale == TimeScale::Warped);
         if let Some(arrived) = waits.filter(|_| !is_folded(folds, nodes, id)) {
-            want(arrived, usize::MAX);
+            add_slot(arrived, usize::MAX);
         }
     }
     // Without them, what lasts would end in a stretch that is drawn shorter than it was.
     let ends = folds.ends.iter().filter(|_| view.scale == TimeScale::Warped);
-    wanted.extend(ends.map(|&at| Wanted {
+    slots.extend(ends.map(|&at| Slot {
         at,
         lane: usize::MAX,
         owner: None,
@@ -188,13 +188,13 @@ pub(crate) fn wanted(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -
         cause: None,
     }));
     let end = (trace.reached(), u32::MAX);
-    wanted.push(Wanted { at: end, lane: usize::MAX, owner: None, room: 0.0, drawn: false, cause: None });
-    sort_by_key(&mut wanted, |wanted| wanted.at);
-    wanted
+    slots.push(Slot { at: end, lane: usize::MAX, owner: None, room: 0.0, drawn: false, cause: None });
+    sort_by_key(&mut slots, |slot| slot.at);
+    slots
 }
 
 fn is_folded(folds: &Folds, nodes: Nodes, id: MsgId) -> bool {
-    nodes.index(id.node).and_then(|lane| folds.summary(lane, id)).is_some_and(|told| told.folded)
+    nodes.index(id.node).and_then(|lane| folds.summary(lane, id)).is_some_and(|summary| summary.folded)
 }
 
 /// Gives the events that are not drawn a place between those that are.
