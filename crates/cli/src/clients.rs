@@ -10,7 +10,7 @@ use lightcone_check::read::{self, Fault, Source};
 use lightcone_check::{History, Operation, Outcome};
 use lightcone_formats::import::Kind;
 use lightcone_formats::link::Document;
-use lightcone_sim::recorded::{self, Recording, Span, Told};
+use lightcone_sim::recorded::{self, LoggedEvent, Recording, Span};
 
 use crate::Streams;
 use crate::failure::Failure;
@@ -41,9 +41,11 @@ pub(crate) fn document(
     }
     let mut lanes: Vec<String> = history.processes.iter().map(|name| lane(name)).collect();
     lanes.extend(faults.first().map(|fault| fault.by.to_string()));
-    let told: Vec<Told<'_>> =
-        points.iter().map(|point| Told { lane: point.lane, at: point.at, words: &point.words }).collect();
-    let recording = Recording::of_spans(lanes, &told, &spans(&points))?;
+    let events: Vec<LoggedEvent<'_>> = points
+        .iter()
+        .map(|point| LoggedEvent { lane: point.lane, at: point.at, words: &point.words })
+        .collect();
+    let recording = Recording::of_spans(lanes, &events, &spans(&points))?;
     Ok(Some(Document::from(recorded::scenario(recording, title))))
 }
 
@@ -127,18 +129,18 @@ fn spans(points: &[Point]) -> Vec<Span> {
 
 /// `write x 1`
 fn call(operation: &Operation) -> String {
-    let asked = Some(operation.asked.to_string()).filter(|_| !operation.asked.is_null());
-    let words = [Some(operation.f.to_string()), operation.key.as_ref().map(ToString::to_string), asked];
+    let argument = Some(operation.asked.to_string()).filter(|_| !operation.asked.is_null());
+    let words = [Some(operation.f.to_string()), operation.key.as_ref().map(ToString::to_string), argument];
     words.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
 /// `write x 1: ok`
 fn answer(operation: &Operation) -> String {
-    let told = match operation.outcome {
+    let result = match operation.outcome {
         Outcome::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),
         Outcome::Ok => operation.told.to_string(),
         Outcome::Fail => "failed".to_owned(),
         Outcome::Unknown => "nobody knows".to_owned(),
     };
-    format!("{}: {told}", call(operation))
+    format!("{}: {result}", call(operation))
 }

@@ -23,7 +23,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use crate::Streams;
 use crate::args::Command;
 use crate::failure::{Code, Failure};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 use crate::source;
 
 /// Runs one command.
@@ -47,34 +47,34 @@ pub(crate) fn run(
             Ok(Code::Fine)
         }
         Command::Run { source, budget, format } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            run::run(&ran, format, streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            run::run(&simulation, format, streams)
         }
         Command::Draw { source, budget, picture } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            draw::run(&ran, &picture, streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            draw::run(&simulation, &picture, streams)
         }
         Command::Export { source, budget, format, output } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            export::run(&ran, format, output.as_deref(), streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            export::run(&simulation, format, output.as_deref(), streams)
         }
         Command::Hash { source, budget } => {
-            hash::run(&Ran::new(source::open(registry, &source, streams)?, budget)?, streams)
+            hash::run(&Simulation::new(source::open(registry, &source, streams)?, budget)?, streams)
         }
         Command::Availability { source, budget, from, to, within } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            availability::run(&ran, from..to.unwrap_or(ran.until()), within, streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            availability::run(&simulation, from..to.unwrap_or(simulation.until()), within, streams)
         }
         Command::History { source, budget } => {
             history::run(source::open(registry, &source, streams)?, budget, streams)
         }
         Command::Link { source, budget, at } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            link::run(registry, ran, at, streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            link::run(registry, simulation, at, streams)
         }
         Command::Save { source, budget, at, page, output } => {
-            let ran = Ran::new(source::open(registry, &source, streams)?, budget)?;
-            save::run(registry, ran, at, (page.as_deref(), &output), streams)
+            let simulation = Simulation::new(source::open(registry, &source, streams)?, budget)?;
+            save::run(registry, simulation, at, (page.as_deref(), &output), streams)
         }
         Command::Page { folder, page } => page::run(&folder, page.as_deref()),
         Command::Serve { port, page, no_open } => serve::run(port, page.as_deref(), !no_open, streams),

@@ -18,8 +18,8 @@ mod commands;
 mod failure;
 mod log;
 mod page;
-mod ran;
 mod settings;
+mod simulation;
 mod source;
 
 use std::ffi::OsString;

@@ -61,7 +61,7 @@ fn find(
     }
     let Text { text: content, notes } = content(args, streams)?;
     let understood = match log::document(&content, args, streams) {
-        Ok(None) => understand(registry, &content),
+        Ok(None) => parse_document(registry, &content),
         Ok(Some(document)) => Ok(document),
         Err(failure) => Err(failure),
     };
@@ -99,7 +99,7 @@ fn is_link(text: &str) -> bool {
 }
 
 /// Reads a saved file or a link.
-fn understand(registry: &[ProtocolEntry], content: &str) -> Result<Document, Failure> {
+fn parse_document(registry: &[ProtocolEntry], content: &str) -> Result<Document, Failure> {
     if content.len() > link::MAX_FILE {
         return Err(link::BadLink::TooLarge(link::MAX_FILE).into());
     }

@@ -11,7 +11,7 @@ const WINDOW: usize = 1 << 16;
 /// Bytes that become letters. A letter may begin in one piece and end in the next.
 #[derive(Debug)]
 pub(crate) struct Letters {
-    how: How,
+    how: Decoding,
     /// Bytes that wait for more.
     rest: Vec<u8>,
     /// How many lines have ended.
@@ -22,23 +22,23 @@ pub(crate) struct Letters {
     strays: Option<(u32, u32)>,
 }
 
-enum How {
+enum Decoding {
     Utf8,
     Other { decoder: Box<Decoder>, encoding: &'static Encoding, is_guess: bool },
 }
 
-impl std::fmt::Debug for How {
+impl std::fmt::Debug for Decoding {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            How::Utf8 => "UTF-8",
-            How::Other { encoding, .. } => encoding.name(),
+            Decoding::Utf8 => "UTF-8",
+            Decoding::Other { encoding, .. } => encoding.name(),
         })
     }
 }
 
-impl How {
-    fn other(encoding: &'static Encoding, is_guess: bool) -> How {
-        How::Other { decoder: Box::new(encoding.new_decoder_without_bom_handling()), encoding, is_guess }
+impl Decoding {
+    fn other(encoding: &'static Encoding, is_guess: bool) -> Decoding {
+        Decoding::Other { decoder: Box::new(encoding.new_decoder_without_bom_handling()), encoding, is_guess }
     }
 }
 
@@ -48,12 +48,12 @@ impl Letters {
         let marked = Encoding::for_bom(head);
         let how = match marked {
             Some((encoding, _)) if encoding == UTF_16LE || encoding == UTF_16BE => {
-                How::other(encoding, false)
+                Decoding::other(encoding, false)
             }
-            Some(_) => How::Utf8,
+            Some(_) => Decoding::Utf8,
             None => match wide(head) {
-                Some(encoding) => How::other(encoding, false),
-                None => refuse(head).map_or(Ok(How::Utf8), Err)?,
+                Some(encoding) => Decoding::other(encoding, false),
+                None => refuse(head).map_or(Ok(Decoding::Utf8), Err)?,
             },
         };
         let letters =
@@ -63,10 +63,10 @@ impl Letters {
 
     pub fn push(&mut self, bytes: &[u8], is_all: bool) -> String {
         let mut text = String::new();
-        if matches!(self.how, How::Utf8) {
+        if matches!(self.how, Decoding::Utf8) {
             self.rest.extend_from_slice(bytes);
             self.push_utf8(&mut text, is_all);
-            if !matches!(self.how, How::Utf8) {
+            if !matches!(self.how, Decoding::Utf8) {
                 let rest = std::mem::take(&mut self.rest);
                 self.push_other(&rest, &mut text, is_all);
             }
@@ -106,7 +106,7 @@ impl Letters {
             if !self.is_surely_utf8
                 && let Some(encoding) = code_page(good, &rest[at..])
             {
-                self.how = How::other(encoding, true);
+                self.how = Decoding::other(encoding, true);
                 self.rest = rest[at..].to_vec();
                 return;
             }
@@ -118,7 +118,7 @@ impl Letters {
     }
 
     fn push_other(&mut self, bytes: &[u8], text: &mut String, is_all: bool) {
-        let How::Other { decoder, .. } = &mut self.how else { return };
+        let Decoding::Other { decoder, .. } = &mut self.how else { return };
         let room = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len() * 3 + 16);
         let mut letters = String::with_capacity(room);
         let (_, _, is_lossy) = decoder.decode_to_string(bytes, &mut letters, is_all);
@@ -133,8 +133,10 @@ impl Letters {
 
     pub fn notes(&self) -> Vec<String> {
         let (name, guess) = match &self.how {
-            How::Other { encoding, is_guess, .. } => (encoding.name(), is_guess.then_some(encoding.name())),
-            How::Utf8 => ("UTF-8", None),
+            Decoding::Other { encoding, is_guess, .. } => {
+                (encoding.name(), is_guess.then_some(encoding.name()))
+            }
+            Decoding::Utf8 => ("UTF-8", None),
         };
         let guess =
             guess.map(|name| format!("this is no UTF-8: it was read as {name}, as its letters suggest"));

@@ -7,13 +7,13 @@ use lightcone_sim::time::Ns;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serializer};
 
-use crate::trouble::{Trouble, instead};
+use crate::error::{TextError, instead};
 
 /// Reads TOML.
-pub(crate) fn parse<T: DeserializeOwned>(source: &str) -> Result<T, Trouble> {
+pub(crate) fn parse<T: DeserializeOwned>(source: &str) -> Result<T, TextError> {
     toml::from_str(source).map_err(|error| {
         let message = error.message().trim().replace('\n', "; ");
-        Trouble { at: error.span().map(|span| span.start), text: with_suggestion(&message) }
+        TextError { at: error.span().map(|span| span.start), text: with_suggestion(&message) }
     })
 }
 

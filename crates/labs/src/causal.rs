@@ -11,9 +11,9 @@ fn found(trace: &Trace, places: &[Place], now: Key) -> Option<Vec<EventId>> {
     places.iter().map(|place| place.find(trace, now)).collect()
 }
 
-pub(crate) fn happens_before(trace: &Trace, said: &HappensBefore, now: Key) -> bool {
-    match found(trace, &[said.first, said.then], now).as_deref() {
-        Some(&[first, then]) => trace.happens_before(first, then) == said.is,
+pub(crate) fn happens_before(trace: &Trace, claim: &HappensBefore, now: Key) -> bool {
+    match found(trace, &[claim.first, claim.then], now).as_deref() {
+        Some(&[first, then]) => trace.happens_before(first, then) == claim.is,
         _ => false,
     }
 }
@@ -25,26 +25,26 @@ pub(crate) fn concurrent(trace: &Trace, places: &[Place], now: Key) -> bool {
     })
 }
 
-pub(crate) fn lamport(trace: &Trace, said: &Lamport, now: Key) -> bool {
+pub(crate) fn lamport(trace: &Trace, claim: &Lamport, now: Key) -> bool {
     // Environment events have none.
     let clock = |place: Place| {
         let event = trace.event(place.find(trace, now)?)?;
         (event.lamport > 0).then_some(event.lamport)
     };
-    clock(said.event).is_some_and(|mine| {
-        said.is.is_none_or(|is| is == mine)
-            && said.less_than.is_none_or(|other| clock(other).is_some_and(|theirs| mine < theirs))
+    clock(claim.event).is_some_and(|mine| {
+        claim.is.is_none_or(|is| is == mine)
+            && claim.less_than.is_none_or(|other| clock(other).is_some_and(|theirs| mine < theirs))
     })
 }
 
-pub(crate) fn consistent_cut(trace: &Trace, said: &ConsistentCut, now: Key) -> bool {
-    found(trace, &said.last, now).is_some_and(|events| {
+pub(crate) fn consistent_cut(trace: &Trace, claim: &ConsistentCut, now: Key) -> bool {
+    found(trace, &claim.last, now).is_some_and(|events| {
         let mut cut = vec![0; trace.nodes().len()];
         for event in events {
             if let Some(count) = trace.nodes().index(event.node).and_then(|lane| cut.get_mut(lane)) {
                 *count = event.index.max(*count);
             }
         }
-        trace.is_consistent(&cut) == said.is
+        trace.is_consistent(&cut) == claim.is
     })
 }

@@ -61,10 +61,10 @@ impl<'a> Judge<'a> {
             Predicate::Judged(judged) => self.judged(judged, now),
             Predicate::Measured(measured) => self.measured(measured, now),
             Predicate::Done(done) => self.done(done, now),
-            Predicate::HappensBefore(said) => causal::happens_before(self.session.trace(), said, now),
+            Predicate::HappensBefore(claim) => causal::happens_before(self.session.trace(), claim, now),
             Predicate::Concurrent(places) => causal::concurrent(self.session.trace(), places, now),
-            Predicate::Lamport(said) => causal::lamport(self.session.trace(), said, now),
-            Predicate::ConsistentCut(said) => causal::consistent_cut(self.session.trace(), said, now),
+            Predicate::Lamport(claim) => causal::lamport(self.session.trace(), claim, now),
+            Predicate::ConsistentCut(claim) => causal::consistent_cut(self.session.trace(), claim, now),
             Predicate::Added(bound) => bound.admits(self.added().count()),
         }
     }
@@ -213,11 +213,11 @@ impl<'a> Judge<'a> {
     }
 
     fn done(&self, done: &Done, now: Key) -> bool {
-        Bound { at_least: done.at_least, at_most: done.at_most }.admits(self.deeds(done, now))
+        Bound { at_least: done.at_least, at_most: done.at_most }.admits(self.count_changes(done, now))
     }
 
     /// How many such entries the reader has added.
-    pub(crate) fn deeds(&self, done: &Done, now: Key) -> usize {
+    pub(crate) fn count_changes(&self, done: &Done, now: Key) -> usize {
         let acted = |id: EntryId| self.session.trace().has_acted(id);
         let entries = self.added().filter(|entry| (entry.at, entry.rank) <= now.instant() && acted(entry.id));
         let is_meant = |entry: &&Entry| {

@@ -75,7 +75,7 @@ impl Lesson {
     pub fn scenario(&self, registry: &[ProtocolEntry]) -> Result<Scenario, String> {
         scenario::of_protocol(&self.scenario, registry)
             .map(|(scenario, _)| scenario)
-            .map_err(|trouble| trouble.text)
+            .map_err(|error| error.text)
     }
 }
 

@@ -15,6 +15,7 @@ mod blocks;
 mod catalog;
 mod causal;
 mod check;
+mod error;
 mod glossary;
 mod head;
 mod history;
@@ -31,7 +32,6 @@ mod scenario;
 mod search;
 mod summary;
 mod table;
-mod trouble;
 mod world;
 
 pub use beats::Beat;
@@ -39,6 +39,7 @@ pub use catalog::{CHAPTERS, Outline, Summary, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};
 pub use check::{Checked, Claim, check, right};
+pub use error::BadLab;
 pub use glossary::{Explained, Term, explained, glossary};
 pub use judge::{Judge, end};
 pub use lab::{Choice, Lab, Look, Prediction, Selection, Step, Task, TaskKind};
@@ -50,7 +51,6 @@ pub use prose::{Block, Inline, Target, linked, paragraphs, summed_up};
 pub use read::read;
 pub use search::{find_labs, find_lessons, find_protocols};
 pub use table::{Asks, Case, Cell, Row, Table};
-pub use trouble::BadLab;
 pub use world::moment_of;
 
 /// The version of the lab format that this release reads.

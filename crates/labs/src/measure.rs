@@ -79,8 +79,8 @@ impl Measure {
 
     /// What it is in a run up to a moment, in its [`unit`](Measure::unit); `None`: there are no such calls.
     pub fn of(&self, session: &dyn Session, now: Key) -> Option<f64> {
-        let told = history_of(session, now);
-        let calls = self.calls().among(session, &told);
+        let run = history_of(session, now);
+        let calls = self.calls().among(session, &run);
         let patience = self.calls().within.unwrap_or(FOR_EVER);
         let share = match self {
             Measure::Median(_) => return waited(&calls, 50),
@@ -94,11 +94,11 @@ impl Measure {
             Measure::Trips(_) => {
                 let answered = calls.iter().filter(|call| call.answer.is_some());
                 let trips: Vec<f64> =
-                    answered.map(|call| trips(session, told.ids[call.operation as usize])).collect();
+                    answered.map(|call| trips(session, run.ids[call.operation as usize])).collect();
                 return (!trips.is_empty()).then(|| trips.iter().sum::<f64>() / trips.len() as f64);
             }
             Measure::Aborted(_) => {
-                let ended = calls.iter().filter_map(|call| session.op(told.ids[call.operation as usize])?.1);
+                let ended = calls.iter().filter_map(|call| session.op(run.ids[call.operation as usize])?.1);
                 let aborted: Vec<bool> = ended.map(|answer| answer.starts_with("aborted")).collect();
                 let count = aborted.iter().filter(|aborted| **aborted).count();
                 (!aborted.is_empty()).then(|| count as f64 / aborted.len() as f64)
@@ -109,7 +109,7 @@ impl Measure {
             Measure::Stale(_) => {
                 let counts =
                     |read| calls.iter().any(|call| call.operation == read && call.waited <= patience);
-                let ages: Vec<_> = ages(&told.history).into_iter().filter(|aged| counts(aged.read)).collect();
+                let ages: Vec<_> = ages(&run.history).into_iter().filter(|aged| counts(aged.read)).collect();
                 let stale = ages.iter().filter(|aged| aged.versions > 0).count();
                 (!ages.is_empty()).then(|| stale as f64 / ages.len() as f64)
             }
@@ -152,12 +152,12 @@ fn waited(calls: &[Call], percent: usize) -> Option<f64> {
 
 fn messages_each(
     session: &dyn Session,
-    asked: &Calls,
+    filter: &Calls,
     calls: &[Call],
     now: Key,
     is_meant: impl Fn(NodeId, NodeId) -> bool,
 ) -> Option<f64> {
-    let window = asked.from.unwrap_or_default()..asked.to.unwrap_or(FOR_EVER).min(now.at);
+    let window = filter.from.unwrap_or_default()..filter.to.unwrap_or(FOR_EVER).min(now.at);
     let counts = |id| session.message(id).is_some_and(|message| !message.routine);
     let sent = session.trace().messages().filter(|(id, message)| {
         window.contains(&message.sent.0) && is_meant(id.node, message.to) && counts(*id)
@@ -194,11 +194,11 @@ fn trips(session: &dyn Session, id: OpId) -> f64 {
 const FOR_EVER: Ns = Ns(u64::MAX);
 
 impl Calls {
-    fn among(&self, session: &dyn Session, told: &RunHistory) -> Vec<Call> {
+    fn among(&self, session: &dyn Session, run: &RunHistory) -> Vec<Call> {
         let window = self.from.unwrap_or_default()..self.to.unwrap_or(FOR_EVER);
-        let mut calls = service::calls(session, told, window);
+        let mut calls = service::calls(session, run, window);
         calls.retain(|call| {
-            let id = told.ids[call.operation as usize];
+            let id = run.ids[call.operation as usize];
             let says = |word: &str| {
                 session.op(id).is_some_and(|(text, _)| text.split(' ').next() == Some(word) || text == word)
             };

@@ -17,10 +17,10 @@ impl Judge<'_> {
     /// What the reader should do is left out as long as there is something that they should reach: that would be the solution.
     pub fn missing(&self, predicate: &Predicate, now: Key) -> Vec<String> {
         let mut missing = Vec::new();
-        self.lacks(predicate, now, true, &mut missing);
-        let (deeds, goals): (Vec<_>, Vec<_>) = missing.into_iter().partition(|(is_deed, _)| *is_deed);
-        let told = if goals.is_empty() { deeds } else { goals };
-        told.into_iter().map(|(_, clause)| self.scenario().named(clause)).collect()
+        self.collect_missing(predicate, now, true, &mut missing);
+        let (changes, goals): (Vec<_>, Vec<_>) = missing.into_iter().partition(|(is_change, _)| *is_change);
+        let clauses = if goals.is_empty() { changes } else { goals };
+        clauses.into_iter().map(|(_, clause)| self.scenario().named(clause)).collect()
     }
 
     fn scenario(&self) -> &Scenario {
@@ -29,29 +29,35 @@ impl Judge<'_> {
 
     /// Adds the parts of a predicate that are not as they should be: to hold or, unless it is `wanted`, not to. Each with
     /// whether it is something that the reader should do.
-    fn lacks(&self, predicate: &Predicate, now: Key, wanted: bool, missing: &mut Vec<(bool, String)>) {
+    fn collect_missing(
+        &self,
+        predicate: &Predicate,
+        now: Key,
+        wanted: bool,
+        missing: &mut Vec<(bool, String)>,
+    ) {
         if self.holds(predicate, now) == wanted {
             return;
         }
         match (predicate, wanted) {
             (Predicate::All(parts), true) | (Predicate::Any(parts), false) => {
-                parts.iter().for_each(|part| self.lacks(part, now, wanted, missing));
+                parts.iter().for_each(|part| self.collect_missing(part, now, wanted, missing));
             }
-            (Predicate::Not(part), _) => self.lacks(part, now, !wanted, missing),
+            (Predicate::Not(part), _) => self.collect_missing(part, now, !wanted, missing),
             (Predicate::At(moment), _) => {
                 let from = missing.len();
-                self.lacks(&moment.that, Key::end_of(moment.time), wanted, missing);
+                self.collect_missing(&moment.that, Key::end_of(moment.time), wanted, missing);
                 missing[from..]
                     .iter_mut()
                     // The reader's changes belong to the whole run.
-                    .filter(|(is_deed, _)| !is_deed)
+                    .filter(|(is_change, _)| !is_change)
                     .for_each(|(_, clause)| *clause = format!("at {}, {clause}", moment.time));
             }
             _ => {
-                let is_deed = wanted && matches!(predicate, Predicate::Done(_));
+                let is_change = wanted && matches!(predicate, Predicate::Done(_));
                 let clause = clause(self.session, predicate, wanted);
                 missing.push((
-                    is_deed,
+                    is_change,
                     match self.fact(predicate, now) {
                         Some(fact) => format!("{clause} (in this run: {fact})"),
                         None => clause,
@@ -128,23 +134,23 @@ fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) -> String {
             format!("what clients saw {is} {}", judged.model.name())
         }
         Predicate::Measured(measured) => self::measured(measured, holds),
-        Predicate::HappensBefore(said) => {
-            let (first, then) = (event(said.first), event(said.then));
-            let happens = if said.is == holds { "happens" } else { "does not happen" };
+        Predicate::HappensBefore(claim) => {
+            let (first, then) = (event(claim.first), event(claim.then));
+            let happens = if claim.is == holds { "happens" } else { "does not happen" };
             format!("{first} {happens} before {then}")
         }
         Predicate::Concurrent(places) => {
             let places: Vec<String> = places.iter().map(|&place| event(place)).collect();
             format!("{} are {}concurrent", places.join(" and "), if holds { "" } else { "not " })
         }
-        Predicate::Lamport(said) => {
-            let value = said.is.map(|value| value.to_string());
-            let value = value.or_else(|| Some(format!("less than that of {}", event(said.less_than?))));
-            format!("the Lamport clock of {} {is} {}", event(said.event), value.unwrap_or_default())
+        Predicate::Lamport(claim) => {
+            let value = claim.is.map(|value| value.to_string());
+            let value = value.or_else(|| Some(format!("less than that of {}", event(claim.less_than?))));
+            format!("the Lamport clock of {} {is} {}", event(claim.event), value.unwrap_or_default())
         }
-        Predicate::ConsistentCut(said) => {
-            let last: Vec<String> = said.last.iter().map(ToString::to_string).collect();
-            let is = if said.is == holds { "is" } else { "is not" };
+        Predicate::ConsistentCut(claim) => {
+            let last: Vec<String> = claim.last.iter().map(ToString::to_string).collect();
+            let is = if claim.is == holds { "is" } else { "is not" };
             format!("the cut after {} {is} consistent", last.join(", "))
         }
         Predicate::Done(done) => self::done(done, holds),
@@ -317,8 +323,8 @@ fn done(done: &Done, holds: bool) -> String {
 }
 
 /// What an entry of a script does, as the page calls it.
-fn noun(deed: &str) -> &str {
-    match deed {
+fn noun(kind: &str) -> &str {
+    match kind {
         "op" => "call",
         "crash-inside" => "crash inside an event",
         "amnesia" => "crash with amnesia",

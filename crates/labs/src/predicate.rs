@@ -244,7 +244,7 @@ pub struct Judged {
     #[serde(deserialize_with = "written", serialize_with = "write_name")]
     pub model: Model,
     /// Whether it allows the history (`is = false`: it does not).
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub is: bool,
 }
 
@@ -273,7 +273,7 @@ pub struct HappensBefore {
     /// What may be the effect.
     pub then: Place,
     /// Whether it is so (`is = false`: it is not).
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub is: bool,
 }
 
@@ -296,11 +296,11 @@ pub struct ConsistentCut {
     /// The last event of each line that is in the cut; lines not named have none in it.
     pub last: Vec<Place>,
     /// Whether it is so (`is = false`: it is not).
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub is: bool,
 }
 
-fn yes() -> bool {
+fn default_true() -> bool {
     true
 }
 
@@ -351,12 +351,12 @@ impl Predicate {
             Predicate::Sent(sent) => [sent.from, sent.to].iter().flat_map(one).collect(),
             Predicate::Operation(operation) => one(&operation.client),
             Predicate::Measured(measured) => one(&measured.what.calls().client),
-            Predicate::HappensBefore(said) => of(&[said.first, said.then]),
+            Predicate::HappensBefore(claim) => of(&[claim.first, claim.then]),
             Predicate::Concurrent(places) => of(places),
-            Predicate::Lamport(said) => {
-                said.less_than.iter().chain([&said.event]).flat_map(|&place| of(&[place])).collect()
+            Predicate::Lamport(claim) => {
+                claim.less_than.iter().chain([&claim.event]).flat_map(|&place| of(&[place])).collect()
             }
-            Predicate::ConsistentCut(said) => of(&said.last),
+            Predicate::ConsistentCut(claim) => of(&claim.last),
             Predicate::Done(done) => one(&done.node).into_iter().chain([Name::Deed(&done.what)]).collect(),
             Predicate::Safe(_)
             | Predicate::AcknowledgedWriteLost(_)

@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 use pulldown_cmark::{Event, Tag, TagEnd};
 use serde::Serialize;
 
-use crate::trouble::Trouble;
+use crate::error::TextError;
 
 /// A block of prose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -106,7 +106,7 @@ impl Builder {
         }
     }
 
-    pub fn take_in(&mut self, event: Event<'_>) -> Result<(), Trouble> {
+    pub fn take_in(&mut self, event: Event<'_>) -> Result<(), TextError> {
         match event {
             Event::Start(tag) => self.begin(tag)?,
             Event::End(tag) => self.end(tag),
@@ -115,12 +115,12 @@ impl Builder {
             }
             Event::Code(text) => self.inline(Inline::Code(text.into_string())),
             Event::SoftBreak | Event::HardBreak => self.inline(Inline::Text(" ".to_owned())),
-            other => return Err(Trouble::new(format!("labs have no {}", name_of(&other)))),
+            other => return Err(TextError::new(format!("labs have no {}", name_of(&other)))),
         }
         Ok(())
     }
 
-    fn begin(&mut self, tag: Tag<'_>) -> Result<(), Trouble> {
+    fn begin(&mut self, tag: Tag<'_>) -> Result<(), TextError> {
         self.open.push(match tag {
             Tag::List(first) => Open::Items { ordered: first.is_some(), items: Vec::new() },
             Tag::Item | Tag::BlockQuote(_) => Open::Blocks(Vec::new()),
@@ -131,10 +131,10 @@ impl Builder {
             | Tag::Strong
             | Tag::HtmlBlock => Open::Inlines(Vec::new()),
             Tag::Link { dest_url, .. } => {
-                let target = Target::parse(&dest_url).map_err(Trouble::new)?;
+                let target = Target::parse(&dest_url).map_err(TextError::new)?;
                 Open::Link(target, Vec::new())
             }
-            other => return Err(Trouble::new(format!("labs have no {}", kind_of(&other)))),
+            other => return Err(TextError::new(format!("labs have no {}", kind_of(&other)))),
         });
         Ok(())
     }
@@ -229,7 +229,7 @@ pub fn summed_up(prose: &[Block]) -> String {
     let first = paragraphs(prose).into_iter().next().unwrap_or_default();
     let moment_end = moment(prose).and_then(|words| Some(first.find(&words)? + words.len()));
     let sentence_end = |at: usize| ends(&first).into_iter().find(|&end| end >= at).unwrap_or(first.len());
-    let end = at_a_glance(&first).max(moment_end.map_or(0, sentence_end));
+    let end = lead_length(&first).max(moment_end.map_or(0, sentence_end));
     first[..end].to_owned()
 }
 
@@ -250,7 +250,7 @@ fn ends(text: &str) -> Vec<usize> {
 }
 
 /// How much of a text can be read at a glance: at least its first sentence.
-fn at_a_glance(first: &str) -> usize {
+fn lead_length(first: &str) -> usize {
     let ends = ends(first);
     let end = ends.iter().rev().find(|&&end| first[..end].chars().count() <= GLANCE).or(ends.first());
     end.copied().unwrap_or(first.len())

@@ -9,12 +9,12 @@ use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, T
 
 use crate::blocks::parse;
 use crate::catalog::{CHAPTERS, course};
+use crate::error::{BadLab, TextError, instead};
 use crate::head::{ActionBlock, ChallengeBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock};
 use crate::lab::{Choice, Lab, Look, Prediction, Step, Task, TaskKind};
 use crate::predicate::{Name, Predicate};
 use crate::prose::Builder;
 use crate::table::Table;
-use crate::trouble::{BadLab, Trouble, instead};
 use crate::{FORMAT, scenario};
 
 /// A file that is larger is no lab.
@@ -57,24 +57,24 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn begin(file: &'a str, source: &str, registry: &'a [ProtocolEntry]) -> Result<Reader<'a>, BadLab> {
-        let bad = |trouble: Trouble| trouble.in_file(file, 2, source);
+        let bad = |error: TextError| error.in_file(file, 2, source);
         let head: Head = parse(source).map_err(bad)?;
         if head.format != FORMAT {
             let text =
                 format!("this lab is of format {}, and this release reads format {FORMAT}", head.format);
-            return Err(bad(Trouble::new(text).near(source, "format =")));
+            return Err(bad(TextError::new(text).near(source, "format =")));
         }
         if !CHAPTERS.contains(&head.chapter.as_str()) {
             let text =
                 format!("the course has no chapter `{}`: {}", head.chapter, instead(&head.chapter, CHAPTERS));
-            return Err(bad(Trouble::new(text).near(source, "chapter =")));
+            return Err(bad(TextError::new(text).near(source, "chapter =")));
         }
         let ids = || course().iter().map(|lab| lab.id.as_str());
         if let Some(strange) = head.needs.iter().find(|&id| !ids().any(|known| known == id)) {
             let text = format!("the course has no lab `{strange}`: {}", instead(strange, ids()));
-            return Err(bad(Trouble::new(text).near(source, "needs =")));
+            return Err(bad(TextError::new(text).near(source, "needs =")));
         }
-        let in_scenario = |trouble: Trouble| bad(trouble.near(source, "[scenario"));
+        let in_scenario = |error: TextError| bad(error.near(source, "[scenario"));
         let (scenario, entry) = scenario::of_protocol(&head.scenario, registry).map_err(in_scenario)?;
         let monitors = monitors(entry, &scenario);
         let lab = Lab {
@@ -97,7 +97,7 @@ impl<'a> Reader<'a> {
         while let Some((event, range)) = events.next() {
             match event {
                 Event::Start(Tag::Heading { level: HeadingLevel::H2, .. }) => {
-                    self.give(prose.take());
+                    self.add_prose(prose.take());
                     let title = inside(&mut events, TagEnd::Heading(HeadingLevel::H2));
                     let line = first + body[..range.start].matches('\n').count();
                     self.lab.steps.push(Step::new(title, line));
@@ -106,30 +106,29 @@ impl<'a> Reader<'a> {
                     let start = body[range.clone()].find('\n').map_or(range.end, |at| range.start + at + 1);
                     let source = inside(&mut events, TagEnd::CodeBlock);
                     // What stands before a question is read before it, and what stands after it after.
-                    self.give(prose.take());
+                    self.add_prose(prose.take());
                     let line = first + body[..start].matches('\n').count();
-                    self.block(&kind, &source)
-                        .map_err(|trouble| trouble.in_file(self.file, line, &source))?;
+                    self.block(&kind, &source).map_err(|error| error.in_file(self.file, line, &source))?;
                 }
                 event => {
-                    let trouble = |trouble: Trouble| self.at(body, first, &range, trouble);
-                    prose.take_in(event).map_err(trouble)?;
+                    let error = |error: TextError| self.at(body, first, &range, error);
+                    prose.take_in(event).map_err(error)?;
                 }
             }
         }
-        self.give(prose.take());
+        self.add_prose(prose.take());
         if self.lab.steps.is_empty() {
             return Err(BadLab { file: self.file.to_owned(), line: first, text: NO_STEPS.to_owned() });
         }
         Ok(self.lab)
     }
 
-    fn at(&self, body: &str, first: usize, range: &Range<usize>, trouble: Trouble) -> BadLab {
-        Trouble { at: Some(range.start), ..trouble }.in_file(self.file, first, body)
+    fn at(&self, body: &str, first: usize, range: &Range<usize>, error: TextError) -> BadLab {
+        TextError { at: Some(range.start), ..error }.in_file(self.file, first, body)
     }
 
     /// The prose of the step at hand.
-    fn give(&mut self, prose: Vec<crate::prose::Block>) {
+    fn add_prose(&mut self, prose: Vec<crate::prose::Block>) {
         match self.lab.steps.last_mut() {
             Some(step) if step.is_asking() || !step.tables.is_empty() => step.after.extend(prose),
             Some(step) => step.prose.extend(prose),
@@ -138,13 +137,15 @@ impl<'a> Reader<'a> {
     }
 
     /// A fenced block of TOML.
-    fn block(&mut self, kind: &str, source: &str) -> Result<(), Trouble> {
+    fn block(&mut self, kind: &str, source: &str) -> Result<(), TextError> {
         const KINDS: [&str; 7] = ["look", "scenario", "shows", "table", "prediction", "action", "challenge"];
         if !KINDS.contains(&kind) {
-            return Err(Trouble::new(format!("there is no block `{kind}`: {}", instead(kind, KINDS))));
+            return Err(TextError::new(format!("there is no block `{kind}`: {}", instead(kind, KINDS))));
         }
         if self.lab.steps.is_empty() {
-            return Err(Trouble::new(format!("a block `{kind}` must be in a step, after its `## heading`")));
+            return Err(TextError::new(format!(
+                "a block `{kind}` must be in a step, after its `## heading`"
+            )));
         }
         match kind {
             "look" => self.look(source),
@@ -167,13 +168,13 @@ impl<'a> Reader<'a> {
         self.lab.steps.last_mut()
     }
 
-    fn look(&mut self, source: &str) -> Result<(), Trouble> {
+    fn look(&mut self, source: &str) -> Result<(), TextError> {
         let block: LookBlock = parse(source)?;
         let scale = block.scale.map(|scale| scale.word().to_owned());
         let clocks = block.clocks.map(|clock| clock.word().to_owned());
         let view = block.view.map(|view| view.word().to_owned());
         if block.from.zip(block.to).is_some_and(|(from, to)| from >= to) {
-            return Err(Trouble::new("`from` must come before `to`").near(source, "from"));
+            return Err(TextError::new("`from` must come before `to`").near(source, "from"));
         }
         if let Some(step) = self.step() {
             let LookBlock { at, from, to, select, .. } = block;
@@ -182,11 +183,11 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn own_scenario(&mut self, source: &str) -> Result<(), Trouble> {
+    fn own_scenario(&mut self, source: &str) -> Result<(), TextError> {
         let table: toml::Table = parse(source)?;
         (self.scenario, self.entry) = if table.contains_key("protocol") {
             let fresh = scenario::of_protocol(&table, self.registry);
-            fresh.map_err(|trouble| trouble.near(source, "protocol"))?
+            fresh.map_err(|error| error.near(source, "protocol"))?
         } else {
             (scenario::changed(&self.lab.scenario, &table, self.head)?, self.head)
         };
@@ -198,7 +199,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn shows(&mut self, source: &str) -> Result<(), Trouble> {
+    fn shows(&mut self, source: &str) -> Result<(), TextError> {
         let block: ShowsBlock = parse(source)?;
         self.names(source, &block.that)?;
         if let Some(step) = self.step() {
@@ -207,7 +208,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn table(&mut self, source: &str) -> Result<(), Trouble> {
+    fn table(&mut self, source: &str) -> Result<(), TextError> {
         let block: TableBlock = parse(source)?;
         for column in &block.column {
             for when in column.when.iter().chain(column.cases.iter().map(|case| &case.when)) {
@@ -221,21 +222,23 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn prediction(&mut self, source: &str) -> Result<(), Trouble> {
+    fn prediction(&mut self, source: &str) -> Result<(), TextError> {
         let block: PredictionBlock = parse(source)?;
         if block.choice.len() < 2 {
-            return Err(Trouble::new("a prediction has at least two choices"));
+            return Err(TextError::new("a prediction has at least two choices"));
         }
         let mut choices = Vec::new();
         for choice in block.choice {
             self.names(source, &choice.when)?;
             let given = scenario::entries(&choice.given, &self.scenario);
-            let given = given.map_err(|trouble| trouble.near(source, "if ="))?;
+            let given = given.map_err(|error| error.near(source, "if ="))?;
             choices.push(Choice { text: choice.text, given, when: choice.when, because: choice.because });
         }
         let prediction = Prediction { question: block.question, choices };
         match self.step() {
-            Some(Step { prediction: Some(_), .. }) => Err(Trouble::new("a step has one prediction at most")),
+            Some(Step { prediction: Some(_), .. }) => {
+                Err(TextError::new("a step has one prediction at most"))
+            }
             Some(step) => {
                 step.prediction = Some(prediction);
                 Ok(())
@@ -250,13 +253,13 @@ impl<'a> Reader<'a> {
         kind: TaskKind,
         (goal, when, hint): (String, Predicate, Option<String>),
         solution: &[toml::Table],
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), TextError> {
         self.names(source, &when)?;
         let entries = scenario::entries(solution, &self.scenario);
-        let solution = entries.map_err(|trouble| trouble.near(source, "solution"))?;
+        let solution = entries.map_err(|error| error.near(source, "solution"))?;
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
-                Err(Trouble::new("a step has one action or challenge at most"))
+                Err(TextError::new("a step has one action or challenge at most"))
             }
             Some(step) => {
                 step.task = Some(Task { kind, goal, when, hint, solution });
@@ -267,14 +270,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Names in a predicate are of things that there are.
-    fn names(&self, source: &str, predicate: &Predicate) -> Result<(), Trouble> {
+    fn names(&self, source: &str, predicate: &Predicate) -> Result<(), TextError> {
         let nodes = self.scenario.node_set();
         for name in predicate.names() {
             match name {
                 Name::Monitor(name) if !self.monitors.contains(&name) => {
                     let known = instead(name, self.monitors.iter().copied());
                     let title = self.entry.title;
-                    return Err(Trouble::new(format!("{title} has no invariant `{name}`: {known}"))
+                    return Err(TextError::new(format!("{title} has no invariant `{name}`: {known}"))
                         .near(source, name));
                 }
                 Name::Node(node) if nodes.index(node).is_none() => {
@@ -284,11 +287,11 @@ impl<'a> Reader<'a> {
                         "there is no node `{name}`: {}",
                         instead("", known.iter().map(String::as_str))
                     );
-                    return Err(Trouble::new(text).near(source, &format!("\"{name}\"")));
+                    return Err(TextError::new(text).near(source, &format!("\"{name}\"")));
                 }
                 Name::Deed(name) if !KINDS.contains(&name) => {
                     let text = format!("no script entry does `{name}`: {}", instead(name, KINDS));
-                    return Err(Trouble::new(text).near(source, name));
+                    return Err(TextError::new(text).near(source, name));
                 }
                 _ => {}
             }

@@ -5,21 +5,21 @@ use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
-use crate::trouble::{Trouble, instead};
+use crate::error::{TextError, instead};
 
 /// The usual scenario of the protocol that a head or a step names, with its changes; and that protocol.
 pub(crate) fn of_protocol<'a>(
     table: &toml::Table,
     registry: &'a [ProtocolEntry],
-) -> Result<(Scenario, &'a ProtocolEntry), Trouble> {
+) -> Result<(Scenario, &'a ProtocolEntry), TextError> {
     let Some(toml::Value::String(name)) = table.get("protocol") else {
         return Err(
-            Trouble::new("a lab's scenario must name its `protocol`").near("[scenario]", "[scenario]")
+            TextError::new("a lab's scenario must name its `protocol`").near("[scenario]", "[scenario]")
         );
     };
     let Some(entry) = registry.iter().find(|entry| entry.name == name) else {
         let known = registry.iter().map(|entry| entry.name);
-        return Err(Trouble::new(format!("the protocol `{name}` is unknown: {}", instead(name, known))));
+        return Err(TextError::new(format!("the protocol `{name}` is unknown: {}", instead(name, known))));
     };
     let nodes =
         table.get("nodes").and_then(toml::Value::as_integer).and_then(|nodes| u16::try_from(nodes).ok());
@@ -31,15 +31,15 @@ pub(crate) fn changed(
     base: &Scenario,
     table: &toml::Table,
     entry: &ProtocolEntry,
-) -> Result<Scenario, Trouble> {
+) -> Result<Scenario, TextError> {
     let known = [
         "version", "protocol", "params", "nodes", "network", "faults", "clocks", "workload", "seed", "until",
         "script",
     ];
     let more = ["also", "names", "notes"];
     if let Some(name) = table.keys().find(|name| !known.iter().chain(&more).any(|known| known == name)) {
-        let trouble = Trouble::new(format!("a scenario has no `{name}`: {}", instead(name, known)));
-        return Err(Trouble { at: None, text: trouble.text });
+        let error = TextError::new(format!("a scenario has no `{name}`: {}", instead(name, known)));
+        return Err(TextError { at: None, text: error.text });
     }
     let mut changes = json(&toml::Value::Table(table.clone()));
     let also = changes.as_object_mut().and_then(|changes| changes.remove("also"));
@@ -51,13 +51,14 @@ pub(crate) fn changed(
     if let Some(Value::Array(script)) = value.get_mut("script") {
         number(script, 1);
     }
-    let scenario = lightcone_sim::validate::from_value(value).map_err(|bad| Trouble::new(bad.to_string()))?;
-    (entry.start)(scenario.clone()).map_err(|bad| Trouble::new(bad.to_string()))?;
+    let scenario =
+        lightcone_sim::validate::from_value(value).map_err(|bad| TextError::new(bad.to_string()))?;
+    (entry.start)(scenario.clone()).map_err(|bad| TextError::new(bad.to_string()))?;
     Ok(scenario)
 }
 
 /// Script entries that are added to a scenario.
-pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec<Entry>, Trouble> {
+pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec<Entry>, TextError> {
     let mut values: Vec<Value> =
         tables.iter().map(|table| json(&toml::Value::Table(table.clone()))).collect();
     let last = scenario.script.iter().map(|entry| u64::from(entry.id.0)).max().unwrap_or(0);
@@ -65,7 +66,7 @@ pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec
     let read = |value: Value| {
         let shown = value.to_string();
         serde_json::from_value(value)
-            .map_err(|error| Trouble::new(format!("the entry {shown} is invalid: {error}")))
+            .map_err(|error| TextError::new(format!("the entry {shown} is invalid: {error}")))
     };
     values.into_iter().map(read).collect()
 }

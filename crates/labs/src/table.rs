@@ -4,13 +4,13 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde::Serialize;
 
+use crate::error::TextError;
 use crate::head::{ColumnBlock, TableBlock};
 use crate::judge::{Judge, end};
 use crate::measure::Measure;
 use crate::predicate::Predicate;
 use crate::read::run;
 use crate::scenario::{changed, of_protocol};
-use crate::trouble::Trouble;
 
 /// A table takes at most so many runs.
 const MAX_RUNS: usize = 500;
@@ -74,11 +74,11 @@ impl Table {
         block: TableBlock,
         (base, entry): (&Scenario, &ProtocolEntry),
         registry: &[ProtocolEntry],
-    ) -> Result<Table, Trouble> {
+    ) -> Result<Table, TextError> {
         let words = block.words.unwrap_or_else(|| ["yes", "sometimes", "no"].map(str::to_owned));
         let runs: usize = block.column.iter().map(|column| column.cases.len().max(1)).sum();
         if runs == 0 || block.row.is_empty() || runs * block.row.len() > MAX_RUNS {
-            return Err(Trouble::new(format!(
+            return Err(TextError::new(format!(
                 "a table must have at least one cell, and at most {MAX_RUNS} runs in all"
             )));
         }
@@ -86,7 +86,7 @@ impl Table {
         for row in block.row {
             if row.are.len() != block.column.len() {
                 let (are, columns) = (row.are.len(), block.column.len());
-                return Err(Trouble::new(format!(
+                return Err(TextError::new(format!(
                     "`{}` lists {are} cells, but there are {columns} columns",
                     row.name
                 )));
@@ -106,7 +106,7 @@ impl Table {
                 let cases = cases(column, &scenario, entry)?;
                 Ok(Cell { cases, is, words: words.clone() })
             };
-            let cells = block.column.iter().zip(row.are).map(cell).collect::<Result<_, Trouble>>()?;
+            let cells = block.column.iter().zip(row.are).map(cell).collect::<Result<_, TextError>>()?;
             rows.push(Row { name: row.name, cells });
         }
         let columns = block.column.into_iter().map(|column| column.name).collect();
@@ -123,7 +123,7 @@ impl Table {
 }
 
 /// What a column asks of a row's scenario.
-fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<Vec<Case>, Trouble> {
+fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<Vec<Case>, TextError> {
     let scenario = changed(row, &column.scenario, entry)?;
     match (&column.when, &column.measure, &column.cases[..]) {
         (Some(when), None, []) => Ok(vec![Case { scenario, asks: Asks::When(when.clone()) }]),
@@ -135,7 +135,7 @@ fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<
             };
             cases.iter().map(case).collect()
         }
-        _ => Err(Trouble::new(format!(
+        _ => Err(TextError::new(format!(
             "the column `{}` needs exactly one of `when`, `cases` and `measure`",
             column.name
         ))),

@@ -162,14 +162,14 @@ fn changed(before: &[u8], frame: &[u8], width: usize) -> Changed {
     if before.len() != frame.len() {
         return Changed { left: 0, top: 0, right: width, bottom: height };
     }
-    let mut seen = Changed { left: width, top: height, right: 0, bottom: 0 };
+    let mut bounds = Changed { left: width, top: height, right: 0, bottom: 0 };
     let rows = std::iter::zip(before.chunks_exact(width * 4), frame.chunks_exact(width * 4));
     for (y, (old, new)) in rows.enumerate().filter(|(_, (old, new))| old != new) {
         let differs = |x: &usize| old[x * 4..x * 4 + 4] != new[x * 4..x * 4 + 4];
         // What lies between both is changed already.
-        seen.left = (0..seen.left).find(differs).unwrap_or(seen.left);
-        seen.right = (seen.right..width).rfind(differs).map_or(seen.right, |x| x + 1);
-        (seen.top, seen.bottom) = (seen.top.min(y), y + 1);
+        bounds.left = (0..bounds.left).find(differs).unwrap_or(bounds.left);
+        bounds.right = (bounds.right..width).rfind(differs).map_or(bounds.right, |x| x + 1);
+        (bounds.top, bounds.bottom) = (bounds.top.min(y), y + 1);
     }
-    if seen.bottom == 0 { Changed { left: 0, top: 0, right: 1, bottom: 1 } } else { seen }
+    if bounds.bottom == 0 { Changed { left: 0, top: 0, right: 1, bottom: 1 } } else { bounds }
 }

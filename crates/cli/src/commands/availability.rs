@@ -9,10 +9,10 @@ use lightcone_sim::time::Ns;
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 
 pub(super) fn run(
-    ran: &Ran<'_>,
+    simulation: &Simulation<'_>,
     window: Range<Ns>,
     within: Ns,
     streams: &mut Streams<'_>,
@@ -23,7 +23,7 @@ pub(super) fn run(
             window.start, window.end
         ));
     }
-    let session = ran.session.as_ref();
+    let session = simulation.session.as_ref();
     let found = Availability::new(session, window.clone(), within);
     let calls = calls(session, &found.told, window);
     unless_closed(write(
@@ -31,7 +31,7 @@ pub(super) fn run(
         [answered(&calls, within), harvest(&calls, within), apdex(&calls, within)],
         streams.out,
     ))?;
-    Ok(ran.conclude(streams.err)?)
+    Ok(simulation.conclude(streams.err)?)
 }
 
 fn write(

@@ -40,7 +40,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let data = match args.data {
         Some(data) => data,
         None => {
-            let data = runs::data(&file.history).ok_or_else(|| about(unclear(&file.history)))?;
+            let data = runs::data(&file.history).ok_or_else(|| about(data_choices(&file.history)))?;
             writeln!(streams.err, "lightcone: judged as --data {data}, by its operations")?;
             data
         }
@@ -48,11 +48,11 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
     let question = question(args, data, &file.history, streams)?;
     let report = judge(&file.history, &question)
         .map_err(|error| about(on_line(&file, &error) + &fitting(&file.history, data)))?;
-    let told = Answer { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
+    let answer = Answer { history: &file.history, report: &report, seconds: begin.elapsed().as_secs_f64() };
     unless_closed(if args.json {
-        writeln!(streams.out, "{}", told.json())
+        writeln!(streams.out, "{}", answer.json())
     } else {
-        told.print(streams.out)
+        answer.print(streams.out)
     })?;
     let is = |holds| report.verdicts.iter().any(|(_, verdict)| verdict.holds() == holds);
     Ok(match () {
@@ -63,7 +63,7 @@ pub(super) fn run(args: &CheckArgs, streams: &mut Streams<'_>) -> Result<Code, F
 }
 
 /// What there is to choose from where the operations do not tell what they are about.
-fn unclear(history: &History) -> String {
+fn data_choices(history: &History) -> String {
     let names: BTreeSet<&str> =
         history.operations.iter().map(|operation| &*operation.f).take(1_000).collect();
     let names: Vec<String> = names.into_iter().take(5).map(|name| format!("`{name}`")).collect();
@@ -232,8 +232,8 @@ impl Answer<'_> {
         let width = self.report.verdicts.iter().map(|(model, _)| model.name().len()).max().unwrap_or(0);
         for (place, (model, verdict)) in self.report.verdicts.iter().enumerate() {
             // What breaks a model often breaks stronger ones in the same way.
-            let told = &self.report.verdicts[..place];
-            match told.iter().find(|(_, other)| other == verdict && other.holds() == Some(false)) {
+            let earlier = &self.report.verdicts[..place];
+            match earlier.iter().find(|(_, other)| other == verdict && other.holds() == Some(false)) {
                 Some((other, _)) => writeln!(out, "{model:width$}  violated, as {other} is")?,
                 None => self.print_verdict(*model, width, verdict, out)?,
             }

@@ -13,7 +13,7 @@ use lightcone_sim::session::Session;
 use crate::Streams;
 use crate::args::Picture;
 use crate::failure::{Code, Failure};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 
 /// A picture is called long from so many px on.
 const LONG_PX: f64 = 1_600.0;
@@ -54,7 +54,11 @@ impl Kind {
     }
 }
 
-pub(super) fn run(ran: &Ran<'_>, picture: &Picture, streams: &mut Streams<'_>) -> Result<Code, Failure> {
+pub(super) fn run(
+    simulation: &Simulation<'_>,
+    picture: &Picture,
+    streams: &mut Streams<'_>,
+) -> Result<Code, Failure> {
     lightcone_diagram::with_ghosts(lightcone_diagram::tell_ghosts);
     let kind = Kind::of(&picture.output)?;
     let to_stdout = picture.output.as_os_str() == "-";
@@ -69,9 +73,9 @@ pub(super) fn run(ran: &Ran<'_>, picture: &Picture, streams: &mut Streams<'_>) -
     {
         return Failure::bad(format!("--to {to} is not after --from {from}"));
     }
-    let session = ran.session.as_ref();
-    let laid = drawing(ran, picture)?.lay(session);
-    let now = picture.at.map(Key::end_of).or(ran.document.playhead).unwrap_or(ran.end());
+    let session = simulation.session.as_ref();
+    let laid = drawing(simulation, picture)?.lay(session);
+    let now = picture.at.map(Key::end_of).or(simulation.document.playhead).unwrap_or(simulation.end());
     if to_stdout {
         streams.out.write_all(laid.svg(session, now).as_bytes())?;
     } else if kind == Kind::Gif {
@@ -84,7 +88,7 @@ pub(super) fn run(ran: &Ran<'_>, picture: &Picture, streams: &mut Streams<'_>) -
         write_one(&picture.output, kind, &laid.svg(session, now), picture.density)?;
     }
     advise(&laid, picture, streams)?;
-    Ok(ran.conclude(streams.err)?)
+    Ok(simulation.conclude(streams.err)?)
 }
 
 /// Writes a GIF of the whole run. One that is too large is refused before its frames are drawn.
@@ -132,8 +136,8 @@ fn advise(laid: &Laid, picture: &Picture, streams: &mut Streams<'_>) -> Result<(
 }
 
 /// What to draw: as the link or file says, unless a flag says otherwise.
-fn drawing(ran: &Ran<'_>, picture: &Picture) -> Result<Drawing, Failure> {
-    let Document { view, quiz, .. } = &ran.document;
+fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Failure> {
+    let Document { view, quiz, .. } = &simulation.document;
     let mut drawing = Drawing::of(view, *quiz).map_err(|error| Failure::BadInput(error.to_string()))?;
     drawing.size = picture.size.or(picture.width.map(Size::Wide)).unwrap_or_default();
     drawing.theme = picture.theme;

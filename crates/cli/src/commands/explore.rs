@@ -31,25 +31,25 @@ pub(super) fn run(
         return Failure::bad(format!("unknown model `{name}`. The models are {}", names.join(", ")));
     };
     let question = question(args)?;
-    let mut asked =
+    let mut query =
         model.ask(&question).map_err(|sentence| Failure::BadInput(format!("{name}: {sentence}")))?;
     let (mut progress, room) = (Progress::new(args.progress), Room::new());
     let mut next = Ok(Next::More);
     while next == Ok(Next::More) && !room.is_full() {
-        next = asked.search.run(SLICE);
-        progress.show(|| asked.search.report(), streams.err);
+        next = query.search.run(SLICE);
+        progress.show(|| query.search.report(), streams.err);
     }
     progress.end();
     next.map_err(|error| Failure::BadInput(error.to_string()))?;
-    let report = asked.search.report();
+    let report = query.search.report();
     let is_deep = question.limits.depth <= report.depth;
-    let growing = if report.finished || is_deep { Vec::new() } else { asked.search.growing() };
-    let told = Answer { model, asked: &asked, report: &report, growing, seconds: progress.seconds() };
-    let story = report.found.as_ref().map(|found| Story::new(registry, &asked, found));
+    let growing = if report.finished || is_deep { Vec::new() } else { query.search.growing() };
+    let answer = Answer { model, query: &query, report: &report, growing, seconds: progress.seconds() };
+    let story = report.found.as_ref().map(|found| Story::new(registry, &query, found));
     if args.json {
-        writeln!(streams.out, "{}", told.json(story.as_ref()))?;
+        writeln!(streams.out, "{}", answer.json(story.as_ref()))?;
     } else {
-        told.print(story.as_ref(), streams.out)?;
+        answer.print(story.as_ref(), streams.out)?;
     }
     Ok(match (&report.found, report.finished) {
         (Some(_), _) => Code::Violated,
@@ -114,8 +114,8 @@ struct Story {
 }
 
 impl Story {
-    fn new(registry: &[ProtocolEntry], asked: &Query, found: &Found) -> Story {
-        let scenario = asked.search.scenario(found).map_err(|error| error.to_string());
+    fn new(registry: &[ProtocolEntry], query: &Query, found: &Found) -> Story {
+        let scenario = query.search.scenario(found).map_err(|error| error.to_string());
         let link = scenario.as_ref().ok().and_then(|scenario| {
             let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
             let mut session = (entry.start)(scenario.clone()).ok()?;
@@ -131,7 +131,7 @@ impl Story {
         Story {
             property: found.property,
             text: found.text.clone(),
-            steps: asked.search.story(found),
+            steps: query.search.story(found),
             scenario: scenario
                 .and_then(|scenario| serde_json::to_value(scenario).map_err(|error| error.to_string())),
             link,
@@ -142,7 +142,7 @@ impl Story {
 /// An answer, and what it was given for.
 struct Answer<'a> {
     model: &'a Model,
-    asked: &'a Query,
+    query: &'a Query,
     report: &'a Report,
     /// Which parts of a state keep growing, where there was no room to finish.
     growing: Vec<Growing>,
@@ -161,7 +161,7 @@ impl Answer<'_> {
         let violations: Vec<Value> = story
             .into_iter()
             .map(|story| {
-                let (scenario, untold) = match &story.scenario {
+                let (scenario, why_no_scenario) = match &story.scenario {
                     Ok(scenario) => (scenario.clone(), Value::Null),
                     Err(why) => (Value::Null, json!(why)),
                 };
@@ -171,7 +171,7 @@ impl Answer<'_> {
                     "steps": story.steps,
                     "link": story.link,
                     "scenario": scenario,
-                    "untold": untold,
+                    "untold": why_no_scenario,
                 })
             })
             .chain(never)
@@ -186,8 +186,8 @@ impl Answer<'_> {
             .collect();
         json!({
             "model": self.model.name,
-            "assumed": self.asked.assumed,
-            "properties": self.asked.search.properties(),
+            "assumed": self.query.assumed,
+            "properties": self.query.search.properties(),
             "sometimes": sometimes,
             "distinct": self.report.distinct,
             "stand_for": self.report.stand_for,
@@ -203,14 +203,14 @@ impl Answer<'_> {
 
     fn print(&self, story: Option<&Story>, out: &mut dyn Write) -> std::io::Result<()> {
         let Report { distinct, generated, depth, finished, .. } = self.report;
-        writeln!(out, "{}: {}", self.model.name, self.asked.assumed.join("; "))?;
+        writeln!(out, "{}: {}", self.model.name, self.query.assumed.join("; "))?;
         writeln!(
             out,
             "{distinct} distinct states, {generated} generated, depth {depth}, {:.1} s, {:.0} MB",
             self.seconds,
             self.peak_bytes() as f64 / 1e6
         )?;
-        let properties = self.asked.search.properties().join(", ");
+        let properties = self.query.search.properties().join(", ");
         let is_so: Vec<&str> =
             self.report.sometimes.iter().filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
         if !is_so.is_empty() {

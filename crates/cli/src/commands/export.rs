@@ -7,15 +7,15 @@ use lightcone_formats::export::{Format, export};
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 
 pub(super) fn run(
-    ran: &Ran<'_>,
+    simulation: &Simulation<'_>,
     format: Format,
     output: Option<&Path>,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    let text = export(ran.session.as_ref(), format, ran.until());
+    let text = export(simulation.session.as_ref(), format, simulation.until());
     match output.filter(|output| output.as_os_str() != "-") {
         Some(output) => {
             if let Err(error) = fs::write(output, text) {
@@ -27,5 +27,5 @@ pub(super) fn run(
             unless_closed(written)?;
         }
     }
-    Ok(ran.conclude(streams.err)?)
+    Ok(simulation.conclude(streams.err)?)
 }

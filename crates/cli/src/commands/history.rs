@@ -4,7 +4,7 @@ use lightcone_check::{History, read, runs, write};
 
 use crate::args::Budget;
 use crate::failure::{Code, Failure, unless_closed};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 use crate::source::Source;
 use crate::{Streams, clients};
 
@@ -14,9 +14,9 @@ pub(super) fn run(source: Source<'_>, budget: Budget, streams: &mut Streams<'_>)
         print(&history.map_err(|bad| Failure::BadInput(bad.to_string()))?, streams)?;
         return Ok(Code::Fine);
     }
-    let ran = Ran::new(source, budget)?;
-    print(&runs::history_of(ran.session.as_ref(), ran.end()).history, streams)?;
-    Ok(ran.conclude(streams.err)?)
+    let simulation = Simulation::new(source, budget)?;
+    print(&runs::history_of(simulation.session.as_ref(), simulation.end()).history, streams)?;
+    Ok(simulation.conclude(streams.err)?)
 }
 
 fn print(history: &History, streams: &mut Streams<'_>) -> Result<(), Failure> {

@@ -42,8 +42,8 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
     source::warn(&notes, args, streams)?;
     log.warn(streams)?;
     let executions = log.read(&args.log).map_err(about)?;
-    let told = Listing { log: &log, events }.print(args, &executions, streams.out);
-    unless_closed(told.and_then(|()| streams.out.flush()))?;
+    let printed = Listing { log: &log, events }.print(args, &executions, streams.out);
+    unless_closed(printed.and_then(|()| streams.out.flush()))?;
     Ok(Code::Fine)
 }
 

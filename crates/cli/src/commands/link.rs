@@ -7,19 +7,19 @@ use lightcone_sim::time::Ns;
 
 use crate::Streams;
 use crate::failure::{Code, Failure};
-use crate::ran::Ran;
 use crate::settings;
+use crate::simulation::Simulation;
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
-    mut ran: Ran<'_>,
+    mut simulation: Simulation<'_>,
     at: Option<Ns>,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    if !ran.is_finished() {
-        return Ok(ran.conclude(streams.err)?);
+    if !simulation.is_finished() {
+        return Ok(simulation.conclude(streams.err)?);
     }
-    let fragment = fragment(registry, &mut ran, at);
+    let fragment = fragment(registry, &mut simulation, at);
     if fragment.len() > link::MAX_LINK {
         let length = fragment.len();
         writeln!(
@@ -28,16 +28,20 @@ pub(super) fn run(
         )?;
     }
     writeln!(streams.out, "#{fragment}")?;
-    Ok(ran.conclude(streams.err)?)
+    Ok(simulation.conclude(streams.err)?)
 }
 
 /// What opens a run, at this moment or at its own, without `#`.
-pub(super) fn fragment(registry: &[ProtocolEntry], ran: &mut Ran<'_>, at: Option<Ns>) -> String {
-    let end = ran.end();
-    let document = &mut ran.document;
+pub(super) fn fragment(
+    registry: &[ProtocolEntry],
+    simulation: &mut Simulation<'_>,
+    at: Option<Ns>,
+) -> String {
+    let end = simulation.end();
+    let document = &mut simulation.document;
     // Omit defaults, which may allow a readable link.
-    settings::abbreviate(&mut document.scenario, ran.entry);
+    settings::abbreviate(&mut document.scenario, simulation.entry);
     document.playhead = at.map(Key::end_of).or(document.playhead);
-    document.sealed = Some(Seal::of(ran.session.as_ref(), document.playhead.unwrap_or(end)));
+    document.sealed = Some(Seal::of(simulation.session.as_ref(), document.playhead.unwrap_or(end)));
     link::to_fragment(document, registry)
 }

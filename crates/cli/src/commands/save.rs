@@ -10,21 +10,21 @@ use lightcone_sim::time::Ns;
 use super::link;
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
-use crate::ran::Ran;
+use crate::simulation::Simulation;
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
-    mut ran: Ran<'_>,
+    mut simulation: Simulation<'_>,
     at: Option<Ns>,
     (page, output): (Option<&Path>, &Path),
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    if !ran.is_finished() {
-        return Ok(ran.conclude(streams.err)?);
+    if !simulation.is_finished() {
+        return Ok(simulation.conclude(streams.err)?);
     }
     let script = crate::page::script(page)?;
-    let fragment = link::fragment(registry, &mut ran, at);
-    let html = page::html(&script, ran.entry.title, &fragment).or_else(|bad| {
+    let fragment = link::fragment(registry, &mut simulation, at);
+    let html = page::html(&script, simulation.entry.title, &fragment).or_else(|bad| {
         Failure::bad(page.map_or(bad.to_string(), |page| format!("{}: {bad}", page.display())))
     })?;
     if output.as_os_str() == "-" {
@@ -32,5 +32,5 @@ pub(super) fn run(
     } else if let Err(error) = fs::write(output, html) {
         return Failure::bad(format!("cannot write {}: {error}", output.display()));
     }
-    Ok(ran.conclude(streams.err)?)
+    Ok(simulation.conclude(streams.err)?)
 }

@@ -75,10 +75,10 @@ fn cover(session: &dyn Session, look: &Look, until: Ns) -> (Scene, (f64, f64)) {
 /// scenario share its run.
 fn figures(lab: &Lab, registry: &[ProtocolEntry]) -> Result<Vec<(String, String)>, Failure> {
     let mut figures = Vec::new();
-    let mut ran = None;
+    let mut previous = None;
     for (index, step) in lab.steps.iter().enumerate() {
         let scenario = lab.scenario_of(index);
-        let session = match ran.take().filter(|_| step.scenario.is_none()) {
+        let session = match previous.take().filter(|_| step.scenario.is_none()) {
             Some(session) => session,
             None => run(registry, scenario)?,
         };
@@ -90,7 +90,7 @@ fn figures(lab: &Lab, registry: &[ProtocolEntry]) -> Result<Vec<(String, String)
         let (scene, window) = figure(session.as_ref(), &step.look, hides_future, scenario.until);
         let caption = Caption { heading: &step.title, text: &labs::summed_up(&step.prose) };
         figures.push(((index + 1).to_string(), svg_with_caption(&scene, window, caption)));
-        ran = Some(session);
+        previous = Some(session);
     }
     Ok(figures)
 }

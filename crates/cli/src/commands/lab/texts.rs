@@ -74,15 +74,15 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
 <nav class=\"steps\" aria-label=\"Steps\">{}<span class=\"dots\"></span>{}</nav>
 </section>\n",
         blocks(&step.prose),
-        asks(step),
+        task_html(step),
         to(place > 0, place, "Back", ""),
         to(number < count, number + 1, "Next", " strong"),
     )
 }
 
 /// What a step asks. It can be answered once the program is there.
-fn asks(step: &Step) -> String {
-    let mut asks = String::new();
+fn task_html(step: &Step) -> String {
+    let mut html = String::new();
     if let Some(prediction) = &step.prediction {
         let choice = |(number, choice): (usize, &labs::Choice)| {
             format!(
@@ -91,19 +91,19 @@ fn asks(step: &Step) -> String {
             )
         };
         let choices: String = (1..).zip(&prediction.choices).map(choice).collect();
-        asks += &format!(
+        html += &format!(
             "<section class=\"ask\"><h3>What do you think?</h3><p class=\"question\">{}</p><ol class=\"choices\">{choices}</ol></section>",
             marked(&prediction.question)
         );
     }
     if let Some(task) = &step.task {
         let sort = if task.kind == TaskKind::Action { "Do it" } else { "Challenge" };
-        asks += &format!(
+        html += &format!(
             "<section class=\"ask\"><h3>{sort}</h3><p class=\"question\">{}</p></section>",
             marked(&task.goal)
         );
     }
-    asks
+    html
 }
 
 fn blocks(prose: &[Block]) -> String {

@@ -14,7 +14,7 @@ use crate::failure::{Code, Failure};
 use crate::source::Source;
 
 /// A run up to its end, or as far as the budget went.
-pub(crate) struct Ran<'a> {
+pub(crate) struct Simulation<'a> {
     pub(crate) entry: &'a ProtocolEntry,
     pub(crate) session: Box<dyn Session>,
     pub(crate) document: Document,
@@ -22,12 +22,12 @@ pub(crate) struct Ran<'a> {
     budget: Budget,
 }
 
-impl<'a> Ran<'a> {
-    pub(crate) fn new(source: Source<'a>, budget: Budget) -> Result<Ran<'a>, Failure> {
+impl<'a> Simulation<'a> {
+    pub(crate) fn new(source: Source<'a>, budget: Budget) -> Result<Simulation<'a>, Failure> {
         let Source { document, entry, .. } = source;
         let mut session = (entry.start)(document.scenario.clone())?;
         let progress = session.run_until(document.scenario.until, budget.max_events);
-        Ok(Ran { entry, session, document, progress, budget })
+        Ok(Simulation { entry, session, document, progress, budget })
     }
 
     /// The end of the scenario.

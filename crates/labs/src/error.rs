@@ -23,18 +23,18 @@ impl std::error::Error for BadLab {}
 
 /// Something wrong in a piece of text, at a byte of it if that is known.
 #[derive(Debug)]
-pub(crate) struct Trouble {
+pub(crate) struct TextError {
     pub at: Option<usize>,
     pub text: String,
 }
 
-impl Trouble {
-    pub fn new(text: impl Into<String>) -> Trouble {
-        Trouble { at: None, text: text.into() }
+impl TextError {
+    pub fn new(text: impl Into<String>) -> TextError {
+        TextError { at: None, text: text.into() }
     }
 
     /// Puts the trouble where this word stands in the text, if it is not yet known where.
-    pub fn near(mut self, source: &str, word: &str) -> Trouble {
+    pub fn near(mut self, source: &str, word: &str) -> TextError {
         self.at = self.at.or_else(|| source.find(word));
         self
     }
