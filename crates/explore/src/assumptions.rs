@@ -4,9 +4,12 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::protocol::{Protocol, View};
+use lightcone_sim::protocol::{Protocol, Status, View};
+use lightcone_sim::session::Session;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
+
+use crate::played;
 
 /// What the network does with messages. None of them loses any: that is counted in [`Budgets::drops`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -188,17 +191,19 @@ pub struct Shown {
 pub const ASKED_FOR: &str = "asked for";
 
 impl Shown {
-    /// Whether a node shows it.
-    pub(crate) fn is_shown<P: Protocol>(&self, protocol: &P, me: NodeId, local: &Local<P>) -> bool {
-        let Some(state) = local.state.as_ref().filter(|_| !me.is_client()) else { return false };
+    /// Whether a server that is up shows it.
+    pub(crate) fn is_in(&self, status: Status, view: &dyn Fn() -> View) -> bool {
         if self.field == ROLE {
-            return protocol.status(state, &local.stable).role == self.value;
+            return status.role == self.value;
         }
-        self.is_in(&protocol.view(state, &local.stable))
+        view().fields.iter().any(|field| field.name == self.field && field.value == self.value)
     }
 
-    fn is_in(&self, view: &View) -> bool {
-        view.fields.iter().any(|field| field.name == self.field && field.value == self.value)
+    /// Whether a node of a run shows it at the moment that the run has reached.
+    pub(crate) fn is_in_run(&self, run: &dyn Session, node: NodeId) -> bool {
+        let shown = run.node(node, played::end(run)).filter(|_| !node.is_client());
+        let shown = shown.and_then(|node| node.status.zip(node.view));
+        shown.is_some_and(|(status, view)| self.is_in(status, &|| view.clone()))
     }
 
     /// The sentence for servers that show it.
@@ -281,6 +286,21 @@ pub struct Assumptions<P: Protocol> {
     pub ticks: Option<Ticks>,
     /// What is left out; `None`: nothing.
     pub narrowed: Option<Narrowed<P>>,
+}
+
+/// The [`Assumptions`] that need no protocol's types.
+#[derive(Clone, Debug)]
+pub struct AnyAssumptions {
+    /// What the network does.
+    pub network: Network,
+    /// How much may go wrong.
+    pub budgets: Budgets,
+    /// What is watched.
+    pub watched: Watched,
+    /// Whether a message stays under way whose arrival would change nothing at its receiver and send nothing.
+    pub idle_waits: bool,
+    /// How clocks go on; `None`: they stand still, and timers fire at any moment.
+    pub ticks: Option<Ticks>,
 }
 
 // Derived, these would ask the same of `P`.

@@ -25,6 +25,7 @@ pub mod linear;
 pub mod minimal;
 mod model;
 mod network;
+mod played;
 mod search;
 mod space;
 mod start;
@@ -34,9 +35,11 @@ mod typed;
 pub mod valency;
 
 pub use self::assumptions::{
-    ASKED_FOR, Assumptions, Budgets, Narrowed, Network, ROLE, Shown, Ticks, Watched,
+    ASKED_FOR, AnyAssumptions, Assumptions, Budgets, Narrowed, Network, ROLE, Shown, Ticks, Watched,
 };
 pub use self::choice::{Choice, Intervention, Intervention as Deed};
+pub use self::played::Runs;
 pub use self::search::{AnySearch, Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
 pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig, supports};
-pub use self::start::Start;
+pub use self::start::{AnyStart, Start};
+pub use self::typed::AnyModel;

@@ -7,13 +7,10 @@ use std::any::Any;
 
 use lightcone_sim::explored::{Broken, Contents, Milestone, Names};
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::Pending;
+use lightcone_sim::session::Session;
 use lightcone_sim::single_step::Answers;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::Trace;
 
-use crate::assumptions::Shown;
 use crate::tables::{Input, Tables};
 
 /// What a protocol says once and for all.
@@ -43,6 +40,21 @@ pub(crate) struct Stepped {
     pub effects_in_all: u32,
 }
 
+impl Stepped {
+    /// A step that has done nothing so far.
+    #[inline(never)]
+    pub fn new(answers: &Answers, effects_in_all: u32) -> Stepped {
+        Stepped {
+            local: 0,
+            sends: Vec::new(),
+            replies: 0,
+            told: Vec::new(),
+            answers: answers.clone(),
+            effects_in_all,
+        }
+    }
+}
+
 /// A step to be taken.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Step {
@@ -66,13 +78,6 @@ pub(crate) struct Whole<'a> {
     pub milestones: Vec<&'a Milestone>,
 }
 
-/// Where a run has come to, in numbers.
-pub(crate) struct Reached {
-    pub locals: Vec<u32>,
-    /// Messages under way, in the order in which they were sent.
-    pub letters: Vec<u32>,
-}
-
 /// A protocol, with all of its things that have been met.
 pub(crate) trait Model: Any + Send + Sync {
     /// A node before it first starts. Its clocks go on by so much at a time, if they do.
@@ -84,8 +89,14 @@ pub(crate) trait Model: Any + Send + Sync {
         is_synchronous: bool,
     ) -> u32;
 
-    /// Where the run has come to from which all begins; `None`: it begins where all nodes start.
-    fn start(&mut self, tables: &mut Tables) -> Option<Reached>;
+    /// Adds the operation that this text names to those that clients call, or says why it is none.
+    fn add_op(&mut self, text: &str) -> Result<(), String>;
+
+    /// The number of a node's state at the moment that a run has reached.
+    fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32>;
+
+    /// The number of a message of a run.
+    fn letter_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32>;
 
     /// A node takes a step.
     fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> Stepped;
@@ -103,25 +114,28 @@ pub(crate) trait Model: Any + Send + Sync {
     fn sees_at_once(&self, node: NodeId) -> bool;
 
     /// What is wrong with a state: of one property, or of all.
-    fn always(&self, property: Option<&str>, whole: Whole<'_>) -> Option<Broken>;
+    fn always(&self, property: Option<&str>, whole: &Whole<'_>) -> Option<Broken>;
 
     /// What is wrong with a step from one state to another.
-    fn between(&self, before: Whole<'_>, after: Whole<'_>) -> Option<Broken>;
+    fn between(&self, before: &Whole<'_>, after: &Whole<'_>) -> Option<Broken>;
 
     /// Whether nothing is left to do where nothing can happen any more.
-    fn may_end(&self, whole: Whole<'_>) -> bool;
+    fn may_end(&self, whole: &Whole<'_>) -> bool;
 
     /// Whether no property can tell two states of a node apart.
     fn looks_alike(&self, one: u32, other: u32) -> bool;
 
     /// Does a client's operation on the object that its calls are held to, and tells what that returns.
-    fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, call: (u16, u32)) -> u32;
+    fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, op: usize) -> u32;
 
-    /// What a message can be turned into by a lie: each of its numbers, one less and one more.
-    fn lies(&mut self, tables: &mut Tables, letter: u32) -> Vec<u32>;
+    /// The numbers in a message that somebody could lie about.
+    fn facts(&self, letter: u32) -> Vec<(&'static str, i64)>;
 
-    /// Which number makes a lie of a message, and what it then is.
-    fn lie_of(&self, letter: u32, lie: u32) -> Option<(&'static str, i64)>;
+    /// The message with another number in the place of one of those.
+    fn lie(&mut self, tables: &mut Tables, letter: u32, name: &str, value: i64) -> Option<u32>;
+
+    /// Whether that is the message `lie`.
+    fn is_lie(&self, letter: u32, name: &str, value: i64, lie: u32) -> bool;
 
     /// Groups of servers that may change places, or why there are none.
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str>;
@@ -151,37 +165,28 @@ pub(crate) trait Model: Any + Send + Sync {
     fn timer_in_full(&self, timer: u32) -> String;
 
     /// A client's operation as it is written.
-    fn op_words(&self, client: NodeId, number: u32) -> String;
+    fn op_words(&self, op: usize) -> String;
 
     /// What a client was told.
     fn ret_words(&self, ret: u32) -> String;
 
-    /// Plays a scenario up to a moment, or says why it cannot.
-    fn play(&self, scenario: Scenario, until: Ns) -> Result<Box<dyn Played + '_>, String>;
+    /// Whether a message of a run says what the message of this number says, between the same nodes.
+    fn is_letter(&self, run: &dyn Session, id: MsgId, to: NodeId, letter: u32) -> bool;
+
+    /// Whether a timer that was set in a run is this one.
+    fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool;
+
+    /// Whether clients' calls are held to an object, and some order of a run's calls explains all answers.
+    fn is_explained(&self, run: &dyn Session) -> bool;
 
     /// About how many bytes its things take, what they point to left aside.
     fn bytes(&self) -> u64;
 }
 
-/// A scenario that was played, beside the model's numbers.
-pub(crate) trait Played {
-    fn trace(&self) -> &Trace;
-
-    /// What may happen next.
-    fn pending(&self) -> Vec<Pending>;
-
-    /// Whether it is known what a message says; with a number, whether it is that one.
-    fn is_letter(&self, id: MsgId, to: NodeId, letter: Option<u32>) -> bool;
-
-    /// Whether a timer that was set is this one.
-    fn is_timer(&self, id: TimerId, timer: u32) -> bool;
-
-    /// Whether a node shows this.
-    fn shows(&self, node: NodeId, shown: &Shown) -> bool;
-
-    /// Whether a property is watched in runs.
-    fn watches(&self, property: &str) -> bool;
-
-    /// Whether clients' calls are held to an object, and some order of them explains all answers.
-    fn is_explained(&self) -> bool;
+impl dyn Model {
+    /// The lies that can be told in a message: each of its numbers, one less and one more.
+    pub fn lies(&self, letter: u32) -> impl Iterator<Item = (&'static str, i64)> + use<> {
+        let facts = self.facts(letter).into_iter();
+        facts.flat_map(|(name, value)| [(name, value.wrapping_sub(1)), (name, value.wrapping_add(1))])
+    }
 }

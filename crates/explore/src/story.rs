@@ -10,15 +10,15 @@ use lightcone_sim::clock::MIN_DRIFT_PPM;
 use lightcone_sim::explored::{Explored, LINEARIZABLE};
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::{Action, ClockSpec, Entry, Latency, Network as Links, Scenario};
-use lightcone_sim::session::PendingWhat;
+use lightcone_sim::session::{PendingWhat, Session};
 use lightcone_sim::time::Ns;
 
 use crate::assumptions::{Network, Watched};
 use crate::choice::{Choice, Intervention};
-use crate::model::Played;
+use crate::played;
 use crate::search::Found;
 use crate::space::{Space, StateSpace};
-use crate::start::Moment;
+use crate::start::AnyStart;
 
 /// Why a story cannot be told as a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,7 +100,7 @@ impl<'a> Teller<'a> {
     }
 
     /// Tells it as what follows in a run from a moment on.
-    fn going_on(space: &'a StateSpace, start: &Moment) -> Teller<'a> {
+    fn going_on(space: &'a StateSpace, start: &AnyStart) -> Teller<'a> {
         let (scenario, now) = (start.base.clone(), start.at + Ns(1));
         Teller { space, scenario, now, step: STEP, part: PART }.holding_all()
     }
@@ -128,34 +128,34 @@ impl<'a> Teller<'a> {
     }
 
     /// Whether a run comes to what was found.
-    fn is_told(&self, run: &dyn Played, found: &Found) -> Result<(), Untold> {
+    fn is_told(&self, run: &dyn Session, found: &Found) -> Result<(), Untold> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
-        if run.watches(found.property) && !is_broken {
+        if run.monitors().contains(&found.property) && !is_broken {
             return Err(Untold(format!(
                 "the replayed run does not violate {}: a run cannot reproduce a node's random choices",
                 found.property
             )));
         }
-        if found.property == LINEARIZABLE && run.is_explained() {
+        if found.property == LINEARIZABLE && self.space.model.is_explained(run) {
             return Err(Untold("in the replayed run, an order of the calls explains all answers".to_owned()));
         }
         if let Watched::Shown(shown) = &self.space.tables.watched {
             let nodes = self.space.tables.nodes.iter();
-            if nodes.filter(|&node| run.shows(node, shown)).count() < usize::from(shown.servers.max(1)) {
+            if nodes.filter(|&node| shown.is_in_run(run, node)).count() < usize::from(shown.servers.max(1)) {
                 return Err(Untold("the replayed run does not reach the requested state".to_owned()));
             }
         }
         Ok(())
     }
 
-    fn run(&self, until: Ns) -> Result<Box<dyn Played + 'a>, Untold> {
+    fn run(&self, until: Ns) -> Result<Box<dyn Session>, Untold> {
         let scenario = Scenario { until: until.max(Ns(1)), ..self.scenario.clone() };
-        self.space.model.play(scenario, until).map_err(Untold)
+        self.space.runs.play(scenario, until).map_err(Untold)
     }
 
     /// The messages that wait, in the order in which they were sent.
-    fn waiting(run: &dyn Played, is_meant: &dyn Fn(MsgId, NodeId) -> bool) -> Vec<MsgId> {
-        let messages = run.pending().into_iter().filter(|pending| !pending.doomed);
+    fn waiting(run: &dyn Session, is_meant: &dyn Fn(MsgId, NodeId) -> bool) -> Vec<MsgId> {
+        let messages = run.pending(played::end(run)).into_iter().filter(|pending| !pending.doomed);
         let mut waiting: Vec<MsgId> = messages
             .filter_map(|pending| match pending.what {
                 PendingWhat::Message { id, to } => is_meant(id, to).then_some(id),
@@ -168,7 +168,7 @@ impl<'a> Teller<'a> {
 
     fn message(&self, number: u32) -> Result<MsgId, Untold> {
         let run = self.run(self.now - Ns(1))?;
-        let waiting = Self::waiting(&*run, &|id, to| run.is_letter(id, to, Some(number)));
+        let waiting = Self::waiting(&*run, &|id, to| self.space.model.is_letter(&*run, id, to, number));
         // A copy first: who asks for a message that is to come again has made one.
         let found = waiting.iter().find(|id| id.is_copy()).or(waiting.first());
         found.copied().ok_or_else(|| {
@@ -196,7 +196,7 @@ impl<'a> Teller<'a> {
             }
             Intervention::Fire(node, timer) => Action::Fire { timer: self.timer(node, timer)? },
             Intervention::Call(client, number) => {
-                let op = self.space.model.op_words(client, number);
+                let op = self.space.model.op_words(self.space.tables.op_place(client.number(), number));
                 let action = Action::Op { client, op, node: None };
                 let id = self.space.tables.entry_of(client, number);
                 self.scenario.script.push(Entry { id, at: self.now, rank: 0, action });
@@ -222,7 +222,9 @@ impl<'a> Teller<'a> {
     /// What is said instead of a message.
     fn lie(&mut self, message: u32, lie: u32) -> Result<Action, Untold> {
         let model = &self.space.model;
-        let Some((field, value)) = model.lie_of(message, lie) else {
+        let Some((field, value)) =
+            model.lies(message).find(|&(name, value)| model.is_lie(message, name, value, lie))
+        else {
             let [truth, lie] = [message, lie].map(|number| model.letter_in_full(number));
             return Err(Untold(format!("changing one number cannot turn {truth} into {lie}")));
         };
@@ -267,11 +269,11 @@ impl<'a> Teller<'a> {
 
     fn timer(&self, node: NodeId, number: u32) -> Result<TimerId, Untold> {
         let run = self.run(self.now - Ns(1))?;
-        let mut set = run.pending().into_iter().filter_map(|pending| match pending.what {
+        let mut set = run.pending(played::end(&*run)).into_iter().filter_map(|pending| match pending.what {
             PendingWhat::Timer(id) if id.node == node => Some(id),
             _ => None,
         });
-        set.find(|&id| run.is_timer(id, number)).ok_or_else(|| {
+        set.find(|&id| self.space.model.is_timer(&*run, id, number)).ok_or_else(|| {
             Untold(format!("{node} has set no timer for {}", self.space.model.timer_in_full(number)))
         })
     }
@@ -282,7 +284,7 @@ impl<'a> Teller<'a> {
             let run = self.run(self.now)?;
             let sees =
                 |to| self.space.tables.nodes.index(to).is_some_and(|to| self.space.tables.sees_at_once(to));
-            let waiting = Self::waiting(&*run, &|id, to| sees(to) && run.is_letter(id, to, None));
+            let waiting = Self::waiting(&*run, &|_, to| sees(to));
             let Some(&message) = waiting.first() else { return Ok(()) };
             self.now = self.now + self.part;
             self.scenario.push(self.now, Action::Deliver { message });

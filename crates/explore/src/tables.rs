@@ -162,6 +162,7 @@ impl Tables {
     }
 
     /// Keeps what is known of the node's state that was numbered last.
+    #[inline(never)]
     pub fn describe_local(&mut self, about: About, mut timers: Vec<u32>, milestones: Vec<Milestone>) {
         let number = self.about.len() as u32;
         let mut milestones: Vec<(Milestone, u32)> = milestones.into_iter().zip(0..).collect();
@@ -204,7 +205,9 @@ impl Tables {
 
     /// Keeps the ends of the message that was numbered last: places among the nodes, and behind them for a receiver that does
     /// not exist.
-    pub fn describe_letter(&mut self, from: usize, to: NodeId) {
+    #[inline(never)]
+    pub fn describe_letter(&mut self, from: NodeId, to: NodeId) {
+        let from = self.nodes.index(from).unwrap_or_default();
         let to = self.nodes.index(to).unwrap_or(self.nodes.len());
         self.ends.push((from as u16, to as u16));
     }
@@ -304,8 +307,15 @@ impl Tables {
         self.all_lies.push(lies);
     }
 
+    /// Where a client's operation stands among those of all clients.
+    #[inline(never)]
+    pub fn op_place(&self, client: u16, number: u32) -> usize {
+        self.calls[..usize::from(client)].iter().sum::<usize>() + number as usize
+    }
+
     /// The script entry that asks a client for its operation of this number: the story's entry has the same, so that messages
     /// which hold it are the same.
+    #[inline(never)]
     pub fn entry_of(&self, client: NodeId, number: u32) -> EntryId {
         EntryId(self.first_entry + u32::from(client.number()) * MOST_OPS as u32 + number)
     }

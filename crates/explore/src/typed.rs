@@ -1,24 +1,21 @@
 //! A protocol's own types behind the numbers of a [`Model`]. This is compiled once for each protocol: what does not need the types
 //! stands elsewhere, and loops are plain ones, because iterator adapters would be compiled for each protocol too.
 
-use std::fmt::Debug;
+use std::any::Any;
+use std::fmt::{Debug, Display};
 
-use lightcone_sim::current::Here;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, World};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId, OpSource, TimerId};
-use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Effect, View};
-use lightcone_sim::run::{Run, Starter};
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Pending, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::single_step::{Answers, Local, Trigger, step};
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::Trace;
 
-use crate::assumptions::{Narrowed, Shown, Watched};
+use crate::assumptions::{Narrowed, Watched};
 use crate::intern::{number_of, print_of, scattered};
 use crate::linear::{first_unexplained, history};
-use crate::model::{Model, Played, Reached, Step, Stepped, Traits, Whole};
+use crate::model::{Model, Step, Stepped, Traits, Whole};
+use crate::played::{Runs, typed};
 use crate::tables::{About, Input, Tables};
 
 /// A message with its ends.
@@ -33,11 +30,9 @@ pub(crate) struct Letter<M> {
 pub(crate) struct Typed<P: Explored> {
     pub protocol: P,
     nodes: Nodes,
-    ops: Vec<Vec<P::Op>>,
+    /// What clients call, one client after another.
+    ops: Vec<P::Op>,
     narrowed: Option<Narrowed<P>>,
-    starter: Starter<P>,
-    /// Where it begins, if not where all nodes start.
-    pub start: Option<Here<P>>,
     /// Nodes' states, each with its node's place.
     locals: Vec<(u16, Local<P>)>,
     letters: Vec<Letter<P::Msg>>,
@@ -45,18 +40,65 @@ pub(crate) struct Typed<P: Explored> {
     rets: Vec<P::Ret>,
 }
 
-impl<P: Explored> Typed<P> {
-    pub fn new(
+/// A protocol that is ready to be searched, without its type. Code that uses it is compiled once for all protocols.
+pub struct AnyModel {
+    pub(crate) model: Box<dyn Model>,
+    pub(crate) nodes: Nodes,
+    /// How many operations each client calls.
+    pub(crate) calls: Vec<usize>,
+    pub(crate) traits: Traits,
+    pub(crate) is_narrowed: bool,
+    pub(crate) runs: Runs,
+}
+
+impl AnyModel {
+    /// A protocol whose clients call nothing so far.
+    #[inline(never)]
+    pub fn new<P: Explored>(
         protocol: P,
         nodes: Nodes,
-        ops: Vec<Vec<P::Op>>,
         narrowed: Option<Narrowed<P>>,
-        starter: Starter<P>,
-    ) -> Typed<P> {
-        let (locals, letters, timers, rets) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        Typed { protocol, nodes, ops, narrowed, starter, start: None, locals, letters, timers, rets }
+        runs: Runs,
+    ) -> AnyModel {
+        let is_narrowed = narrowed.is_some();
+        let (ops, locals, letters, timers, rets) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let model = Box::new(Typed { protocol, nodes, ops, narrowed, locals, letters, timers, rets });
+        AnyModel { model, nodes, calls: Vec::new(), traits: Typed::<P>::traits(), is_narrowed, runs }
     }
 
+    /// The same with the operations of each client.
+    pub(crate) fn with_ops<P: Explored>(
+        protocol: P,
+        nodes: Nodes,
+        narrowed: Option<Narrowed<P>>,
+        runs: Runs,
+        ops: Vec<Vec<P::Op>>,
+    ) -> AnyModel {
+        let mut any = AnyModel::new(protocol, nodes, narrowed, runs);
+        any.calls = ops.iter().map(Vec::len).collect();
+        let model: &mut dyn Any = &mut *any.model;
+        if let Some(typed) = model.downcast_mut::<Typed<P>>() {
+            typed.ops = ops.concat();
+        }
+        any
+    }
+
+    /// The next client calls these operations, one after the answer to the one before. Or a sentence on the first text that is
+    /// no operation.
+    pub fn add_client(&mut self, calls: &[String]) -> Result<(), String> {
+        calls.iter().try_for_each(|text| self.model.add_op(text))?;
+        self.calls.push(calls.len());
+        Ok(())
+    }
+
+    /// How its runs are started and read.
+    pub fn runs(&self) -> &Runs {
+        &self.runs
+    }
+}
+
+impl<P: Explored> Typed<P> {
     /// What the protocol says once and for all.
     pub fn traits() -> Traits {
         Traits {
@@ -68,23 +110,28 @@ impl<P: Explored> Typed<P> {
         }
     }
 
+    #[inline(never)]
     pub fn local(&self, number: u32) -> &Local<P> {
         &self.locals[number as usize].1
     }
 
+    #[inline(never)]
     pub fn letter(&self, number: u32) -> &Letter<P::Msg> {
         &self.letters[number as usize]
     }
 
     /// A state of the whole, with the protocol's types.
-    pub fn world<'a>(&'a self, locals: &[u32], milestones: Vec<&'a Milestone>) -> World<'a, P> {
-        let mut nodes = Vec::with_capacity(locals.len());
-        for (place, &local) in locals.iter().enumerate() {
-            nodes.push((self.nodes.at(place), self.local(local)));
+    #[inline(never)]
+    pub fn world<'a>(&'a self, locals: &[u32], milestones: &[&'a Milestone]) -> World<'a, P> {
+        let nodes = Vec::with_capacity(locals.len());
+        let mut world = World { protocol: &self.protocol, nodes, milestones: copied(milestones) };
+        for &local in locals {
+            world.nodes.push((self.nodes.at(world.nodes.len()), self.local(local)));
         }
-        World { protocol: &self.protocol, nodes, milestones }
+        world
     }
 
+    #[inline(never)]
     fn number_local(&mut self, tables: &mut Tables, place: usize, local: Local<P>) -> u32 {
         let item = (place as u16, local);
         // Scattered here, once, so that fingerprints of whole states are plain sums.
@@ -105,13 +152,16 @@ impl<P: Explored> Typed<P> {
         for timer in &local.timers {
             let print = print_of(timer);
             let (number, _) = number_of(&mut tables.timers, &mut self.timers, timer.clone(), print);
-            let fires = |narrowed: &Narrowed<P>| (narrowed.fires)(protocol, me, local, timer);
-            if local.may_fire(timer) && self.narrowed.as_ref().is_none_or(fires) {
+            let is_left_out =
+                matches!(&self.narrowed, Some(narrowed) if !(narrowed.fires)(protocol, me, local, timer));
+            if local.may_fire(timer) && !is_left_out {
                 timers.push(number);
             }
         }
-        let shows = match &tables.watched {
-            Watched::Shown(shown) => shown.is_shown(protocol, me, local),
+        let shows = match (&tables.watched, &local.state) {
+            (Watched::Shown(shown), Some(state)) if !me.is_client() => {
+                shown.is_in(protocol.status(state, &local.stable), &|| protocol.view(state, &local.stable))
+            }
             _ => false,
         };
         let about = About {
@@ -119,14 +169,15 @@ impl<P: Explored> Typed<P> {
             is_within: protocol.is_within(me, local),
             has_milestones: false,
             shows,
-            ticks: local.ticks.map_or(0, |unit| (local.clock.0 / unit.0) as u8),
-            sometimes: bits(P::SOMETIMES, &protocol.sometimes(me, local)),
+            ticks: tick_count(local.clock, local.ticks),
+            sometimes: bits(P::SOMETIMES, protocol.sometimes(me, local)),
         };
         tables.describe_local(about, timers, milestones);
     }
 
-    fn number_letter(&mut self, tables: &mut Tables, from: usize, letter: Letter<P::Msg>) -> u32 {
-        let to = letter.to;
+    #[inline(never)]
+    fn number_letter(&mut self, tables: &mut Tables, from: NodeId, to: NodeId, msg: P::Msg) -> u32 {
+        let letter = Letter { from, to, msg };
         let print = tables.network.mark(print_of(&letter));
         let (number, is_new) = number_of(&mut tables.letters, &mut self.letters, letter, print);
         if is_new {
@@ -154,18 +205,21 @@ impl<P: Explored> Model for Typed<P> {
         self.number_local(tables, place, local)
     }
 
-    fn start(&mut self, tables: &mut Tables) -> Option<Reached> {
-        let start = self.start.take()?;
-        let (mut locals, mut letters) = (Vec::new(), Vec::new());
-        for local in &start.nodes {
-            locals.push(self.number_local(tables, locals.len(), local.clone()));
+    fn add_op(&mut self, text: &str) -> Result<(), String> {
+        match text.parse::<P::Op>() {
+            Ok(op) => self.ops.push(op),
+            Err(why) => return Err(no_operation(text, &why)),
         }
-        for &(from, to, ref msg) in &start.under_way {
-            let place = self.nodes.index(from).unwrap_or_default();
-            letters.push(self.number_letter(tables, place, Letter { from, to, msg: msg.clone() }));
-        }
-        self.start = Some(start);
-        Some(Reached { locals, letters })
+        Ok(())
+    }
+
+    fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32> {
+        let place = self.nodes.index(node)?;
+        Some(self.number_local(tables, place, typed::<P>(run).local(node)?))
+    }
+
+    fn letter_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32> {
+        Some(self.number_letter(tables, id.node, to, typed::<P>(run).payload(id)?.clone()))
     }
 
     fn step(&mut self, tables: &mut Tables, wanted: Step, answers: Answers) -> Stepped {
@@ -181,28 +235,28 @@ impl<P: Explored> Model for Typed<P> {
             Input::Timer(number) => Trigger::Timer(&self.timers[number as usize]),
             Input::Op(number) => Trigger::Op {
                 id: OpId { client: me, source: OpSource::Entry(tables.entry_of(me, number)) },
-                op: &self.ops[usize::from(me.number())][number as usize],
+                op: &self.ops[tables.op_place(me.number(), number)],
             },
         };
         let done = step(&self.protocol, self.nodes, me, &mut local, trigger, answers, wanted.crash_after);
-        let (mut sends, mut replies, mut told) = (Vec::new(), 0, Vec::new());
-        for effect in done.effects {
+        let mut stepped = Stepped::new(&done.answers, done.effects_in_all);
+        for effect in &done.effects {
             match effect {
                 Effect::Send { to, msg } => {
-                    sends.push(self.number_letter(tables, wanted.place, Letter { from: me, to, msg }));
+                    stepped.sends.push(self.number_letter(tables, me, *to, msg.clone()))
                 }
                 Effect::Reply { ret, .. } => {
-                    replies += 1;
-                    if wanted.is_judged {
-                        told.push(self.number_ret(tables, ret));
+                    stepped.replies += 1;
+                    // A constant condition: most protocols have no object.
+                    if const { P::OBJECT.is_some() } && wanted.is_judged {
+                        stepped.told.push(self.number_ret(tables, ret.clone()));
                     }
                 }
                 _ => {}
             }
         }
-        let local = self.number_local(tables, wanted.place, local);
-        let (answers, effects_in_all) = (done.answers, done.effects_in_all);
-        Stepped { local, sends, replies, told, answers, effects_in_all }
+        stepped.local = self.number_local(tables, wanted.place, local);
+        stepped
     }
 
     fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32 {
@@ -230,51 +284,55 @@ impl<P: Explored> Model for Typed<P> {
         self.protocol.sees_at_once(node)
     }
 
-    fn always(&self, property: Option<&str>, whole: Whole<'_>) -> Option<Broken> {
-        let world = self.world(whole.locals, whole.milestones);
+    // The conditions are constant: for most protocols, what follows them is not compiled.
+    fn always(&self, property: Option<&str>, whole: &Whole<'_>) -> Option<Broken> {
+        if const { !P::LOOKS_AT_ALL } {
+            return None;
+        }
+        let world = self.world(whole.locals, &whole.milestones);
         match property {
             Some(property) => self.protocol.holds(property, &world).err(),
             None => self.protocol.always(&world).err(),
         }
     }
 
-    fn between(&self, before: Whole<'_>, after: Whole<'_>) -> Option<Broken> {
-        let before = self.world(before.locals, before.milestones);
-        let after = self.world(after.locals, after.milestones);
-        self.protocol.between(&before, &after).err()
+    fn between(&self, before: &Whole<'_>, after: &Whole<'_>) -> Option<Broken> {
+        if const { !P::LOOKS_BETWEEN } {
+            return None;
+        }
+        let before = self.world(before.locals, &before.milestones);
+        self.protocol.between(&before, &self.world(after.locals, &after.milestones)).err()
     }
 
-    fn may_end(&self, whole: Whole<'_>) -> bool {
-        self.protocol.may_end(&self.world(whole.locals, whole.milestones))
+    fn may_end(&self, whole: &Whole<'_>) -> bool {
+        self.protocol.may_end(&self.world(whole.locals, &whole.milestones))
     }
 
     fn looks_alike(&self, one: u32, other: u32) -> bool {
         self.protocol.looks_alike(self.local(one), self.local(other))
     }
 
-    fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, (client, op): (u16, u32)) -> u32 {
+    fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, op: usize) -> u32 {
+        if const { P::OBJECT.is_none() } {
+            return 0;
+        }
         let Some(object) = P::OBJECT else { return 0 };
-        let ret = object(contents, &self.ops[usize::from(client)][op as usize]);
+        let ret = object(contents, &self.ops[op]);
         self.number_ret(tables, ret)
     }
 
-    fn lies(&mut self, tables: &mut Tables, letter: u32) -> Vec<u32> {
-        let Letter { from, to, msg } = self.letter(letter).clone();
-        let place = usize::from(tables.ends(letter).0);
-        let mut lies = Vec::new();
-        for (name, value) in one_off(self.protocol.facts(&msg)) {
-            if let Some(msg) = self.protocol.with_fact(&msg, name, value) {
-                lies.push(self.number_letter(tables, place, Letter { from, to, msg }));
-            }
-        }
-        lies
+    fn facts(&self, letter: u32) -> Vec<(&'static str, i64)> {
+        self.protocol.facts(&self.letter(letter).msg)
     }
 
-    fn lie_of(&self, letter: u32, lie: u32) -> Option<(&'static str, i64)> {
-        let (truth, lie) = (&self.letter(letter).msg, &self.letter(lie).msg);
-        let makes_it: &dyn Fn(&(&str, i64)) -> bool =
-            &|&(name, value)| self.protocol.with_fact(truth, name, value).as_ref() == Some(lie);
-        one_off(self.protocol.facts(truth)).into_iter().find(makes_it)
+    fn lie(&mut self, tables: &mut Tables, letter: u32, name: &str, value: i64) -> Option<u32> {
+        let &Letter { from, to, ref msg } = self.letter(letter);
+        let msg = self.protocol.with_fact(msg, name, value)?;
+        Some(self.number_letter(tables, from, to, msg))
+    }
+
+    fn is_lie(&self, letter: u32, name: &str, value: i64, lie: u32) -> bool {
+        self.protocol.with_fact(&self.letter(letter).msg, name, value).as_ref() == Some(&self.letter(lie).msg)
     }
 
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str> {
@@ -290,12 +348,9 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     fn renamed_letter(&mut self, tables: &mut Tables, letter: u32, names: &Names<'_>) -> u32 {
-        let from = usize::from(tables.ends(letter).0);
-        let Letter { from: sender, to, msg } = self.letter(letter);
-        let msg = self.protocol.renamed_msg(msg, names);
-        let renamed = Letter { from: names(*sender), to: names(*to), msg };
-        let from = self.nodes.index(renamed.from).unwrap_or(from);
-        self.number_letter(tables, from, renamed)
+        let &Letter { from, to, ref msg } = self.letter(letter);
+        let (from, to, msg) = (names(from), names(to), self.protocol.renamed_msg(msg, names));
+        self.number_letter(tables, from, to, msg)
     }
 
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
@@ -306,8 +361,7 @@ impl<P: Explored> Model for Typed<P> {
 
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone> {
         let (place, local) = &self.locals[local as usize];
-        let milestones = self.protocol.milestones(self.nodes.at(usize::from(*place)), local);
-        milestones.into_iter().nth(which as usize)
+        nth(self.protocol.milestones(self.nodes.at(usize::from(*place)), local), which)
     }
 
     fn letter_words(&self, letter: u32) -> (NodeId, NodeId, String) {
@@ -327,18 +381,29 @@ impl<P: Explored> Model for Typed<P> {
         in_full(&self.timers[timer as usize])
     }
 
-    fn op_words(&self, client: NodeId, number: u32) -> String {
-        self.ops[usize::from(client.number())][number as usize].to_string()
+    fn op_words(&self, op: usize) -> String {
+        in_words(&self.ops[op])
     }
 
     fn ret_words(&self, ret: u32) -> String {
-        self.rets[ret as usize].to_string()
+        in_words(&self.rets[ret as usize])
     }
 
-    fn play(&self, scenario: Scenario, until: Ns) -> Result<Box<dyn Played + '_>, String> {
-        let mut run = (self.starter)(scenario).map_err(|error| error.0)?;
-        run.run_until(until, u64::MAX);
-        Ok(Box::new(Replay { run, model: self }))
+    fn is_letter(&self, run: &dyn Session, id: MsgId, to: NodeId, letter: u32) -> bool {
+        let letter = self.letter(letter);
+        (id.node, to) == (letter.from, letter.to) && typed::<P>(run).payload(id) == Some(&letter.msg)
+    }
+
+    fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool {
+        typed::<P>(run).timer_for(id) == Some(&self.timers[timer as usize])
+    }
+
+    fn is_explained(&self, run: &dyn Session) -> bool {
+        // A constant condition: for most protocols the rest is not compiled.
+        if const { P::OBJECT.is_none() } {
+            return false;
+        }
+        P::OBJECT.is_some_and(|object| first_unexplained(object, &history(typed::<P>(run))).is_none())
     }
 
     fn bytes(&self) -> u64 {
@@ -350,64 +415,40 @@ impl<P: Explored> Model for Typed<P> {
 }
 
 /// One bit for each of `all` that is among `some`.
-fn bits(all: &[&str], some: &[&str]) -> u32 {
+#[inline(never)]
+fn bits(all: &[&str], some: Vec<&str>) -> u32 {
     all.iter().zip(0..32).filter(|(name, _)| some.contains(name)).fold(0, |bits, (_, bit)| bits | 1 << bit)
+}
+
+#[inline(never)]
+fn tick_count(clock: Ns, unit: Option<Ns>) -> u8 {
+    unit.map_or(0, |unit| (clock.0 / unit.0) as u8)
+}
+
+#[inline(never)]
+fn copied<'a>(milestones: &[&'a Milestone]) -> Vec<&'a Milestone> {
+    milestones.to_vec()
+}
+
+#[inline(never)]
+fn nth(milestones: Vec<Milestone>, which: u32) -> Option<Milestone> {
+    milestones.into_iter().nth(which as usize)
+}
+
+fn no_operation(text: &str, why: &dyn Display) -> String {
+    format!("`{text}` is not an operation: {why}")
 }
 
 fn fields_of(view: Option<View>) -> Vec<(&'static str, String)> {
     view.unwrap_or_default().fields.into_iter().map(|field| (field.name, field.value)).collect()
 }
 
-/// Each of these numbers, one less and one more.
-fn one_off(facts: Vec<(&'static str, i64)>) -> Vec<(&'static str, i64)> {
-    facts
-        .into_iter()
-        .flat_map(|(name, value)| [(name, value.wrapping_sub(1)), (name, value.wrapping_add(1))])
-        .collect()
+#[inline(never)]
+fn in_words(thing: &dyn Display) -> String {
+    thing.to_string()
 }
 
+#[inline(never)]
 fn in_full(thing: &dyn Debug) -> String {
     format!("{thing:?}")
-}
-
-/// A run, and the model whose numbers it is asked by.
-struct Replay<'a, P: Explored> {
-    run: Run<P>,
-    model: &'a Typed<P>,
-}
-
-impl<P: Explored> Played for Replay<'_, P> {
-    fn trace(&self) -> &Trace {
-        self.run.trace()
-    }
-
-    fn pending(&self) -> Vec<Pending> {
-        self.run.pending(Key::end_of(self.run.trace().reached()))
-    }
-
-    fn is_letter(&self, id: MsgId, to: NodeId, letter: Option<u32>) -> bool {
-        let Some(msg) = self.run.payload(id) else { return false };
-        let letter = letter.map(|number| self.model.letter(number));
-        letter.is_none_or(|letter| (id.node, to) == (letter.from, letter.to) && *msg == letter.msg)
-    }
-
-    fn is_timer(&self, id: TimerId, timer: u32) -> bool {
-        self.run.timer_for(id) == Some(&self.model.timers[timer as usize])
-    }
-
-    fn shows(&self, node: NodeId, shown: &Shown) -> bool {
-        self.run.local(node).is_some_and(|local| shown.is_shown(self.run.protocol(), node, &local))
-    }
-
-    fn watches(&self, property: &str) -> bool {
-        self.run.monitor_names().contains(&property)
-    }
-
-    fn is_explained(&self) -> bool {
-        // A constant condition: for most protocols the rest is not compiled.
-        if const { P::OBJECT.is_none() } {
-            return false;
-        }
-        P::OBJECT.is_some_and(|object| first_unexplained(object, &history(&self.run)).is_none())
-    }
 }

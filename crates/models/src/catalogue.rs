@@ -3,7 +3,6 @@
 use std::sync::LazyLock;
 
 use lightcone_explore::Network;
-use lightcone_protocols::Registered;
 use lightcone_protocols::reference::{
     NoParams, chang_roberts, echo, lamport_mutex, paxos_commit, paxos_tla, tcommit, two_phase,
 };
@@ -12,7 +11,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
 
-use crate::model::Model;
+use crate::model::{Compiled, Model};
 use crate::narrowed;
 use crate::own;
 use crate::settings::UNIT;
@@ -154,7 +153,7 @@ const MODELS: &[Model] = &[
                 context.number("nodes")?,
                 &ops,
                 narrowed,
-                raft::Raft::start_run,
+                Compiled::REGISTERED,
             )
         },
     },

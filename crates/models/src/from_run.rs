@@ -1,6 +1,6 @@
 //! Questions about a scenario that is being looked at: from its beginning, or from where its run has come to.
 
-use lightcone_explore::{Budgets, Limits, Network, Start, Strategy, Watched};
+use lightcone_explore::{AnyModel, AnyStart, Budgets, Limits, Network, Runs, Strategy, Watched};
 use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
 use lightcone_protocols::reference::{
@@ -16,6 +16,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::TRANSPORT;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_sim::validate::BadScenario;
 use serde_json::Value;
 
 use crate::catalogue::find;
@@ -82,7 +83,7 @@ pub(crate) struct Entry {
     has_object: bool,
     timers: Option<u8>,
     calls: u16,
-    ask: fn(&Scenario, &RunQuestion) -> Result<Query, String>,
+    make: fn(&Scenario) -> Result<AnyModel, BadScenario>,
 }
 
 impl Entry {
@@ -94,8 +95,8 @@ impl Entry {
 
 const fn entry<P: Explored + Registered>(model: &'static str, timers: Option<u8>, calls: u16) -> Entry {
     let has_object = P::OBJECT.is_some();
-    let (protocol, properties, ask) = (P::NAME, P::PROPERTIES, ask_of::<P>);
-    Entry { protocol, model, properties, has_object, timers, calls, ask }
+    let (protocol, properties, make) = (P::NAME, P::PROPERTIES, model_of::<P>);
+    Entry { protocol, model, properties, has_object, timers, calls, make }
 }
 
 static ENTRIES: &[Entry] = &[
@@ -176,19 +177,15 @@ pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String>
     }
     may_ask(question)?;
     may_stand(scenario, &question.watched)?;
-    let query = (entry.ask)(scenario, question)?;
+    let model = (entry.make)(scenario).map_err(|error| error.0)?;
+    let start = question.at.map(|at| AnyStart::of(model.runs(), scenario, at)).transpose()?;
+    let setup = setup(scenario, question, entry.properties, start.as_ref().map_or(&[], AnyStart::asking));
+    let query = setup.query(model, start, None)?;
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
 }
 
-fn ask_of<P: Explored + Registered>(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
-    let protocol = P::configured(scenario).map_err(|error| error.0)?;
-    let start = question.at.map(|at| Start::with_starter(scenario, at, P::start_run)).transpose()?;
-    let setup = setup(scenario, question, P::PROPERTIES, start.as_ref().map_or(&[], Start::asking));
-    let mut space = setup.space(protocol, None, P::start_run)?;
-    if let Some(start) = start {
-        space.begin_at(start);
-    }
-    setup.query(space.into(), None)
+fn model_of<P: Explored + Registered>(scenario: &Scenario) -> Result<AnyModel, BadScenario> {
+    Ok(AnyModel::new(P::configured(scenario)?, scenario.node_set(), None, Runs::of::<P>(P::start_session)))
 }
 
 /// `waiting` says of each client whether a call of it is under way.

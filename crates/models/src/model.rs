@@ -1,10 +1,10 @@
 //! A system that can be explored by name, and how a question about it becomes a search.
 
-use lightcone_explore::{NEVER_STUCK, Narrowed, Network, Watched};
+use lightcone_explore::{AnyModel, NEVER_STUCK, Narrowed, Network, Runs, Watched};
 use lightcone_protocols::Registered;
 use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
 use lightcone_sim::ids::Nodes;
-use lightcone_sim::run::{Run, Starter};
+use lightcone_sim::registry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::Value;
 
@@ -30,12 +30,12 @@ pub struct Model {
 impl Model {
     /// The small system that a protocol brings, whether or not it is registered.
     pub const fn of<P: Modelled>() -> Model {
-        Model::with::<P>(|context| context.own_system::<P>(Run::start))
+        Model::with::<P>(|context| context.own_system(Compiled::<P>::HERE))
     }
 
     /// The same for a registered protocol, with much less to compile.
     pub(crate) const fn registered<P: Modelled + Registered>() -> Model {
-        Model::with::<P>(|context| context.own_system(P::start_run))
+        Model::with::<P>(|context| context.own_system(Compiled::<P>::REGISTERED))
     }
 
     const fn with<P: Modelled>(ask: fn(Context<'_>) -> Result<Query, String>) -> Model {
@@ -62,6 +62,36 @@ impl Model {
     }
 }
 
+/// Code of a protocol that is long to compile.
+pub(crate) struct Compiled<P: Explored> {
+    start: registry::Start,
+    params_json: fn(&P::Params) -> serde_json::Result<Value>,
+}
+
+impl<P: Explored> Compiled<P> {
+    /// Compiled in the crate that asks for it.
+    const HERE: Self =
+        Compiled { start: registry::start::<P>, params_json: |params| serde_json::to_value(params) };
+}
+
+impl<P: Explored + Registered> Compiled<P> {
+    /// What the crate of the protocols has compiled.
+    pub const REGISTERED: Self = Compiled { start: P::start_session, params_json: P::params_json };
+}
+
+/// What a protocol says once and for all about what can be watched.
+struct Watchable {
+    protocol: &'static str,
+    properties: &'static [&'static str],
+    sometimes: &'static [&'static str],
+    has_object: bool,
+}
+
+#[inline(never)]
+fn server_count(servers: u64) -> Result<u16, String> {
+    u16::try_from(servers).map_err(|_| format!("there cannot be {servers} servers"))
+}
+
 /// A question with its settings read.
 pub(crate) struct Context<'a> {
     pub settings: Settings<'a>,
@@ -73,6 +103,11 @@ impl Context<'_> {
     /// The setting of this name.
     pub fn number<T: TryFrom<u64> + std::fmt::Display>(&self, name: &str) -> Result<T, String> {
         self.settings.number(name)
+    }
+
+    /// Gives the setting of a name, and 0 where there is none.
+    fn reader(&self) -> impl Fn(&str) -> u64 {
+        |name| self.number(name).unwrap_or_default()
     }
 
     /// The variant whose number is set.
@@ -93,14 +128,13 @@ impl Context<'_> {
         servers: u16,
         ops: &[Vec<String>],
     ) -> Result<Query, String> {
-        self.narrowed::<P>(params, servers, ops, None, P::start_run)
+        self.narrowed::<P>(params, servers, ops, None, Compiled::REGISTERED)
     }
 
     /// The search through the small system that a protocol brings.
-    fn own_system<P: Modelled>(&self, starter: Starter<P>) -> Result<Query, String> {
-        let System { params, servers, calls } = P::system(&|name| self.number(name).unwrap_or_default())?;
-        let servers = u16::try_from(servers).map_err(|_| format!("there cannot be {servers} servers"))?;
-        self.narrowed(params, servers, &calls, None, starter)
+    fn own_system<P: Modelled>(&self, compiled: Compiled<P>) -> Result<Query, String> {
+        let System { params, servers, calls } = P::system(&self.reader())?;
+        self.narrowed(params, server_count(servers)?, &calls, None, compiled)
     }
 
     /// A search that may leave out some schedules.
@@ -110,13 +144,34 @@ impl Context<'_> {
         servers: u16,
         ops: &[Vec<String>],
         narrowed: Option<Narrowed<P>>,
-        starter: Starter<P>,
+        compiled: Compiled<P>,
     ) -> Result<Query, String> {
-        let watched = watched(self.question, P::PROPERTIES, P::SOMETIMES, P::OBJECT.is_some())?;
-        let base = base(P::NAME, servers, serde_json::to_value(&params));
-        let setup = self.setup(base, ops, watched, P::PROPERTIES)?;
-        let space = setup.space(P::new(params, setup.nodes)?, narrowed, starter)?;
-        setup.query(space.into(), narrowed.map(|narrowed| narrowed.words))
+        let watchable = &const {
+            let (protocol, properties, sometimes) = (P::NAME, P::PROPERTIES, P::SOMETIMES);
+            Watchable { protocol, properties, sometimes, has_object: P::OBJECT.is_some() }
+        };
+        let json = (compiled.params_json)(&params);
+        let make = &|nodes| {
+            Ok(AnyModel::new(P::new(params.clone(), nodes)?, nodes, narrowed, Runs::of::<P>(compiled.start)))
+        };
+        self.query(watchable, (servers, ops), json, make, narrowed.map(|narrowed| narrowed.words))
+    }
+
+    /// The part of [`Context::narrowed`] that is compiled once.
+    #[inline(never)]
+    fn query(
+        &self,
+        watchable: &Watchable,
+        (servers, calls): (u16, &[Vec<String>]),
+        params: serde_json::Result<Value>,
+        make: &dyn Fn(Nodes) -> Result<AnyModel, String>,
+        narrowed: Option<&str>,
+    ) -> Result<Query, String> {
+        let Watchable { protocol, properties, sometimes, has_object } = *watchable;
+        let watched = watched(self.question, properties, sometimes, has_object)?;
+        let setup = self.setup(base(protocol, servers, params), calls, watched, properties)?;
+        let model = make(setup.nodes)?;
+        setup.query(model, None, narrowed)
     }
 
     fn setup(

@@ -2,12 +2,11 @@
 
 use lightcone_explore::story::Untold;
 use lightcone_explore::{
-    ASKED_FOR, AnySearch, AnySpace, Assumptions, Budgets, Choice, Found, Growing, Intervention, Limits,
-    NEVER_STUCK, Narrowed, Network, Progress, Report, Space, Strategy, Ticks, TooBig, Watched,
+    ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Found, Growing,
+    Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
 };
-use lightcone_sim::explored::{Explored, LINEARIZABLE};
+use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::Nodes;
-use lightcone_sim::run::Starter;
 use lightcone_sim::scenario::Scenario;
 
 /// A search, its protocol forgotten.
@@ -114,29 +113,21 @@ pub(crate) struct Setup {
 }
 
 impl Setup {
-    /// The states to search. Only this is compiled for each protocol.
-    pub fn space<P: Explored>(
-        &self,
-        protocol: P,
-        narrowed: Option<Narrowed<P>>,
-        starter: Starter<P>,
-    ) -> Result<Space<P>, String> {
-        let mut ops = Vec::new();
-        for calls in &self.calls {
-            let mut parsed = Vec::new();
-            for call in calls {
-                parsed.push(call.parse::<P::Op>().map_err(|why| no_operation(call, &why))?);
-            }
-            ops.push(parsed);
+    /// The search through a model's states, from a moment of a run if there is one. `narrowed` says which schedules are left out.
+    pub fn query(
+        self,
+        mut model: AnyModel,
+        start: Option<AnyStart>,
+        narrowed: Option<&str>,
+    ) -> Result<Query, String> {
+        self.calls.iter().try_for_each(|calls| model.add_client(calls))?;
+        let Setup { network, budgets, idle_waits, ticks, .. } = self;
+        let assumptions =
+            AnyAssumptions { network, budgets, watched: self.watched.clone(), idle_waits, ticks };
+        let mut space = AnySpace::new(model, assumptions).map_err(|error| error.to_string())?;
+        if let Some(start) = start {
+            space.begin_at(start);
         }
-        let Setup { nodes, network, budgets, idle_waits, ticks, .. } = *self;
-        let watched = self.watched.clone();
-        let assumptions = Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed };
-        Space::with_starter(protocol, assumptions, starter).map_err(|error| error.to_string())
-    }
-
-    /// The search through these states. `narrowed` says which schedules are left out.
-    pub fn query(self, mut space: AnySpace, narrowed: Option<&str>) -> Result<Query, String> {
         let mut assumed = in_words(&self, narrowed);
         if self.is_synchronous {
             space.assume_synchrony().map_err(|error| error.to_string())?;
@@ -147,10 +138,6 @@ impl Setup {
         let properties = watched_among(self.properties, &self.watched);
         Ok(Query { search: Box::new(Held { search, base: self.base, properties }), assumed })
     }
-}
-
-fn no_operation(text: &str, why: &dyn std::fmt::Display) -> String {
-    format!("`{text}` is not an operation: {why}")
 }
 
 fn in_words(setup: &Setup, narrowed: Option<&str>) -> Vec<String> {

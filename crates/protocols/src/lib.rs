@@ -7,6 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
 use lightcone_sim::validate::BadScenario;
 
 // First, so that all protocols see its macros.
@@ -114,6 +115,12 @@ pub trait Registered: Protocol {
 
     /// The protocol with the parameters of a scenario, compiled here for the same reason.
     fn configured(scenario: &Scenario) -> Result<Self, BadScenario>;
+
+    /// [`lightcone_sim::registry::start`], likewise.
+    fn start_session(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario>;
+
+    /// Parameters as a scenario has them, likewise.
+    fn params_json(params: &Self::Params) -> serde_json::Result<serde_json::Value>;
 }
 
 /// Every protocol, in the order in which it is offered.

@@ -8,17 +8,13 @@ use std::marker::PhantomData;
 use crate::engine::{Adapter, Engine, Factory, Playback};
 use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
 use crate::order::Key;
-use crate::protocol::any::cast;
+use crate::protocol::any::{cast, cast_some};
 use crate::protocol::{LogView, MsgView, Protocol, Status};
 use crate::scenario::Scenario;
 use crate::session::{Explained, NodeView, Pending, Progress, Session};
 use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::BadScenario;
-
-/// [`Run::start`] of one protocol. Each crate that calls that function compiles the protocol's part of the engine; a crate
-/// that is handed this pointer does not.
-pub type Starter<P> = fn(Scenario) -> Result<Run<P>, BadScenario>;
 
 /// One run of a scenario under a protocol.
 pub struct Run<P: Protocol> {
@@ -71,21 +67,18 @@ impl<P: Protocol> Run<P> {
 
     /// What a message, a copy of it or a forged form of it says.
     pub fn payload(&self, id: MsgId) -> Option<&P::Msg> {
-        let index = self.trace().nodes().index(id.node)?;
-        self.engine.machine.lines[index].message(id.into()).map(cast)
+        cast_some(self.engine.payload(id))
     }
 
     /// What one of a client's operations asks, and what it was told if it has returned.
     pub fn asked(&self, id: OpId) -> Option<(&P::Op, Option<&P::Ret>)> {
-        let index = self.trace().nodes().index(id.client)?;
-        let call = self.engine.machine.lines[index].calls.iter().find(|call| call.id == id)?;
-        Some((cast(&*call.op), call.ret.as_deref().map(|ret| cast(ret))))
+        let (op, ret) = self.engine.asked(id)?;
+        Some((cast(op), cast_some(ret)))
     }
 
     /// What a timer is for.
     pub fn timer_for(&self, id: TimerId) -> Option<&P::Timer> {
-        let index = self.trace().nodes().index(id.node)?;
-        self.engine.machine.lines[index].timer(id.seq).map(cast)
+        cast_some(self.engine.timer_for(id))
     }
 
     /// Computes further, at most so many events.
@@ -119,7 +112,7 @@ impl<P: Protocol> Cursor<P> {
     /// A node's volatile state (`None`: down) and its disk.
     pub fn state(&self, run: &Run<P>, node: NodeId) -> Option<(Option<&P::State>, &P::Stable)> {
         let memory = &self.playback.node(&run.engine, node)?.memory;
-        Some((memory.state().map(cast), cast(memory.stable())))
+        Some((cast_some(memory.state()), cast(memory.stable())))
     }
 
     /// Whether a node stands still.

@@ -5,13 +5,14 @@ use std::marker::PhantomData;
 
 use lightcone_sim::explored::{Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::run::{Run, Starter};
+use lightcone_sim::registry;
 
-use super::{Rules, StateSpace, TooBig};
-use crate::assumptions::{Assumptions, Network, Ticks, Watched};
+use super::{StateSpace, TooBig};
+use crate::assumptions::{AnyAssumptions, Assumptions, Network, Ticks, Watched};
 use crate::choice::Intervention;
-use crate::start::Start;
-use crate::typed::Typed;
+use crate::played::Runs;
+use crate::start::{AnyStart, Start};
+use crate::typed::{AnyModel, Typed};
 
 const OWN_MODEL: &str = "a space has the model of its own protocol";
 
@@ -25,6 +26,16 @@ pub struct Space<P: Explored> {
 pub struct AnySpace(pub(crate) Box<StateSpace>);
 
 impl AnySpace {
+    /// See [`Space::new`].
+    pub fn new(model: AnyModel, assumptions: AnyAssumptions) -> Result<AnySpace, TooBig> {
+        StateSpace::new(model, assumptions).map(|states| AnySpace(Box::new(states)))
+    }
+
+    /// See [`Space::begin_at`]. The start must be one of this space's protocol.
+    pub fn begin_at(&mut self, start: AnyStart) {
+        self.0.begin_at(start);
+    }
+
     /// See [`Space::assume_synchrony`].
     pub fn assume_synchrony(&mut self) -> Result<(), TooBig> {
         let rules = &mut self.0.rules;
@@ -52,25 +63,10 @@ impl<P: Explored> From<Space<P>> for AnySpace {
 impl<P: Explored> Space<P> {
     /// The states of a protocol, or why they cannot be explored.
     pub fn new(protocol: P, assumptions: Assumptions<P>) -> Result<Space<P>, TooBig> {
-        Space::with_starter(protocol, assumptions, Run::start)
-    }
-
-    /// The same for a protocol whose runs another crate has compiled.
-    pub fn with_starter(
-        protocol: P,
-        assumptions: Assumptions<P>,
-        starter: Starter<P>,
-    ) -> Result<Space<P>, TooBig> {
         let Assumptions { nodes, network, budgets, ops, watched, idle_waits, ticks, narrowed } = assumptions;
-        let (is_narrowed, traits) = (narrowed.is_some(), Typed::<P>::traits());
-        let rules = Rules { network, budgets, idle_waits, ticks, is_synchronous: false, is_narrowed, traits };
-        let mut calls = Vec::new();
-        for of_client in &ops {
-            calls.push(of_client.len());
-        }
-        let model = Box::new(Typed::new(protocol, nodes, ops, narrowed, starter));
-        let states = StateSpace::new(model, nodes, rules, calls, watched)?;
-        Ok(Space { any: AnySpace(Box::new(states)), protocol: PhantomData })
+        let model = AnyModel::with_ops(protocol, nodes, narrowed, Runs::of::<P>(registry::start::<P>), ops);
+        let any = AnySpace::new(model, AnyAssumptions { network, budgets, watched, idle_waits, ticks })?;
+        Ok(Space { any, protocol: PhantomData })
     }
 
     fn typed(&self) -> &Typed<P> {
@@ -115,9 +111,7 @@ impl<P: Explored> Space<P> {
 
     /// Begins where a run has come to instead of where all nodes start.
     pub fn begin_at(&mut self, start: Start<P>) {
-        let model: &mut dyn Any = &mut *self.any.0.model;
-        model.downcast_mut::<Typed<P>>().expect(OWN_MODEL).start = Some(start.here);
-        self.states_mut().begin_at(start.moment);
+        self.any.begin_at(start.any);
     }
 
     /// Assumes a synchronous network, before a search begins: a message, and all that it sets off, arrives before any timer
@@ -133,7 +127,7 @@ impl<P: Explored> Space<P> {
     /// A state, to be looked at.
     pub fn world(&self, state: &[u32]) -> World<'_, P> {
         let states = self.states();
-        self.typed().world(states.locals(state), states.milestones(state))
+        self.typed().world(states.locals(state), &states.milestones(state))
     }
 
     /// The message that arrives: from whom, to whom, and what it says.

@@ -93,7 +93,10 @@ impl StateSpace {
             seen.called(client as u16, (client as u16, what));
         } else {
             let (model, tables) = (&mut self.model, &mut self.tables);
-            seen.answered(client as u16, what, &mut |contents, call| model.perform(tables, contents, call));
+            seen.answered(client as u16, what, &mut |contents, (client, op)| {
+                let op = tables.op_place(client, op);
+                model.perform(tables, contents, op)
+            });
         }
         let (orders, _) = self.orders.number(seen);
         let number = self.history_number(milestones, orders);

@@ -114,7 +114,10 @@ impl StateSpace {
 
     fn learn_lies(&mut self, message: u32) {
         if self.tables.lies(message).is_none() {
-            let lies = self.model.lies(&mut self.tables, message);
+            let lies = self.model.lies(message);
+            let lies = lies
+                .filter_map(|(name, value)| self.model.lie(&mut self.tables, message, name, value))
+                .collect();
             self.tables.keep_lies(message, lies);
         }
     }

@@ -18,17 +18,20 @@ use std::fmt;
 
 use lightcone_sim::explored::{Broken, Milestone};
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::session::Session;
 
 pub(crate) use self::batch::Batch;
 pub use self::handle::{AnySpace, Space};
 use self::history::{Explanations, History};
 use self::symmetry::Symmetry;
-use crate::assumptions::{ASKED_FOR, Budgets, Kind, Network, Ticks, Watched};
+use crate::assumptions::{ASKED_FOR, AnyAssumptions, Budgets, Kind, Network, Ticks, Watched};
 use crate::choice::Intervention;
 use crate::intern::{Interner, Memo, scattered};
-use crate::model::{Model, Reached, Traits, Whole};
-use crate::start::Moment;
+use crate::model::{Model, Traits, Whole};
+use crate::played::Runs;
+use crate::start::AnyStart;
 use crate::tables::{Input, MOST_OPS, Tables};
+use crate::typed::AnyModel;
 
 /// Why a system cannot be gone through.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,12 +114,15 @@ pub(crate) struct StateSpace {
     orders: Interner<Explanations>,
     orders_memo: Memo,
     /// When it begins, if not where all nodes start.
-    pub start: Option<Moment>,
+    pub start: Option<AnyStart>,
+    /// The state at that moment.
+    first_state: Option<Vec<u32>>,
     /// Where states that are alike are taken for one.
     symmetry: Option<Symmetry>,
     /// Room for states that are being changed.
     spare: Vec<Vec<u32>>,
     pub model: Box<dyn Model>,
+    pub runs: Runs,
 }
 
 /// Bits that one kind of budget takes in a word.
@@ -132,13 +138,10 @@ const MOST_TICKS: u8 = 100;
 
 impl StateSpace {
     /// The states of a protocol, or why they cannot be explored.
-    pub fn new(
-        model: Box<dyn Model>,
-        nodes: Nodes,
-        rules: Rules,
-        calls: Vec<usize>,
-        watched: Watched,
-    ) -> Result<StateSpace, TooBig> {
+    pub fn new(model: AnyModel, assumptions: AnyAssumptions) -> Result<StateSpace, TooBig> {
+        let AnyModel { model, nodes, calls, traits, is_narrowed, runs } = model;
+        let AnyAssumptions { network, budgets, watched, idle_waits, ticks } = assumptions;
+        let rules = Rules { network, budgets, idle_waits, ticks, is_synchronous: false, is_narrowed, traits };
         rules.check(nodes, &calls)?;
         let mut space = StateSpace {
             tables: Tables::new(nodes, rules.network, calls, watched),
@@ -152,9 +155,11 @@ impl StateSpace {
             orders: Interner::default(),
             orders_memo: Memo::default(),
             start: None,
+            first_state: None,
             symmetry: None,
             spare: Vec::new(),
             model,
+            runs,
         };
         space.prepare();
         Ok(space)
@@ -215,14 +220,19 @@ impl StateSpace {
     }
 
     /// Begins where a run has come to instead of where all nodes start.
-    pub fn begin_at(&mut self, start: Box<Moment>) {
+    pub fn begin_at(&mut self, start: AnyStart) {
         self.tables.first_entry = start.base.next_entry().0;
-        self.start = Some(*start);
+        let run =
+            self.runs.play(start.base.clone(), start.at).expect("the run was played to find this start");
+        self.first_state = Some(self.current(&start, &*run));
+        self.start = Some(start);
     }
 
     /// The state where a run has come to.
-    fn current(&mut self, start: &Moment, reached: Reached) -> Vec<u32> {
-        let mut state = reached.locals;
+    fn current(&mut self, start: &AnyStart, run: &dyn Session) -> Vec<u32> {
+        let nodes = run.trace().nodes().iter();
+        let mut state: Vec<u32> =
+            nodes.filter_map(|node| self.model.local_in(&mut self.tables, run, node)).collect();
         state.resize(self.fixed(), 0);
         let mut been = Vec::new();
         for milestone in &start.milestones {
@@ -234,26 +244,25 @@ impl StateSpace {
         been.dedup();
         let (at_history, at_cut) = (self.at_history(), self.at_cut());
         state[at_history] = self.history_number(been, 0);
-        state[at_cut] = start.cut_off;
+        state[at_cut] = start.traffic.cut_off;
         for client in 0..self.tables.calls.len() {
             let at = self.at_client(client);
             // Its first call is the one that it made in the run.
-            state[at] = u32::from(start.asking.get(client) == Some(&true)) << 16;
+            state[at] = u32::from(start.asking().get(client) == Some(&true)) << 16;
         }
         let fixed = self.fixed();
-        for message in reached.letters {
-            self.rules.network.add(&mut state, fixed, message, &self.tables);
+        for &(id, to) in &start.traffic.under_way {
+            if let Some(message) = self.model.letter_in(&mut self.tables, run, id, to) {
+                self.rules.network.add(&mut state, fixed, message, &self.tables);
+            }
         }
         state
     }
 
     /// The states in which it may begin: once every node has started, or where a run has come to.
     pub fn initial(&mut self) -> Vec<Vec<u32>> {
-        let reached = self.model.start(&mut self.tables);
-        if let Some((start, reached)) = self.start.take().zip(reached) {
-            let state = self.current(&start, reached);
-            self.start = Some(start);
-            return vec![state];
+        if let Some(state) = &self.first_state {
+            return vec![state.clone()];
         }
         let mut fixed = Vec::new();
         for place in 0..self.len() {
@@ -327,7 +336,7 @@ impl StateSpace {
             Watched::Only(name) => Some(name.as_str()),
             _ => None,
         };
-        self.model.always(only, self.whole(state)).filter(|broken| self.tables.watched.has(broken.property))
+        self.model.always(only, &self.whole(state)).filter(|broken| self.tables.watched.has(broken.property))
     }
 
     /// Whether steps can break anything that is watched.
@@ -341,7 +350,7 @@ impl StateSpace {
         if !self.looks_between() || before[..nodes] == after[..nodes] {
             return None;
         }
-        let broken = self.model.between(self.whole(before), self.whole(after));
+        let broken = self.model.between(&self.whole(before), &self.whole(after));
         broken.filter(|broken| self.tables.watched.has(broken.property))
     }
 
@@ -356,7 +365,7 @@ impl StateSpace {
     /// Whether it is as it should be that nothing can happen any more, or nobody wants to know.
     pub fn may_end(&self, state: &[u32]) -> bool {
         matches!(&self.tables.watched, Watched::Only(name) if name != NEVER_STUCK)
-            || self.model.may_end(self.whole(state))
+            || self.model.may_end(&self.whole(state))
     }
 
     /// The nodes' states in a state of the whole.

@@ -25,7 +25,10 @@ impl StateSpace {
             }
             Intervention::Fire(node, timer) => format!("{node}: {}", self.model.timer_words(timer)),
             Intervention::Call(client, number) => {
-                format!("{client} calls {}", self.model.op_words(client, number))
+                format!(
+                    "{client} calls {}",
+                    self.model.op_words(self.tables.op_place(client.number(), number))
+                )
             }
             Intervention::Crash(node) => format!("{node} crashes"),
             Intervention::Amnesia(node) => format!("{node} crashes and loses its disk"),

@@ -152,6 +152,16 @@ macro_rules! registered {
             fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
                 lightcone_sim::validate::protocol(scenario)
             }
+
+            #[inline(never)]
+            fn start_session(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
+                lightcone_sim::registry::start::<Self>(scenario)
+            }
+
+            #[inline(never)]
+            fn params_json(params: &Self::Params) -> serde_json::Result<serde_json::Value> {
+                serde::Serialize::serialize(params, serde_json::value::Serializer)
+            }
         }
     )*};
 }

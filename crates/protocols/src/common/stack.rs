@@ -28,6 +28,11 @@ fn height<T>(item: &Option<Arc<Item<T>>>) -> usize {
     }
 }
 
+#[inline(never)]
+fn share<T>(item: &Option<Arc<Item<T>>>) -> Option<Arc<Item<T>>> {
+    item.clone()
+}
+
 impl<T> Stack<T> {
     /// How many items there are.
     pub fn height(&self) -> usize {
@@ -77,18 +82,21 @@ impl<T> Stack<T> {
     }
 
     /// Puts an item on top.
+    #[inline(never)]
     pub fn push(&mut self, value: T) {
-        let below = self.0.take();
-        let mut jump = below.clone();
-        // Two leaps of one length are made one.
-        if let Some(top) = &below {
-            let middle = height(&top.jump);
-            let next = if let Some(item) = &top.jump { &item.jump } else { &None };
-            if top.height - middle == middle - height(next) {
-                jump.clone_from(next);
-            }
+        let (height, jump) = (self.height() + 1, share(self.next_jump()));
+        self.0 = Some(Arc::new(Item { value, height, below: self.0.take(), jump }));
+    }
+
+    /// Where the next item jumps to. Two leaps of one length are made one.
+    fn next_jump(&self) -> &Option<Arc<Item<T>>> {
+        let Some(top) = &self.0 else { return &self.0 };
+        let Some(middle) = &top.jump else { return &self.0 };
+        if top.height - middle.height == middle.height - height(&middle.jump) {
+            &middle.jump
+        } else {
+            &self.0
         }
-        self.0 = Some(Arc::new(Item { value, height: height(&below) + 1, below, jump }));
     }
 
     /// Takes off all items but the lowest so many.
@@ -140,7 +148,7 @@ impl<T> Drop for Stack<T> {
 
 impl<T> Clone for Stack<T> {
     fn clone(&self) -> Stack<T> {
-        Stack(self.0.clone())
+        Stack(share(&self.0))
     }
 }
 

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Monitor, Report, Seen};
-use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, column, push, shared};
+use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use crate::scenario::params;
@@ -59,14 +59,16 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
     json.unwrap_or_default()
 }
 
-fn make<P: Protocol>(params: Json, nodes: Nodes) -> Result<Box<dyn AnyProtocol>, BadParams> {
+#[inline(never)]
+pub(crate) fn configure<P: Protocol>(params: Json, nodes: Nodes) -> Result<P, BadParams> {
     match params::read(params) {
+        Ok(params) => P::new(params, nodes).map_err(BadParams::Refused),
         Err(error) => Err(BadParams::Unreadable(error)),
-        Ok(params) => match P::new(params, nodes) {
-            Ok(protocol) => Ok(Box::new(Adapter(protocol))),
-            Err(why) => Err(BadParams::Refused(why)),
-        },
     }
+}
+
+fn make<P: Protocol>(params: Json, nodes: Nodes) -> Result<Box<dyn AnyProtocol>, BadParams> {
+    Ok(Box::new(Adapter(configure::<P>(params, nodes)?)))
 }
 
 fn parse_op<T: Text + std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<Rc<dyn Text>, String> {
@@ -142,14 +144,6 @@ impl<P: Protocol> Clone for Monitors<P> {
             rest = others;
         }
         Monitors(copies)
-    }
-}
-
-#[inline(never)]
-fn cast_some<T: Any>(value: Option<&dyn Any>) -> Option<&T> {
-    match value {
-        Some(value) => Some(cast(value)),
-        None => None,
     }
 }
 

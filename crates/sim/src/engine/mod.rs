@@ -22,7 +22,7 @@ mod session;
 mod snapshot;
 mod step;
 
-pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory};
+pub(crate) use self::adapter::{Adapter, AnyProtocol, BadParams, Factory, configure};
 pub(crate) use self::line::Form;
 pub(crate) use self::machine::Machine;
 use self::node::LiveNode;

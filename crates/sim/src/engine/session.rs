@@ -200,14 +200,29 @@ impl Engine {
 
     /// What a message says, by the nodes' own names.
     fn named_view(&self, id: MsgId) -> Option<MsgView> {
-        let index = self.trace.nodes.index(id.node)?;
-        Some(self.machine.protocol.describe(self.machine.lines[index].message(id.into())?))
+        Some(self.machine.protocol.describe(self.payload(id)?))
+    }
+
+    /// What a message, a copy of it or a forged form of it says.
+    pub fn payload(&self, id: MsgId) -> Option<&dyn Any> {
+        self.machine.lines[self.trace.nodes.index(id.node)?].message(id.into())
+    }
+
+    /// What a timer is for.
+    pub fn timer_for(&self, id: TimerId) -> Option<&dyn Any> {
+        self.machine.lines[self.trace.nodes.index(id.node)?].timer(id.seq)
+    }
+
+    /// What an operation asks, and its result if it has returned.
+    pub fn asked(&self, id: OpId) -> Option<(&dyn Any, Option<&dyn Any>)> {
+        let line = &self.machine.lines[self.trace.nodes.index(id.client)?];
+        let call = line.calls.iter().find(|call| call.id == id)?;
+        Some((&*call.op, call.ret.as_deref().map(|ret| ret as &dyn Any)))
     }
 
     /// What a timer is for, by the nodes' own names.
     fn set_for(&self, id: TimerId) -> Option<String> {
-        let index = self.trace.nodes.index(id.node)?;
-        Some(self.machine.protocol.describe_timer(self.machine.lines[index].timer(id.seq)?))
+        Some(self.machine.protocol.describe_timer(self.timer_for(id)?))
     }
 
     /// Whether a message's fate stands at this very instant and has been played.

@@ -1,10 +1,12 @@
 //! The state of the whole system at the moment that a run has reached. The explorer can start from there.
 
+use std::any::Any;
+
 use crate::engine::Engine;
-use crate::ids::{MsgId, NodeId, TimerId};
+use crate::ids::{MsgId, NodeId};
 use crate::order::Key;
 use crate::protocol::Protocol;
-use crate::protocol::any::cast;
+use crate::protocol::any::{cast, cast_some};
 use crate::run::Run;
 use crate::session::{PendingWhat, Session};
 use crate::single_step::Local;
@@ -21,39 +23,78 @@ pub struct Here<P: Protocol> {
     pub asking: Vec<bool>,
 }
 
+/// What a node holds, without its types.
+struct Held<'a> {
+    state: Option<&'a dyn Any>,
+    stable: &'a dyn Any,
+    timers: Vec<&'a dyn Any>,
+}
+
+/// The part of a [`Here`] that needs no protocol's types.
+#[derive(Clone, Debug)]
+pub struct Traffic {
+    /// Messages that may yet arrive and their receivers, in the order in which they were sent.
+    pub under_way: Vec<(MsgId, NodeId)>,
+    /// The servers that are cut off from the others, one bit each.
+    pub cut_off: u32,
+    /// Of each client, whether it waits for an answer.
+    pub asking: Vec<bool>,
+}
+
 impl<P: Protocol> Run<P> {
     /// A node as it is at the moment that the run has reached.
+    #[inline(never)]
     pub fn local(&self, node: NodeId) -> Option<Local<P>> {
-        let index = self.trace().nodes().index(node)?;
-        let memory = self.engine.machine.memory(index);
-        let state = memory.state().map(cast::<P::State>).cloned();
-        let mut local = Local::observed(state, cast::<P::Stable>(memory.stable()).clone());
-        for &seq in &self.engine.nodes[index].timers {
-            local.timers.push(self.timer_for(TimerId { node, seq })?.clone());
+        let held = self.engine.held_by(node)?;
+        let mut local = Local::observed(cast_some(held.state), cast(held.stable));
+        for &timer in &held.timers {
+            local.timers.push(cast::<P::Timer>(timer).clone());
         }
         Some(local)
     }
 
     /// The state of the whole at the moment that the run has reached, or why the explorer cannot start from it.
     pub fn here(&self) -> Result<Here<P>, String> {
-        self.engine.check_idle()?;
-        let (cut_off, asking) = (self.engine.cut_off()?, self.engine.waiting_clients());
+        let Traffic { under_way, cut_off, asking } = self.traffic()?;
         let mut here = Here { nodes: Vec::new(), under_way: Vec::new(), cut_off, asking };
         for node in self.trace().nodes().iter() {
             if let Some(local) = self.local(node) {
                 here.nodes.push(local);
             }
         }
-        for (id, to) in self.engine.deliverable() {
+        for (id, to) in under_way {
             if let Some(msg) = self.payload(id) {
                 here.under_way.push((id.node, to, msg.clone()));
             }
         }
         Ok(here)
     }
+
+    /// The same without the nodes and the contents of messages.
+    pub fn traffic(&self) -> Result<Traffic, String> {
+        self.engine.traffic()
+    }
 }
 
 impl Engine {
+    fn traffic(&self) -> Result<Traffic, String> {
+        self.check_idle()?;
+        Ok(Traffic {
+            under_way: self.deliverable(),
+            cut_off: self.cut_off()?,
+            asking: self.waiting_clients(),
+        })
+    }
+
+    /// A node's state, its disk and its timers.
+    #[inline(never)]
+    fn held_by(&self, node: NodeId) -> Option<Held<'_>> {
+        let index = self.trace.nodes.index(node)?;
+        let (memory, line) = (self.machine.memory(index), &self.machine.lines[index]);
+        let timers = self.nodes[index].timers.iter().filter_map(|&seq| line.timer(seq)).collect();
+        Some(Held { state: memory.state(), stable: memory.stable(), timers })
+    }
+
     /// Schedules have no time, so no node may be paused or busy.
     fn check_idle(&self) -> Result<(), String> {
         for (live, node) in self.nodes.iter().zip(self.trace.nodes().iter()) {

@@ -5,12 +5,13 @@
 //! is not seen here.
 
 use std::any::Any;
-use std::sync::Arc;
+use std::rc::Rc;
 
 use super::explored::{Broken, Explored, Milestone, World};
 use super::single_step::Local;
 use crate::ids::{EventId, NodeId, Nodes};
 use crate::monitor::{Monitor, Report, Seen};
+use crate::protocol::any::cast;
 use crate::sorted::{Map, Set};
 
 /// A monitor for each property of a protocol: the answer to [`crate::protocol::Protocol::monitors`].
@@ -26,39 +27,53 @@ pub fn monitors<P: Explored>() -> Vec<Box<dyn Monitor<P>>> {
 }
 
 /// A [`Local`] without its type, so that [`Watch`] is compiled once for all protocols.
-type AnyLocal = Arc<dyn Any + Send + Sync>;
+type AnyLocal = Rc<dyn Any>;
 
 /// A [`World`] without its types.
 struct AnyWorld<'a> {
-    nodes: Vec<(NodeId, &'a AnyLocal)>,
+    nodes: Vec<(NodeId, &'a dyn Any)>,
     milestones: Vec<&'a Milestone>,
 }
 
 impl<'a> AnyWorld<'a> {
-    fn typed<P: Explored>(self, protocol: &'a P) -> World<'a, P> {
-        let mut nodes = Vec::with_capacity(self.nodes.len());
+    #[inline(never)]
+    fn typed<P: Explored>(&self, protocol: &'a P) -> World<'a, P> {
+        let mut world = World { protocol, nodes: Vec::new(), milestones: self.milestones.clone() };
         for &(node, local) in &self.nodes {
-            if let Some(local) = local.downcast_ref() {
-                nodes.push((node, local));
-            }
+            world.nodes.push((node, cast(local)));
         }
-        World { protocol, nodes, milestones: self.milestones }
+        world
     }
 }
 
-/// A protocol's checks of whole states.
+/// What a [`Watch`] asks of a protocol.
 trait Properties {
-    fn check_state(&self, property: &str, world: AnyWorld<'_>) -> Result<(), Broken>;
-    fn check_step(&self, before: AnyWorld<'_>, after: AnyWorld<'_>) -> Result<(), Broken>;
+    fn before_start(&self, node: NodeId) -> AnyLocal;
+    fn reached(&self, node: NodeId, local: &dyn Any) -> Vec<Milestone>;
+    fn check_state(&self, property: &str, world: &AnyWorld<'_>) -> Result<(), Broken>;
+    fn check_step(&self, before: &AnyWorld<'_>, after: &AnyWorld<'_>) -> Result<(), Broken>;
 }
 
+// The conditions are constant: for most protocols, what follows them is not compiled.
 impl<P: Explored> Properties for P {
-    fn check_state(&self, property: &str, world: AnyWorld<'_>) -> Result<(), Broken> {
-        self.holds(property, &world.typed(self))
+    fn before_start(&self, node: NodeId) -> AnyLocal {
+        shared(Local::new(self, node))
     }
 
-    fn check_step(&self, before: AnyWorld<'_>, after: AnyWorld<'_>) -> Result<(), Broken> {
-        self.between(&before.typed(self), &after.typed(self))
+    fn reached(&self, node: NodeId, local: &dyn Any) -> Vec<Milestone> {
+        self.milestones(node, cast(local))
+    }
+
+    fn check_state(&self, property: &str, world: &AnyWorld<'_>) -> Result<(), Broken> {
+        if const { P::LOOKS_AT_ALL } { self.holds(property, &world.typed(self)) } else { Ok(()) }
+    }
+
+    fn check_step(&self, before: &AnyWorld<'_>, after: &AnyWorld<'_>) -> Result<(), Broken> {
+        if const { P::LOOKS_BETWEEN } {
+            self.between(&before.typed(self), &after.typed(self))
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -81,22 +96,22 @@ impl<P: Explored> Monitor<P> for Watch {
 
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
         let (protocol, node) = (seen.protocol, seen.event.node);
-        if self.nodes.is_empty() {
-            for node in report.nodes().iter() {
-                self.nodes.push((Arc::new(Local::new(protocol, node)), None));
-            }
-        }
-        let Some(place) = report.nodes().index(node) else { return };
-        let Some(known) = self.nodes[place].0.downcast_ref::<Local<P>>() else { return };
+        let Some((place, known)) = self.last_seen(protocol, node, report.nodes()) else { return };
+        let known = cast::<Local<P>>(known);
         if known.state.as_ref() != seen.state || known.stable != *seen.stable {
-            let local = Arc::new(Local::observed(seen.state.cloned(), seen.stable.clone()));
-            let milestones = protocol.milestones(node, &local);
-            self.update(protocol, place, local, milestones, report);
+            let local = shared(Local::<P>::observed(seen.state, seen.stable));
+            self.update(protocol, place, local, report);
         }
     }
 }
 
+#[inline(never)]
+fn shared<P: Explored>(local: Local<P>) -> AnyLocal {
+    Rc::new(local)
+}
+
 impl Watch {
+    #[inline(never)]
     fn new(property: &'static str, checks_states: bool, checks_steps: bool) -> Watch {
         Watch {
             property,
@@ -108,10 +123,23 @@ impl Watch {
         }
     }
 
+    /// A node's place, and the node as it was last seen.
+    fn last_seen(
+        &mut self,
+        protocol: &dyn Properties,
+        node: NodeId,
+        names: Nodes,
+    ) -> Option<(usize, &dyn Any)> {
+        if self.nodes.is_empty() {
+            self.nodes.extend(names.iter().map(|node| (protocol.before_start(node), None)));
+        }
+        names.index(node).map(|place| (place, &*self.nodes[place].0))
+    }
+
     /// The whole, without some nodes.
     fn world(&self, names: Nodes, without: &[usize]) -> AnyWorld<'_> {
         let nodes = self.nodes.iter().enumerate().filter(|(place, _)| !without.contains(place));
-        let nodes = nodes.map(|(place, (local, _))| (names.at(place), local)).collect();
+        let nodes = nodes.map(|(place, (local, _))| (names.at(place), &**local)).collect();
         AnyWorld { nodes, milestones: self.milestones.reached.keys().collect() }
     }
 
@@ -122,7 +150,7 @@ impl Watch {
         names: Nodes,
         changed: usize,
     ) -> Option<(Broken, Vec<EventId>)> {
-        let holds = |without: &[usize]| protocol.check_state(self.property, self.world(names, without));
+        let holds = |without: &[usize]| protocol.check_state(self.property, &self.world(names, without));
         let mut broken = holds(&[]).err()?;
         let mut without = Vec::new();
         for place in (0..names.len()).rev().filter(|&place| place != changed) {
@@ -138,16 +166,10 @@ impl Watch {
         Some((broken, needed.filter_map(|(_, (_, since))| *since).collect()))
     }
 
-    /// Takes the changed state of the node at `place` with its milestones, and reports what that violates.
-    fn update(
-        &mut self,
-        protocol: &dyn Properties,
-        place: usize,
-        local: AnyLocal,
-        mut reached: Vec<Milestone>,
-        report: &mut Report<'_>,
-    ) {
+    /// Takes the changed state of the node at `place`, and reports what that violates.
+    fn update(&mut self, protocol: &dyn Properties, place: usize, local: AnyLocal, report: &mut Report<'_>) {
         let (names, event) = (report.nodes(), report.event);
+        let mut reached = protocol.reached(event.node, &*local);
         reached.retain(|milestone| !self.milestones.reached.contains_key(milestone));
         let before = self.checks_steps.then(|| self.clone());
         self.nodes[place] = (local, Some(event));
@@ -158,7 +180,7 @@ impl Watch {
         }
         let mut found = if self.checks_states { self.broken(protocol, names, place) } else { None };
         if let Some(before) = before.filter(|_| found.is_none()) {
-            let step = protocol.check_step(before.world(names, &[]), self.world(names, &[]));
+            let step = protocol.check_step(&before.world(names, &[]), &self.world(names, &[]));
             let broken = step.err().filter(|broken| broken.property == self.property);
             found = broken.map(|broken| (broken, Vec::new()));
         }

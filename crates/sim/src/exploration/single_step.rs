@@ -77,42 +77,28 @@ pub struct Local<P: Protocol> {
 impl<P: Protocol> Local<P> {
     /// A node before it first starts.
     pub fn new(protocol: &P, me: NodeId) -> Local<P> {
-        Local {
-            state: None,
-            stable: protocol.disk(me),
-            timers: Vec::new(),
-            due: Vec::new(),
-            clock: Ns::ZERO,
-            ticks: None,
-            is_synchronous: false,
-        }
+        Local::with(None, protocol.disk(me))
     }
 
     /// A node as a run shows it, without its timers and clocks.
-    pub(crate) fn observed(state: Option<P::State>, stable: P::Stable) -> Local<P> {
-        Local {
-            state,
-            stable,
-            timers: Vec::new(),
-            due: Vec::new(),
-            clock: Ns::ZERO,
-            ticks: None,
-            is_synchronous: false,
-        }
+    #[inline(never)]
+    pub(crate) fn observed(state: Option<&P::State>, stable: &P::Stable) -> Local<P> {
+        Local::with(state.cloned(), stable.clone())
+    }
+
+    #[inline(never)]
+    fn with(state: Option<P::State>, stable: P::Stable) -> Local<P> {
+        let (timers, due) = (Vec::new(), Vec::new());
+        Local { state, stable, timers, due, clock: Ns::ZERO, ticks: None, is_synchronous: false }
     }
 
     /// Time goes on: by one unit of its clocks, where they show it.
     pub fn tick(&mut self) {
-        if self.is_synchronous {
-            return self.due.fill(Ns::ZERO);
+        if !self.is_synchronous {
+            self.clock = self.clock + self.ticks.unwrap_or_default();
         }
-        self.clock = self.clock + self.ticks.unwrap_or_default();
-        // How long a timer has been due is nothing that shapes the future.
-        for due in &mut self.due {
-            if *due <= self.clock {
-                *due = Ns::ZERO;
-            }
-        }
+        let now = if self.is_synchronous { Ns::NEVER } else { self.clock };
+        mark_due(&mut self.due, now);
     }
 
     /// Whether a timer that is set may fire: its shortest span has passed on the node's own clock, in whole units.
@@ -121,34 +107,26 @@ impl<P: Protocol> Local<P> {
     }
 
     fn due_of(&self, timer: &P::Timer) -> Ns {
-        due_at(&self.due, self.place_of(timer))
+        due_at(&self.due, place_of(&self.timers, timer))
     }
 
-    fn place_of(&self, timer: &P::Timer) -> Option<usize> {
-        self.timers.iter().position(|set| set == timer)
-    }
-
+    #[inline(never)]
     fn set(&mut self, timer: &P::Timer, after: Ns) {
         self.unset(timer);
         self.timers.push(timer.clone());
-        if self.is_synchronous {
-            self.due.push(Ns(1));
-        } else if let Some(unit) = self.ticks {
-            let units = after.0 / unit.0.max(1);
-            self.due.push(if units == 0 { Ns::ZERO } else { self.clock + Ns(units * unit.0) });
-        }
+        push_due(&mut self.due, after, self.clock, self.ticks, self.is_synchronous);
     }
 
+    #[inline(never)]
     fn unset(&mut self, timer: &P::Timer) {
-        if let Some(place) = self.place_of(timer) {
+        if let Some(place) = place_of(&self.timers, timer) {
             self.timers.remove(place);
-            if place < self.due.len() {
-                self.due.remove(place);
-            }
+            remove_due(&mut self.due, place);
         }
     }
 
     /// The node stops: what is volatile is gone.
+    #[inline(never)]
     pub fn crash(&mut self) {
         self.state = None;
         self.timers.clear();
@@ -156,6 +134,44 @@ impl<P: Protocol> Local<P> {
     }
 }
 
+#[inline(never)]
+fn place_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
+    let mut place = 0;
+    while place < timers.len() {
+        if timers[place] == *timer {
+            return Some(place);
+        }
+        place += 1;
+    }
+    None
+}
+
+// What follows needs no types, and is never inlined: it would be compiled for each protocol.
+
+/// How long a timer has been due is nothing that shapes the future.
+#[inline(never)]
+fn mark_due(due: &mut [Ns], now: Ns) {
+    due.iter_mut().filter(|due| **due <= now).for_each(|due| *due = Ns::ZERO);
+}
+
+#[inline(never)]
+fn push_due(due: &mut Vec<Ns>, after: Ns, clock: Ns, ticks: Option<Ns>, is_synchronous: bool) {
+    if is_synchronous {
+        due.push(Ns(1));
+    } else if let Some(unit) = ticks {
+        let units = after.0 / unit.0.max(1);
+        due.push(if units == 0 { Ns::ZERO } else { clock + Ns(units * unit.0) });
+    }
+}
+
+#[inline(never)]
+fn remove_due(due: &mut Vec<Ns>, place: usize) {
+    if place < due.len() {
+        due.remove(place);
+    }
+}
+
+#[inline(never)]
 fn due_at(due: &[Ns], place: Option<usize>) -> Ns {
     place.and_then(|place| due.get(place).copied()).unwrap_or_default()
 }
@@ -177,14 +193,16 @@ impl<P: Protocol> Clone for Local<P> {
 
 impl<P: Protocol> PartialEq for Local<P> {
     fn eq(&self, other: &Local<P>) -> bool {
-        self.clock == other.clock
-            && self.timers.len() == other.timers.len()
-            && self
-                .timers
-                .iter()
-                .all(|timer| other.place_of(timer).is_some() && self.due_of(timer) == other.due_of(timer))
-            && self.state == other.state
-            && self.stable == other.stable
+        if self.clock != other.clock || self.timers.len() != other.timers.len() {
+            return false;
+        }
+        for timer in &self.timers {
+            let place = place_of(&other.timers, timer);
+            if place.is_none() || self.due_of(timer) != due_at(&other.due, place) {
+                return false;
+            }
+        }
+        self.state == other.state && self.stable == other.stable
     }
 }
 
@@ -307,7 +325,7 @@ pub fn step<P: Protocol>(
     if crash_after.is_some() {
         local.crash();
     }
-    Done { effects, answers: any.answers.take().unwrap_or_default(), effects_in_all: any.effect_count }
+    Done { effects, answers: any.take_answers(), effects_in_all: any.effect_count }
 }
 
 #[doc(hidden)]

@@ -39,10 +39,7 @@ pub(crate) trait Column: Any {
 
 impl<T: Any + Clone + Eq + Hash> Column for Vec<T> {
     fn get(&self, place: usize) -> Option<&dyn Any> {
-        match self.as_slice().get(place) {
-            Some(value) => Some(value),
-            None => None,
-        }
+        if place < self.len() { Some(&self.as_slice()[place]) } else { None }
     }
 
     fn push_copy(&mut self, value: &dyn Any) {
@@ -64,6 +61,7 @@ impl<T: Any + Clone + Eq + Hash> Column for Vec<T> {
 
 impl dyn Column {
     /// The value at a place that is known to be there.
+    #[inline(never)]
     pub fn at(&self, place: usize) -> &dyn Any {
         self.get(place).expect("only places of values are handed out")
     }
@@ -92,6 +90,11 @@ pub(crate) fn push<T: Any>(column: &mut dyn Any, value: T) {
 pub(crate) fn cast<T: Any>(value: &dyn Any) -> &T {
     let Some(value) = value.downcast_ref() else { wrong_type() };
     value
+}
+
+#[inline(never)]
+pub(crate) fn cast_some<T: Any>(value: Option<&dyn Any>) -> Option<&T> {
+    Some(cast(value?))
 }
 
 #[inline(never)]

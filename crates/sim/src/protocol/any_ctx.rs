@@ -1,4 +1,5 @@
-//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once.
+//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once. What
+//! generic code calls is never inlined, or it would be copied for each protocol after all.
 
 use std::any::Any;
 use std::rc::Rc;
@@ -61,7 +62,7 @@ pub(crate) type AnyEffect = Effect<usize, usize, Rc<dyn Text>>;
 pub(crate) struct AnyCtx {
     pub setting: Setting,
     /// Where chance does not decide: what is answered to each pick.
-    pub answers: Option<Answers>,
+    answers: Option<Answers>,
     picks: u32,
     /// How many effects the handler has asked for, with those that fall behind a crash.
     pub effect_count: u32,
@@ -78,6 +79,7 @@ pub(crate) struct AnyCtx {
 }
 
 impl AnyCtx {
+    #[inline(never)]
     pub fn new(setting: Setting, messages: Box<dyn Column>, timers: Box<dyn Column>) -> AnyCtx {
         AnyCtx {
             setting,
@@ -100,8 +102,15 @@ impl AnyCtx {
     }
 
     /// These answers decide in the place of chance.
+    #[inline(never)]
     pub fn answer_with(&mut self, answers: Answers) {
         self.answers = Some(answers.again());
+    }
+
+    /// What was answered.
+    #[inline(never)]
+    pub fn take_answers(&mut self) -> Answers {
+        self.answers.take().unwrap_or_default()
     }
 
     /// Forgets the last activation.
@@ -119,6 +128,7 @@ impl AnyCtx {
 
     /// Prepares the context of a protocol inside this one. It draws from this one's chance, and its effects are the layer's to
     /// carry out.
+    #[inline(never)]
     pub fn enter(&mut self, inner: &mut AnyCtx) {
         inner.setting.crash_after = None;
         inner.setting.detail = self.setting.detail.max(Detail::Effects);
@@ -126,6 +136,7 @@ impl AnyCtx {
     }
 
     /// Takes back what [`AnyCtx::enter`] lent.
+    #[inline(never)]
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
     }
@@ -160,12 +171,13 @@ impl AnyCtx {
     }
 
     /// Counts the next effect. Returns whether it is to be kept.
-    pub fn count_effect(&mut self) -> bool {
+    fn count_effect(&mut self) -> bool {
         let is_kept = self.setting.detail > Detail::State && self.is_before_crash();
         self.effect_count += 1;
         is_kept
     }
 
+    #[inline(never)]
     pub fn begin_write(&mut self, disk: &dyn Value) {
         if !self.is_before_crash() && self.disk_at_crash.is_none() {
             // The handler goes on believing in its write; the disk of the crashed node never saw it.
@@ -176,6 +188,7 @@ impl AnyCtx {
         }
     }
 
+    #[inline(never)]
     pub fn end_write(&mut self, disk: &dyn Value) {
         if let Some(disks) = &mut self.disks {
             disks.push(disk.copy());
@@ -183,6 +196,7 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the message, if it is to be kept.
+    #[inline(never)]
     pub fn send(&mut self, to: NodeId) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;
@@ -193,6 +207,7 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the timer, if it is to be kept.
+    #[inline(never)]
     pub fn set_timer(&mut self, min: Ns, max: Ns) -> Option<&mut dyn Any> {
         let spread = max.since(min).0;
         let is_drawn = spread > 0 && self.answers.is_none();
@@ -207,6 +222,7 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the timer, if it is to be kept.
+    #[inline(never)]
     pub fn cancel(&mut self) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;
@@ -216,9 +232,11 @@ impl AnyCtx {
         Some(&mut *self.timers)
     }
 
-    /// Keeps a reply that has been counted.
+    #[inline(never)]
     pub fn reply(&mut self, op: OpId, ret: Rc<dyn Text>) {
-        self.effects.push(Effect::Reply { op, ret });
+        if self.count_effect() {
+            self.effects.push(Effect::Reply { op, ret });
+        }
     }
 
     #[inline]
@@ -227,6 +245,7 @@ impl AnyCtx {
     }
 
     #[cold]
+    #[inline(never)]
     pub fn note(&mut self, note: String) {
         self.effects.push(Effect::Note(note));
     }

@@ -109,9 +109,7 @@ impl<P: Protocol> Ctx<'_, P> {
     /// Completes a client's operation (clients only).
     #[inline(never)]
     pub fn reply(&mut self, op: OpId, ret: P::Ret) {
-        if self.any.count_effect() {
-            self.any.reply(op, shared(ret));
-        }
+        self.any.reply(op, shared(ret));
     }
 
     /// Says why, in a teacher's words. The closure runs only when someone looks, so it costs a run nothing.

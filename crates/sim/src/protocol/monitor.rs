@@ -94,12 +94,19 @@ pub struct Report<'a> {
 impl Report<'_> {
     /// The invariant broke at the event just seen, given also what happened at `evidence`.
     pub fn violated(&mut self, text: String, evidence: impl IntoIterator<Item = EventId>) {
-        let evidence = evidence.into_iter().filter(|&event| event != self.event).collect();
+        let mut evidence = evidence.into_iter();
+        self.add(text, &mut || evidence.next());
+    }
+
+    /// Apart from [`Report::violated`], which is compiled for each kind of evidence.
+    fn add(&mut self, text: String, evidence: &mut dyn FnMut() -> Option<EventId>) {
+        let evidence = std::iter::from_fn(evidence).filter(|&event| event != self.event).collect();
         self.violations.push(Violation { monitor: "", event: self.event, evidence, text });
         self.is_unsigned = true;
     }
 
     /// Names the monitor that reported the last violations.
+    #[inline(never)]
     pub(crate) fn sign(&mut self, monitor: &'static str) {
         let unsigned = self.violations.iter_mut().rev().take_while(|violation| violation.monitor.is_empty());
         unsigned.for_each(|violation| violation.monitor = monitor);

@@ -1,13 +1,12 @@
 //! Scenarios from outside: read, checked, and refused with one clear sentence that says what and where.
 
-use std::any::Any;
 use std::fmt;
 
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
-use crate::engine::{Adapter, AnyProtocol, BadParams, Factory};
+use crate::engine::{AnyProtocol, BadParams, Factory, configure};
 use crate::faults::What;
 use crate::ids::excerpt;
 use crate::protocol::Protocol;
@@ -114,10 +113,23 @@ fn check_name(scenario: &Scenario, name: &str) -> Result<(), BadScenario> {
 /// The protocol of a scenario, with its parameters; or what is wrong with these.
 #[inline(never)]
 pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
-    let protocol: Box<dyn Any> = any_protocol(Factory::of::<P>(), scenario)?;
-    match protocol.downcast::<Adapter<P>>() {
-        Ok(adapter) => Ok(adapter.0),
-        Err(_) => unreachable!("a factory makes its own protocol"),
+    match configure(checked_params(Factory::of::<P>(), scenario)?, scenario.node_set()) {
+        Ok(protocol) => Ok(protocol),
+        Err(error) => Err(refusal(error)),
+    }
+}
+
+/// All parameters of a scenario, once it is known that they and its operations suit the protocol.
+fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Value, BadScenario> {
+    any_protocol(factory, scenario)?;
+    all_params(factory, scenario)
+}
+
+#[inline(never)]
+fn refusal(error: BadParams) -> BadScenario {
+    match error {
+        BadParams::Unreadable(error) => BadScenario(format!("the parameters are invalid: {}", line(&error))),
+        BadParams::Refused(why) => BadScenario(why),
     }
 }
 
@@ -127,9 +139,12 @@ pub(crate) fn any_protocol(
     scenario: &Scenario,
 ) -> Result<Box<dyn AnyProtocol>, BadScenario> {
     check_name(scenario, factory.name)?;
-    let made = with_params(factory, scenario)?;
-    check_ops(scenario, factory.parse_op)?;
-    made.map_err(BadScenario)
+    let made = (factory.make)(all_params(factory, scenario)?, scenario.node_set());
+    match made {
+        Err(BadParams::Unreadable(_)) => check_each_param(factory, scenario)?,
+        _ => check_ops(scenario, factory.parse_op)?,
+    }
+    made.map_err(refusal)
 }
 
 /// Whether every operation that the script and the workload ask for is one.
@@ -154,12 +169,8 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
     Ok(())
 }
 
-/// The protocol with the scenario's parameters over the usual ones, or the sentence with which it refuses them. Parameters that
-/// do not read are an error.
-fn with_params(
-    factory: &Factory,
-    scenario: &Scenario,
-) -> Result<Result<Box<dyn AnyProtocol>, String>, BadScenario> {
+/// The scenario's parameters over the usual ones.
+fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Value, BadScenario> {
     let mut all = (factory.default_params)();
     if let Some(all) = all.as_object_mut() {
         if scenario.params.keys().any(|name| !all.contains_key(name)) {
@@ -167,14 +178,7 @@ fn with_params(
         }
         all.extend(scenario.params.clone());
     }
-    match (factory.make)(all, scenario.node_set()) {
-        Ok(protocol) => Ok(Ok(protocol)),
-        Err(BadParams::Refused(why)) => Ok(Err(why)),
-        Err(BadParams::Unreadable(error)) => {
-            check_each_param(factory, scenario)?;
-            Err(BadScenario(format!("the parameters are invalid: {}", line(&error))))
-        }
-    }
+    Ok(all)
 }
 
 /// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
