@@ -65,6 +65,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Writes to disk, durably, before any later effect.
+    #[inline(always)]
     pub fn persist(&mut self, write: impl FnOnce(&mut P::Stable)) {
         self.any.begin_write(&*self.stable);
         write(self.stable);
@@ -113,6 +114,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Says why, in a teacher's words. The closure runs only when someone looks, so it costs a run nothing.
+    #[inline(always)]
     pub fn note(&mut self, why: impl FnOnce() -> String) {
         if self.any.wants_notes() {
             self.any.note(why());
