@@ -72,6 +72,25 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   await until(async () => (await textSize()) >= size * 1.2, "larger text");
 });
 
+test("a key means what it means in a lecture as soon as the lecture is shown", async (t) => {
+  const { page } = await lab(t, "raft/election");
+  await page.evaluate(() => {
+    // Each render seems slow, so Yew puts its effects off.
+    const now = Date.now;
+    let lag = 0;
+    Date.now = () => now() + (lag += 20);
+    const observer = new MutationObserver(() => {
+      if (!document.querySelector("[data-beat]")) return;
+      observer.disconnect();
+      Date.now = now;
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true, cancelable: true }));
+    });
+    observer.observe(document.body, { subtree: true, childList: true, attributes: true });
+  });
+  await page.keyboard.press("v");
+  await shows(page, "Everybody waits", "ask");
+});
+
 test("what a right answer speaks of, and a solution, are shown as runs", async (t) => {
   const { page, sandbox } = await lecture(t, "net/two-generals");
   await shows(page, "Three messengers", "tell");

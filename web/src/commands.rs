@@ -12,6 +12,7 @@ use crate::actions::{Actions, Pop};
 use crate::diagram::menu::crash_or_recover;
 use crate::dom;
 use crate::hooks::keys::{Command, use_keys};
+use crate::hooks::latest::use_latest;
 use crate::lecture::stage::{open_notes, toggle as toggle_lecture};
 use crate::lecture::state::{Lecture, LectureAction};
 use crate::panels::jump::jump;
@@ -42,9 +43,7 @@ pub fn use_commands(
     lecture: (Lecture, u64),
     keyless: bool,
 ) {
-    let sight = (work.clone(), open, lecture);
-    let latest = use_mut_ref(|| sight.clone());
-    *latest.borrow_mut() = sight;
+    let latest = use_latest((work.clone(), open, lecture));
     let run = use_callback(actions.clone(), move |command: Command, actions: &Actions| {
         let (work, open, (lecture, number)) = latest.borrow().clone();
         match command {

@@ -11,6 +11,7 @@ use crate::embed::options::Keys;
 use crate::embed::stage::Ask;
 use crate::embed::wire::Wire;
 use crate::hooks::keys::{is_held, use_letting_go};
+use crate::hooks::latest::use_latest;
 
 /// What a key does in the frame, if anything.
 fn ask(event: &KeyboardEvent) -> Option<Ask> {
@@ -43,11 +44,7 @@ fn is_used(keys: Keys, ask: Ask) -> bool {
 #[hook]
 pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Option<Callback<()>>) {
     use_letting_go();
-    let close = {
-        let latest = use_mut_ref(|| None);
-        *latest.borrow_mut() = close;
-        latest
-    };
+    let close = use_latest(close);
     use_effect_with((keys, wire.clone(), obey), move |(keys, wire, obey)| {
         let (keys, wire, obey) = (*keys, wire.clone(), obey.clone());
         let options = EventListenerOptions::enable_prevent_default();

@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
+use crate::hooks::latest::use_latest;
 use crate::store::look::ViewKind;
 
 /// What a key asks for.
@@ -240,8 +241,8 @@ pub fn is_held(key: &str) -> bool {
 /// Hears keys wherever the focus is; `keyless`: all but letters and signs.
 #[hook]
 pub fn use_keys(run: Callback<Command>, keyless: bool) {
-    use_effect_with((run, keyless), |(run, keyless)| {
-        let (run, keyless) = (run.clone(), *keyless);
+    let latest = use_latest((run, keyless));
+    use_effect_with((), move |()| {
         let options = EventListenerOptions::enable_prevent_default();
         let down = EventListener::new_with_options(&document(), "keydown", options, move |event| {
             let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
@@ -258,6 +259,7 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
                 shift: event.shift_key(),
                 alt: event.alt_key(),
             };
+            let (run, keyless) = latest.borrow().clone();
             // Letters and signs, but not Space, arrows and what is pressed with Ctrl, can be turned off.
             let single = key.chars().count() == 1 && key != " " && !pressed.ctrl;
             if let Some(command) = command(pressed).filter(|_| !(keyless && single)) {

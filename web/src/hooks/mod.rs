@@ -3,6 +3,7 @@
 pub mod address;
 pub mod computing;
 pub mod keys;
+pub mod latest;
 pub mod measure;
 pub mod media;
 pub mod pausing;

@@ -9,6 +9,7 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::diagram::pane::Shown;
+use crate::hooks::latest::use_latest;
 use crate::store::look::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};
 
@@ -31,8 +32,7 @@ pub fn use_player(work: &UseReducerHandle<Work>, speed: f64, shown: Shown) -> Rc
     let notable = use_memo((work.run.clone(), work.playing), |(run, playing)| {
         if *playing { run.session().trace().notable() } else { Vec::new() }
     });
-    let latest = use_mut_ref(|| (work.now, notable.clone()));
-    *latest.borrow_mut() = (work.now, notable.clone());
+    let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.dispatcher();
     use_effect_with((work.playing, speed), move |&(playing, speed)| {
         let slot: Slot = Rc::default();

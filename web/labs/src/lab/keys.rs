@@ -3,6 +3,7 @@
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::document;
 use js_sys::{Array, Function, Object, Reflect};
+use lightcone_web::hooks::latest::use_latest;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, Event, KeyboardEvent};
 use yew::prelude::*;
@@ -29,35 +30,36 @@ fn meaning(key: &str, presenting: bool) -> Option<Command> {
 /// Hears keys, wherever the focus is, and has them obeyed.
 #[hook]
 pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Command>) {
-    use_effect_with((frame.clone(), presenting, obey), |(frame, presenting, obey)| {
-        let presenting = *presenting;
+    let latest = use_latest((presenting, obey));
+    let obeys = move |event: &KeyboardEvent| {
+        let (presenting, obey) = latest.borrow().clone();
+        ours(event, presenting, &obey)
+    };
+    use_effect_with(frame.clone(), move |frame| {
         let own = {
-            let (frame, obey) = (frame.clone(), obey.clone());
+            let (frame, obeys) = (frame.clone(), obeys.clone());
             listener(&document(), EventListenerPhase::Bubble, move |event| {
                 // An open popover has the keys: the browser closes it with Escape.
                 let is_covered = document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
                 // Nobody may look into a frame with an origin of its own.
                 let sandbox = frame.element().and_then(|element| element.content_document());
                 let is_ours = sandbox.is_none_or(|sandbox| !closes(event, &sandbox));
-                let is_obeyed = !is_covered && is_ours && ours(event, presenting, &obey);
+                let is_obeyed = !is_covered && is_ours && obeys(event);
                 if !is_covered && !is_obeyed {
                     forward(event, &frame);
                 }
             })
         };
-        let framed = {
-            let obey = obey.clone();
-            inside(frame, move |document| {
-                let obey = obey.clone();
-                let sandbox = document.clone();
-                // Before the sandbox hears them.
-                listener(document, EventListenerPhase::Capture, move |event| {
-                    if !closes(event, &sandbox) {
-                        ours(event, presenting, &obey);
-                    }
-                })
+        let framed = inside(frame, move |document| {
+            let obeys = obeys.clone();
+            let sandbox = document.clone();
+            // Before the sandbox hears them.
+            listener(document, EventListenerPhase::Capture, move |event| {
+                if !closes(event, &sandbox) {
+                    obeys(event);
+                }
             })
-        };
+        });
         move || drop((own, framed))
     });
 }
