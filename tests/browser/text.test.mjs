@@ -30,10 +30,18 @@ test("what two people type is kept, also while they do not hear each other", asy
   await typeAtEnd(page, "B", "?");
   assert.deepEqual(await texts(page), ["Buy: milkeggs & tea!", "Buy: milkeggs & tea?"]);
   await page.locator("[data-editor=B] input").uncheck();
-  // Time passes only while somebody types, and a busy page takes several keys at once.
   await until(async () => {
-    await typeAtEnd(page, "A", "12345678");
     const [one, other] = await texts(page);
-    return one === other && one.includes("?") && one.includes("!") && one.includes("12345678");
+    return one === other && /^Buy: milkeggs & tea(!\?|\?!)$/.test(one);
   }, "both agree");
+
+  // A busy page takes several keys between two renders.
+  await page.locator("[data-editor=A] textarea").evaluate((area) => {
+    for (const letter of "1234") {
+      area.value += letter;
+      area.dispatchEvent(new InputEvent("input", { bubbles: true }));
+    }
+  });
+  await until(async () => (await texts(page))[1].includes("4"), "B hears the last key");
+  for (const text of await texts(page)) assert.match(text, /tea[!?]{2}1234$/);
 });

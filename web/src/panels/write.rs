@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use crate::actions::use_actions;
 use crate::dom;
+use crate::hooks::latest::use_latest;
 use crate::store::gesture;
 use crate::store::run::Run;
 use crate::store::work::Intervention;
@@ -106,17 +107,21 @@ fn Editor(props: &EditorProps) -> Html {
         let (area, caret) = (area.clone(), caret.clone());
         Callback::from(move |()| note_caret(&area, &caret))
     };
+    // A busy page takes several keys between two renders. Each goes on from the text and the time that the last one left.
+    let typed = use_latest((text.clone(), props.now));
     let oninput = {
-        let (actions, old, now, onselect) = (actions.clone(), text.clone(), props.now, onselect.clone());
+        let (actions, onselect) = (actions.clone(), onselect.clone());
         let last = props.scenario.workload.clients.saturating_sub(1);
         let client = NodeId::client(node.number().min(last));
         Callback::from(move |event: InputEvent| {
             onselect.emit(());
-            let changes = changes(&old, &dom::written(&event));
-            for op in changes {
+            let new = dom::written(&event);
+            let then = Key::end_of(typed.borrow().1.at + STROKE);
+            let (old, _) = typed.replace((new.clone(), then));
+            for op in changes(&old, &new) {
                 actions.act(Intervention::Now(Action::Op { client, op, node: Some(node) }));
             }
-            actions.go(Key::end_of(now.at + STROKE));
+            actions.go(then);
         })
     };
     let ontoggle = {
