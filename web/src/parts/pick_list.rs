@@ -39,10 +39,13 @@ pub fn PickList(props: &PickListProps) -> Html {
             onpick.emit(chosen);
         })
     };
-    // An option's attribute counts only until someone has chosen by hand; the list's own value counts always.
-    use_effect_with((props.value.clone(), props.choices.clone()), {
-        let node = node.clone();
-        move |(value, _)| show(&node, value)
+    // An option's attribute counts only until the option has been chosen once; the list's own value counts always. It is set
+    // at once, since effects may come after the next paint, and again when new choices are there. The effect has no
+    // dependencies: a value can change and change back before it runs.
+    show(&node, &props.value);
+    use_effect({
+        let (node, value) = (node.clone(), props.value.clone());
+        move || show(&node, &value)
     });
     let choice = |(value, words): &(AttrValue, AttrValue)| {
         html! { <option key={value.to_string()} value={value.clone()} selected={*value == props.value}>{ words.clone() }</option> }
@@ -81,7 +84,7 @@ fn grouped(props: &PickListProps) -> Vec<Group<'_>> {
 }
 
 fn show(node: &NodeRef, value: &str) {
-    if let Some(list) = node.cast::<HtmlSelectElement>() {
+    if let Some(list) = node.cast::<HtmlSelectElement>().filter(|list| list.value() != value) {
         list.set_value(value);
     }
 }
