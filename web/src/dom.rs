@@ -2,7 +2,7 @@
 
 use gloo::file::{Blob, ObjectUrl};
 use gloo::utils::{document, window};
-use wasm_bindgen::JsCast;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     EventTarget, HtmlAnchorElement, HtmlElement, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement,
 };
@@ -122,6 +122,14 @@ pub fn page() -> String {
 /// The fragment, with its `#`, empty if there is none.
 pub fn fragment() -> String {
     window().location().hash().unwrap_or_default()
+}
+
+/// Whether a reload brought this page.
+pub fn is_reloaded() -> bool {
+    let get = |object: JsValue, name: &str| js_sys::Reflect::get(&object, &name.into()).ok();
+    let kind = ["performance", "navigation", "type"].into_iter().try_fold(window().into(), get);
+    // `PerformanceNavigation.TYPE_RELOAD`
+    kind.is_some_and(|kind| kind == 1)
 }
 
 /// Whether another page, such as a lab's, shows this one in a frame.

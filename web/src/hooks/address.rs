@@ -42,6 +42,8 @@ const SLOW: u32 = 300;
 /// So far beyond the end of a run a link may ask for: it is computed then.
 const BEYOND: Ns = Ns::s(60);
 const COUNT: &str = "lightcone.count";
+/// Where the tab keeps the number of the document that last replaced an address of its own.
+const REPLACED: &str = "lightcone.replaced";
 
 /// Every document that was opened on this page, as it was left.
 pub type Shelf = Rc<RefCell<Books>>;
@@ -168,7 +170,7 @@ fn fetch_ahead(work: &Work) {
 /// code that is, is sure to be right.
 pub fn scenario_at_start() -> Option<Scenario> {
     let asked = dom::fragment();
-    let kept = state_number().and_then(|number| recall(number, &asked));
+    let kept = number_at_start().and_then(|number| recall(number, &asked));
     let document = kept.or_else(|| (asked.len() > 1).then(|| link::from_link(&asked).ok())?)?;
     Some(document.scenario)
 }
@@ -178,7 +180,7 @@ pub fn scenario_at_start() -> Option<Scenario> {
 pub fn at_start(shelf: &Shelf) -> Option<(Work, Look)> {
     let asked = dom::fragment();
     let mut shelf = shelf.borrow_mut();
-    let kept = state_number().and_then(|number| Some((number, recall(number, &asked)?)));
+    let kept = number_at_start().and_then(|number| Some((number, recall(number, &asked)?)));
     let (number, found) = match kept.clone() {
         Some((number, document)) => (number, Ok(document)),
         None if asked.len() > 1 => (shelf.next_number(), link::from_link(&asked)),
@@ -212,6 +214,12 @@ fn state_number() -> Option<u32> {
     history().state().ok()?.as_f64().map(|number| number as u32)
 }
 
+/// The number of the document that the page starts with. Chromium forgets the history's state if the address is replaced
+/// while a reload is under way.
+fn number_at_start() -> Option<u32> {
+    state_number().or_else(|| keep::get(REPLACED).filter(|_| dom::is_reloaded())?.parse().ok())
+}
+
 /// The document of this number, if it is what the address asks for.
 fn recall(number: u32, asked: &str) -> Option<Document> {
     let kept = keep::document(number)?;
@@ -243,7 +251,10 @@ pub fn flush(shelf: &Shelf) {
     books.timer = None;
     let Some((work, look)) = books.present.and_then(|number| books.kept.get(&number)) else { return };
     let fragment = write_down(work, look);
-    if dom::fragment().trim_start_matches('#') != fragment || state_number() != Some(work.number) {
+    let is_own = state_number() == Some(work.number);
+    if dom::fragment().trim_start_matches('#') != fragment || !is_own {
+        // After an address that could not be opened, a reload tries that address again.
+        keep::set(REPLACED, &if is_own { work.number.to_string() } else { String::new() });
         let _ = history_replace(work.number, &fragment);
     }
     let is_kept =
