@@ -194,7 +194,10 @@ test("what the wheel turns about stays there though the window changes meanwhile
       document.querySelector("section.pane .scroll").style.cssText = `flex: none; height: ${height}px`;
       await pause(40);
     }
+    // The picture is stretched until it is drawn anew.
     await pause(500);
+    while (document.querySelector("svg.body").style.transform !== "") await pause(20);
+    await pause(0);
     return [target, x, left(marks().find((mark) => mark.dataset.target === target))];
   });
   assert.ok(Math.abs(after - x) < 6, `${target} from ${x} to ${after}`);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { pause, press, ready, script, telling, typeInto, until } from "./hands.mjs";
+import { pause, pickMessage, press, ready, script, telling, typeInto, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -218,13 +218,7 @@ test("a right click on an arrow drops, copies or holds it", async (t) => {
 test("by keys alone: along a message to its effect, and when it arrives", async (t) => {
   const { page } = await raft(t);
   // From what has just happened back to the message that caused it, and on to its handling.
-  await page.keyboard.press("e");
-  const detail = page.locator(".look-message h3");
-  for (let step = 0; step < 30 && !(await detail.count()); step += 1) {
-    await page.keyboard.press("<");
-    if (!(await detail.count())) await page.keyboard.press("Shift+ArrowLeft");
-  }
-  await detail.waitFor();
+  await pickMessage(page);
   await page.keyboard.press("m");
   const menu = page.locator('[data-sheet="message"]');
   await menu.waitFor();

@@ -9,10 +9,15 @@ import { open } from "./harness.mjs";
 /** The page has started, shows a diagram, and no longer says that anything is on its way. */
 export async function ready(page) {
   await page.waitForFunction(() => {
-    const marks = document.querySelectorAll("svg.body [data-target]").length;
-    return !document.getElementById("starting") && marks > 0;
+    const isDrawn = !document.getElementById("starting") && document.querySelector("svg.body [data-target]") !== null;
+    return isDrawn && !document.querySelector(".place")?.textContent.includes("computing");
   });
-  await page.waitForFunction(() => !document.querySelector(".place")?.textContent.includes("computing"));
+  await effects(page);
+}
+
+/** Waits for the effects of what was rendered. After a slow render, Yew runs them from a timer, which comes before this one. */
+function effects(page) {
+  return page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
 }
 
 /** Stops what plays by itself when a document opens. */
@@ -24,7 +29,7 @@ export async function pause(page) {
 
 /** How many sentences the page has said to those who listen: each step and each edit says one. */
 function said(page) {
-  return page.getByRole("log").getAttribute("data-said");
+  return page.locator("[data-said]").getAttribute("data-said");
 }
 
 /** Does something, and waits until the page has said what came of it. */
@@ -32,6 +37,7 @@ export async function telling(page, doing) {
   const before = await said(page);
   await doing();
   await page.waitForFunction((before) => document.querySelector("[data-said]").dataset.said !== before, before);
+  await effects(page);
 }
 
 /** Waits until something is so that takes more than one look to see. */
@@ -45,15 +51,42 @@ export async function until(sight, what) {
 }
 
 /** Waits until the page has drawn what came of everything before this, however busy the machine is. */
-export function painted(page) {
-  return page.evaluate(async () => {
+export async function painted(page) {
+  await page.evaluate(async () => {
     for (let frames = 0; frames < 3; frames += 1) await new Promise((resolve) => requestAnimationFrame(resolve));
   });
+  await effects(page);
 }
 
 /** Presses keys that make the page say something, one after another. */
 export async function press(page, ...keys) {
   for (const key of keys) await telling(page, () => page.keyboard.press(key));
+}
+
+/** Goes to the start and then so many steps on. The keys come all at once, so the page draws only the last step. */
+export function stepFromStart(page, steps) {
+  const keys = ["Home", ...Array(steps).fill("ArrowRight")];
+  const send = (keys) => keys.forEach((key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })));
+  return telling(page, () => page.evaluate(send, keys));
+}
+
+/** Presses Escape, and once more if what the selector finds is still there. */
+export async function escapeFrom(page, selector) {
+  await page.keyboard.press("Escape");
+  await painted(page);
+  if ((await page.locator(selector).count()) > 0) await page.keyboard.press("Escape");
+}
+
+/** Selects a message by keys: it goes from the last event back to the nearest message. */
+export async function pickMessage(page) {
+  await page.keyboard.press("e");
+  await page.locator("[data-pick]").waitFor();
+  for (let step = 0; step < 60; step += 1) {
+    await painted(page);
+    if ((await page.locator(".look-message").count()) > 0) return;
+    await page.keyboard.press(step % 2 === 0 ? "<" : "Shift+ArrowLeft");
+  }
+  assert.fail("no message before the last event");
 }
 
 /** Steps with the right arrow until something is seen; fails after so many steps. */
@@ -154,7 +187,9 @@ export async function choose(page, list, words) {
 /** Chooses another protocol, and waits until its code is here and its run stands on the page. */
 export async function openProtocol(page, name) {
   await page.locator("select[name=protocol]").selectOption(name);
-  await page.waitForFunction((name) => location.hash.slice(1).split("?")[0] === name, name);
+  // The address changes before the page does.
+  const isOpen = (name) => location.hash.slice(1).split("?")[0] === name && document.querySelector("select[name=protocol]").value === name;
+  await page.waitForFunction(isOpen, name);
   await ready(page);
 }
 

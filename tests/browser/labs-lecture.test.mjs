@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { at, DESK, heading, lab, PHONE, sandboxOf } from "./in-labs.mjs";
-import { toNode, until } from "./hands.mjs";
+import { escapeFrom, painted, toNode, until } from "./hands.mjs";
 import { screenshot } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 /** A lab before an audience. */
 async function lecture(t, place, options = {}) {
@@ -124,15 +124,15 @@ test("keys are heard with the focus in the diagram; b darkens, o points, Escape 
     await dark.waitFor({ state: "hidden" });
   }
   await page.keyboard.press("o");
+  await painted(page);
   await page.mouse.move(500, 300);
   await page.mouse.move(520, 320);
+  await painted(page);
   const box = await page.locator(".laser").boundingBox();
   assert.ok(Math.abs(box.x + box.width / 2 - 520) < 1 && Math.abs(box.y + box.height / 2 - 320) < 1, JSON.stringify(box));
   await page.keyboard.press("o");
   // The click above may have picked something, of which Escape lets go first.
-  await page.keyboard.press("Escape");
-  await page.waitForTimeout(300);
-  if ((await page.locator("[data-beat]").count()) > 0) await page.keyboard.press("Escape");
+  await escapeFrom(page, "[data-beat]");
   await page.locator("[data-beat]").waitFor({ state: "detached" });
   await sandbox.locator(".transport").waitFor();
   await heading(page, "Everybody waits");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { toNode, until } from "./hands.mjs";
+import { telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { at, DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
 
@@ -87,7 +87,7 @@ test("on a laptop, the sentence below the diagram and the name of a violation ar
   await heading(page, "Forget the vote");
   sandbox = await sandboxOf(page);
   await at(sandbox, 130);
-  await page.keyboard.press("End");
+  await telling(sandbox, () => page.keyboard.press("End"));
   assert.ok(await isWhole(".health.violated span"));
   assert.equal(await height(), before, "the diagram keeps its height");
 });

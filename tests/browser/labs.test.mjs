@@ -330,7 +330,10 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       };
       await look("home");
       for (const step of [...Object.keys(KINDS), "raft/election/6", "raft/safety/4"]) {
+        const before = await page.$("iframe");
         await page.evaluate((step) => (location.hash = `#${step}`), step);
+        // Each lab has a frame of its own.
+        await before?.waitForElementState("hidden");
         await sandboxOf(page);
         await look(step.replaceAll("/", "-"));
       }

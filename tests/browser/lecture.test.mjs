@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { pause, playhead, press, ready, telling, toNode, until } from "./hands.mjs";
+import { escapeFrom, painted, pause, playhead, press, ready, telling, toNode, until } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -36,10 +36,8 @@ test("only the diagram and what it shows are left, large, and Escape brings all 
   const text = await page.locator(".caption").evaluate((caption) => Number.parseFloat(getComputedStyle(caption).fontSize));
   assert.ok(text >= 22, `${text} px`);
   await shot("lecture-light");
-  await page.keyboard.press("Escape");
-  await page.waitForTimeout(300);
-  // Where the browser takes the first one to leave the whole screen.
-  if ((await page.locator("[data-lecture]").count()) > 0) await page.keyboard.press("Escape");
+  // The browser may take the first one to leave the whole screen.
+  await escapeFrom(page, "[data-lecture]");
   await page.locator(".bar").waitFor();
   await page.locator("[data-lecture]").waitFor({ state: "detached" });
 });
@@ -84,8 +82,10 @@ test("b and . darken the screen and bring it back, and nothing moves meanwhile",
 test("the red dot follows the pointer", async (t) => {
   const { page } = await lecture(t);
   await page.keyboard.press("o");
+  await painted(page);
   await page.mouse.move(500, 300);
   await page.mouse.move(520, 320);
+  await painted(page);
   const box = await page.locator(".laser").boundingBox();
   assert.ok(Math.abs(box.x + box.width / 2 - 520) < 1 && Math.abs(box.y + box.height / 2 - 320) < 1, JSON.stringify(box));
 });

@@ -38,6 +38,7 @@ async function tabTo(page, name) {
     if ((await heard(page)).name !== name) continue;
     // What hears the keys is here.
     if (/^Marks/.test(name)) await page.locator(".scroll span[role=status]").first().waitFor({ state: "attached" });
+    await painted(page);
     return;
   }
   assert.fail(`${name} is not reached by Tab`);
@@ -157,6 +158,7 @@ test("arrows point where they go on a phone too, where time runs down", async (t
   const { page } = await raft(t, { viewport: { width: 390, height: 844 } });
   await page.locator(".scroll").focus();
   await page.locator(".scroll span[role=status]").first().waitFor({ state: "attached" });
+  await painted(page);
   await go(page, "ArrowDown");
   const node = (await pick(page)).split(":")[0];
   await go(page, "ArrowUp");

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { laneMenu, pause, press, ready, script, until } from "./hands.mjs";
+import { laneMenu, pause, pickMessage, press, ready, script, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -58,14 +58,7 @@ test("a message's numbers can be altered on its way: another form of it goes on,
   const { page, shot } = await open(t, { url: "#raft?t=900ms", viewport: SIZE });
   await ready(page);
   await pause(page);
-  // From what has just happened back to the message that caused it.
-  await page.keyboard.press("e");
-  const detail = page.locator(".look-message h3");
-  for (let step = 0; step < 30 && !(await detail.count()); step += 1) {
-    await page.keyboard.press("<");
-    if (!(await detail.count())) await page.keyboard.press("Shift+ArrowLeft");
-  }
-  await detail.waitFor();
+  await pickMessage(page);
   await page.keyboard.press("m");
   const field = page.locator('[data-sheet="message"]').getByLabel("alter term");
   await field.waitFor();

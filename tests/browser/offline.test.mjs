@@ -68,11 +68,11 @@ test("after one visit the page opens without a network, and a leader is elected"
 test("a page that is never idle is kept all the same", async (t) => {
   const site = await host(t);
   const { page, context } = await open(t, { url: "about:blank", expect: OFFLINE, context: WORKERS });
-  // Nothing is left of idle times but their limits.
+  // Nothing is left of idle times but their limits, and those come soon.
   await context.addInitScript(() => {
-    window.requestIdleCallback = (act, { timeout } = {}) => timeout && setTimeout(act, timeout);
+    window.requestIdleCallback = (act, { timeout } = {}) => timeout && setTimeout(act, 100);
   });
-  await page.goto(`${site.url}#raft`);
+  await page.goto(`${site.url}#raft?t=1s`);
   await ready(page);
   await kept(page, site.url);
 });
@@ -99,7 +99,8 @@ test("after one visit of the labs' home every lab opens without a network", asyn
 
 test("a network that is silent does not keep anybody waiting", async (t) => {
   const site = await host(t);
-  const { page } = await open(t, { url: `${site.url}#raft`, expect: OFFLINE, context: WORKERS });
+  // A page that stands still is idle, and so it is kept at once.
+  const { page } = await open(t, { url: `${site.url}#raft?t=1s`, expect: OFFLINE, context: WORKERS });
   await ready(page);
   await kept(page, site.url);
   site.hush();
@@ -142,12 +143,14 @@ test("the next visit gets a new build as a whole, and a page of the old one stay
 
   // With no page left the old build goes; and the new one needs no network either.
   await old.close();
-  await page.goto("about:blank");
-  await until(async () => {
-    await page.goto(`${site.url}#raft`);
-    await ready(page);
-    return (await page.evaluate(async () => (await caches.keys()).length)) === 1;
-  }, "the end of the old build");
+  // A page in the worker's folder would keep the old build alive. One outside it sees the same caches.
+  const outside = new URL("/outside", site.url).href;
+  await page.route(outside, (route) => route.fulfill({ contentType: "text/html", body: "<title>Outside</title>" }));
+  await page.goto(outside);
+  await page.unroute(outside);
+  await until(() => page.evaluate(async () => (await caches.keys()).length === 1), "the end of the old build");
+  await page.goto(`${site.url}#raft`);
+  await ready(page);
   await kept(page, `${site.url}labs/`);
   await cut(context, site);
   for (const [place, opens] of [["#raft", ready], ["labs/#raft/election", labOpens]]) {

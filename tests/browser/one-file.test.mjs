@@ -65,8 +65,6 @@ test("a run saved as HTML opens from a disk without a network: it steps, is drag
 
   // Reloading keeps what was done.
   await toNode(page, "C", "Crash");
-  await until(() => page.evaluate(() => location.hash.includes("~")), "the address");
-  await page.waitForTimeout(600);
   await page.reload();
   await ready(page);
   assert.deepEqual((await script(page)).sort(), ["B crashes", "C crashes"]);

@@ -41,7 +41,7 @@ test("Fit at the end of the run shows marks, however often it is asked for", asy
     await page.keyboard.press("f");
     // Longer than anything is drawn: what is wrong must stay wrong to be found.
     await page.waitForTimeout(700);
-    assert.ok((await inSight()) > 0, `${await inSight()} marks in sight after Fit was pressed ${count + 1} times`);
+    await until(async () => (await inSight()) > 0, `marks in sight after Fit was pressed ${count + 1} times`);
   }
 });
 

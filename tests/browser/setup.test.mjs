@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { cards, invariants, openProtocol, pause, playhead, press, ready, script, stepUntil, typeInto, until } from "./hands.mjs";
+import { cards, invariants, openProtocol, painted, pause, playhead, press, ready, script, stepUntil, typeInto, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -20,6 +20,7 @@ async function setup(t) {
   const write = async (name, text, key = "Tab") => {
     await typeInto(page, field(name), text);
     await page.keyboard.press(key);
+    await painted(page);
   };
   const wrong = () => page.locator("#panel-setup .wrong:not([hidden])").allTextContents();
   return { ...opened, field, write, wrong };
@@ -93,14 +94,6 @@ test("a network of any kind is chosen and set, and faults come by chance", async
   await write("a crash lasts up to", "300ms");
   await field("a crash every").scrollIntoViewIfNeeded();
   await shot("setup-models");
-  // The address follows once nothing has changed for a while.
-  let last;
-  await until(async () => {
-    const hash = await page.evaluate(() => new Promise((done) => setTimeout(() => done(location.hash), 1_000)));
-    const rests = hash.length > 20 && hash === last;
-    last = hash;
-    return rests;
-  }, "the address holds it");
   const before = await field("a crash every").inputValue();
   await page.reload();
   await ready(page);
@@ -174,14 +167,6 @@ test("slow steps and suspended machines come by chance, and a slow step takes as
   }
   await field("slow steps every").scrollIntoViewIfNeeded();
   await shot("slow-and-suspended-by-chance");
-  // It is written a moment after the last change: it holds that once it rests.
-  let address = "";
-  const rests = async () => {
-    const before = address;
-    address = await page.evaluate(() => new Promise((done) => setTimeout(() => done(location.hash), 1_000)));
-    return address.length > 20 && address === before;
-  };
-  await until(rests, "the address holds it");
   await page.reload();
   await ready(page);
   assert.equal(await field("a slow step takes").inputValue(), "15 ms");

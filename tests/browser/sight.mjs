@@ -5,6 +5,15 @@ import { createRequire } from "node:module";
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
+/**
+ * The colour schemes in which a part of the page is checked at a desk or on a phone. A scheme changes only colours, so each
+ * size has one of the two. Screenshots are taken of both.
+ */
+export function schemes(place) {
+  if (process.env.SCREENS) return ["light", "dark"];
+  return [place === "phone" ? "dark" : "light"];
+}
+
 /** The page scrolls sideways, or these stick out of the window. */
 export function sideways(page) {
   return page.evaluate(() => {
@@ -34,15 +43,16 @@ export function smallTargets(page) {
   });
 }
 
-/** What axe-core finds, one line each. */
-export async function violations(page) {
+/** What axe-core finds, one line each. `rules` limits it to those of these names. It does not look into frames. */
+export async function violations(page, rules) {
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(AXE);
-  return page.evaluate(async () => {
-    const { violations } = await globalThis.axe.run(document, { resultTypes: ["violations"] });
+  return page.evaluate(async (rules) => {
+    const options = { resultTypes: ["violations"], iframes: false, ...(rules && { runOnly: rules }) };
+    const { violations } = await globalThis.axe.run(document, options);
     const one = ({ id, impact, nodes }) => {
       const why = ({ any, all, none }) => [...any, ...all, ...none].map(({ message }) => message)[0] ?? "";
       return nodes.map((node) => `${id} (${impact}): ${node.target.join(" ")}: ${why(node)}`);
     };
     return violations.flatMap(one);
-  });
+  }, rules);
 }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { touch, undrivable } from "./browser.mjs";
-import { choose, copyLink, drawing, pause, press, ready, until } from "./hands.mjs";
+import { choose, copyLink, drawing, painted, pause, press, ready, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -90,6 +90,7 @@ test("a link and a reload show the same: zoom, scale, and what fits, in any wind
   await ready(page);
   await choose(page, "Time", "true");
   for (const key of ["]", "]", "["]) await page.keyboard.press(key);
+  await painted(page);
   const zoomed = await length(page);
   const link = await copyLink(page);
   const { page: other } = await open(t, { url: link, viewport: SIZE });

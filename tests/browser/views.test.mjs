@@ -227,6 +227,7 @@ test("whoever chooses the table goes on in it with the arrow keys; a page that o
   const { page: other } = await at(t, "raft?t=950ms");
   await other.keyboard.press("4");
   await view(other, "table").waitFor();
+  await other.waitForFunction(() => document.activeElement.getAttribute("role") === "grid");
   await other.keyboard.press("ArrowDown");
   const now = await other.locator(".event-row.now").getAttribute("data-event");
   const all = await rows(other);

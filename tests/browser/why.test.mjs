@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { cards, pause, playhead, press, ready, telling, toNode } from "./hands.mjs";
+import { cards, openExample, pause, playhead, press, ready, telling, toNode } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -22,6 +22,7 @@ test("an event's chain of causes leads back to where someone or something began 
   await page.keyboard.press("e");
   await page.getByText("Why did this happen?").click();
   const chain = page.locator(".chain li");
+  await chain.first().waitFor();
   const told = await chain.allTextContents();
   assert.ok(told.length >= 3, told.join("; "));
   for (const cause of told.slice(0, -1)) assert.match(cause, /^because .*\d+\.\d+ s$/);
@@ -52,7 +53,7 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   await toNode(page, to, "Pause");
   assert.match(await why(same), new RegExp(`${to} is paused and will handle it after resuming`));
   await press(page, "u");
-  await page.getByRole("switch", { name: "hold all" }).click();
+  await telling(page, () => page.getByRole("switch", { name: "hold all" }).click());
   assert.match(await why(page.locator(".next-row.timer").first()), /^Everything waits for you/);
 });
 
@@ -70,8 +71,7 @@ test("L leads to the next leader; where there is none, the page says so and stay
 
 test("V leads to a violation, and N to the next event of the node that is looked into", async (t) => {
   const { page } = await raft(t, "#raft");
-  await page.getByRole("combobox", { name: "Examples" }).selectOption({ label: "A vote not persisted: two leaders in one term" });
-  await ready(page);
+  await openExample(page, "A vote not persisted: two leaders in one term");
   await pause(page);
   await press(page, "Home");
   await page.keyboard.press("V");
