@@ -2,8 +2,9 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
-import { card, pause, playhead, press, ready, script, toNode, until } from "./hands.mjs";
+import { card, laneMenu, openProtocol, pause, playhead, press, ready, script, stepFromStart, toNode, trouble, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -14,7 +15,7 @@ async function raft(t, options = {}) {
   const { page } = opened;
   await ready(page);
   await pause(page);
-  await press(page, "Home", ...Array(10).fill("ArrowRight"));
+  await stepFromStart(page, 10);
   return opened;
 }
 
@@ -47,6 +48,58 @@ test("undo and redo lead as far after a reload as before", async (t) => {
   await toNode(page, "C", "Crash");
   await press(page, "ArrowRight", "Control+z");
   assert.deepEqual(await script(page), []);
+});
+
+test("a slow reload right after an edit keeps the edit", async (t) => {
+  const { page } = await raft(t);
+  await page.waitForFunction(() => location.hash.includes("t="));
+  // The address follows the edit while the reload waits for the server.
+  await page.route(await address(), async (route) => {
+    await sleep(1_000);
+    await route.continue();
+  });
+  await laneMenu(page, "B");
+  await page.keyboard.press("c");
+  await page.reload();
+  await ready(page);
+  assert.deepEqual(await script(page), ["B crashes"]);
+  assert.ok(await undo(page).isEnabled());
+
+  // A reload of an address that could not be opened tries that address again.
+  await page.unroute(await address());
+  await page.waitForFunction(() => location.hash.includes("~"));
+  await page.evaluate(() => (location.hash = "nobody"));
+  await trouble(page);
+  await page.reload();
+  assert.match(await trouble(page), /^This link could not be opened/);
+});
+
+test("the list of protocols names the protocol on the page, however soon Back follows", async (t) => {
+  const { page } = await open(t, { url: "#gossip?t=1s", viewport: SIZE });
+  await ready(page);
+  await openProtocol(page, "paxos");
+  const listed = await page.evaluate(async () => {
+    // Each render seems slow, so Yew puts its effects off.
+    const now = Date.now;
+    let lag = 0;
+    Date.now = () => now() + (lag += 20);
+    const list = document.querySelector("select[name=protocol]");
+    const rendered = (name) =>
+      new Promise((resolve) => {
+        const observer = new MutationObserver(() => list.querySelector("[selected]")?.value === name && resolve());
+        observer.observe(list, { subtree: true, attributeFilter: ["selected"] });
+      });
+    history.back();
+    await rendered("gossip");
+    const back = list.value;
+    history.forward();
+    await rendered("paxos");
+    Date.now = now;
+    const forward = list.value;
+    await new Promise((resolve) => setTimeout(resolve));
+    return [back, forward, list.value];
+  });
+  assert.deepEqual(listed, ["gossip", "paxos", "paxos"]);
 });
 
 test("a history that is damaged, or of another release, is no history, and nobody is bothered with it", async (t) => {
