@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { playhead, ready } from "./hands.mjs";
+import { openProtocol, playhead, press, ready } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 /** A page that notes which chunks it asks for, and that can be kept from getting one. */
@@ -41,6 +41,21 @@ test("a chunk is fetched when it is first wanted, and once", async (t) => {
   await protocol(page).selectOption({ label: "Two generals" });
   await page.waitForURL(/#generals/);
   assert.deepEqual(asked.filter((name) => name === "run_generals"), ["run_generals"]);
+});
+
+// Native tests run and draw every example: see tests/determinism and crates/diagram.
+test("every protocol loads, draws and steps", async (t) => {
+  // The first run stands still, so the others do not play either.
+  const { page } = await open(t, { url: "#raft?t=0s" });
+  await ready(page);
+  const names = await protocol(page).evaluate((list) => [...list.options].map(({ value }) => value));
+  // The last entry opens the search.
+  for (const name of names.slice(0, -1)) {
+    await openProtocol(page, name);
+    await press(page, "End", "ArrowLeft");
+    assert.ok((await playhead(page)).event > 0, name);
+    assert.equal(await page.locator(".banner.trouble").isVisible(), false, name);
+  }
 });
 
 test("a link to Paxos opens Paxos, and its chunk is fetched along with the page", async (t) => {

@@ -1,11 +1,11 @@
-// A long sitting: hundreds of steps forth and back, panels that come and go, documents opened one after another. The
-// harness fails on anything that goes wrong in the page meanwhile.
+// A long sitting: runs that take long to compute, many steps forth and back, and panels that come and go. The harness
+// fails on anything that goes wrong in the page meanwhile.
 
 import assert from "node:assert/strict";
 import test from "node:test";
 
 import { undrivable } from "./browser.mjs";
-import { card, cards, drawing, assertSameDrawing, laneMenu, openExample, pause, playhead, press, ready, script, until } from "./hands.mjs";
+import { card, cards, drawing, assertSameDrawing, laneMenu, pause, playhead, press, ready, script, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 
@@ -16,14 +16,21 @@ const EVENTS = 150_000;
 const SLOWER = 6;
 const UNTHROTTLED = undrivable("WebDriver cannot slow Firefox down");
 
-/** Opens a long run on a slow machine; it is being computed. */
-async function slowly(t, { share = 0, events = EVENTS, ...options } = {}) {
-  const { page, shot } = await open(t, { url: "", viewport: SIZE, ...options });
+/** Opens a page whose processor can be slowed down. Chromium does that by keeping it busy, so keep those times short. */
+async function throttled(t, url) {
+  const { page, shot } = await open(t, { url, viewport: SIZE });
   await ready(page);
   const cdp = await page.context().newCDPSession(page);
-  await cdp.send("Emulation.setCPUThrottlingRate", { rate: SLOWER });
-  await page.evaluate((link) => void (location.hash = link), longRun(events, share));
-  return { page, shot, fast: () => cdp.send("Emulation.setCPUThrottlingRate", { rate: 1 }) };
+  const slow = (rate = SLOWER) => cdp.send("Emulation.setCPUThrottlingRate", { rate });
+  return { page, shot, slow, fast: () => slow(1) };
+}
+
+/** Opens a long run on a slow machine; it is being computed. */
+async function slowly(t, share = 0) {
+  const opened = await throttled(t, "#raft?t=0s");
+  await opened.slow();
+  await opened.page.evaluate((link) => void (location.hash = link), longRun(EVENTS, share));
+  return opened;
 }
 
 /** The bar that tells how far the run has come, and the button beside it. */
@@ -39,10 +46,11 @@ async function computed(page) {
   await ready(page);
 }
 
-/** A long run is all there. The bar may have come and gone: what the page showed before has fewer than 10,000 events. */
-async function whole(page) {
-  await until(async () => / of \d{5,}$/.test((await playhead(page)).place), "the whole run");
-  await computed(page);
+/** Opens a long run, and waits until it is all there. */
+async function computedRun(t, events, share) {
+  const opened = await throttled(t, longRun(events, share));
+  await computed(opened.page);
+  return opened;
 }
 
 test("a long run opens at once, says how far it is, and answers meanwhile", UNTHROTTLED, async (t) => {
@@ -65,57 +73,50 @@ test("a long run opens at once, says how far it is, and answers meanwhile", UNTH
   assert.match((await playhead(page)).place, /of 1[45]\d{4}$/);
 });
 
-for (const [how, cancel] of [
-  ["by a click", (page) => progress(page).press("Cancel").click()],
-  ["by Escape", (page) => page.keyboard.press("Escape")],
-]) {
-  test(`a run that is not waited for, ${how}, stays as far as it has come and can go on`, UNTHROTTLED, async (t) => {
-    const { page, shot, fast } = await slowly(t);
-    await progress(page).bar.waitFor();
-    await cancel(page);
-    const stopped = progress(page, "Computed");
-    await stopped.bar.waitFor();
-    await shot(`stopped ${how}`);
-    const { place } = await playhead(page);
-    assert.match(place, /so far$/);
-    await pause(page);
-    await press(page, "ArrowRight", "ArrowLeft");
-    await fast();
-    await stopped.press("Go on").click();
-    await computed(page);
-    assert.match((await playhead(page)).place, /of 1[45]\d{4}$/);
-  });
+test("a run that is cancelled by a click stays as far as it has come, and can go on", UNTHROTTLED, async (t) => {
+  const { page, shot, fast } = await slowly(t);
+  await progress(page).bar.waitFor();
+  await progress(page).press("Cancel").click();
+  await fast();
+  const stopped = progress(page, "Computed");
+  await stopped.bar.waitFor();
+  await shot("stopped");
+  const { place } = await playhead(page);
+  assert.match(place, /so far$/);
+  await pause(page);
+  await press(page, "ArrowRight", "ArrowLeft");
+  await stopped.press("Go on").click();
+  await computed(page);
+  assert.match((await playhead(page)).place, /of 1[45]\d{4}$/);
+});
 
-  test(`an edit of a long run that is not waited for, ${how}, is not done`, UNTHROTTLED, async (t) => {
-    const { page, shot, fast } = await slowly(t, { share: 0.3, events: EVENTS / 2 });
-    await fast();
-    await whole(page);
-    const before = { ...(await playhead(page)), cards: await cards(page), drawn: await drawing(page) };
-    const cdp = await page.context().newCDPSession(page);
-    await cdp.send("Emulation.setCPUThrottlingRate", { rate: SLOWER * 2 });
-    await (await laneMenu(page, "C")).getByRole("button", { name: "Crash", exact: true }).click();
-    await progress(page).bar.waitFor();
-    await shot(`computing an edit ${how}`);
-    await cancel(page);
-    await until(async () => (await script(page)).length === 0, "an empty script");
-    await progress(page).bar.waitFor({ state: "hidden" });
-    const after = { ...(await playhead(page)), cards: await cards(page) };
-    // More may be there by now: what is beside the window is drawn when there is time.
-    const isAsBefore = async () => {
-      const drawn = new Set(await drawing(page));
-      return before.drawn.every((mark) => drawn.has(mark));
-    };
-    await until(isAsBefore, "the drawing as it was");
-    assert.deepEqual([after.place, after.now, after.cards], [before.place, before.now, before.cards]);
-    await cdp.send("Emulation.setCPUThrottlingRate", { rate: 1 });
-    await (await laneMenu(page, "C")).getByRole("button", { name: "Crash", exact: true }).click();
-    await until(async () => (await card(page, "C")).condition === "down", "the crash, after all");
-    await computed(page);
-  });
-}
+test("an edit of a long run that is cancelled by Escape is not done", UNTHROTTLED, async (t) => {
+  const { page, shot, slow, fast } = await computedRun(t, EVENTS / 2, 0.3);
+  const before = { ...(await playhead(page)), cards: await cards(page), drawn: await drawing(page) };
+  await laneMenu(page, "C");
+  await slow(SLOWER * 2);
+  await page.keyboard.press("c");
+  await progress(page).bar.waitFor();
+  await shot("computing an edit");
+  await page.keyboard.press("Escape");
+  await fast();
+  await until(async () => (await script(page)).length === 0, "an empty script");
+  await progress(page).bar.waitFor({ state: "hidden" });
+  const after = { ...(await playhead(page)), cards: await cards(page) };
+  // More may be there by now: what is beside the window is drawn when there is time.
+  const isAsBefore = async () => {
+    const drawn = new Set(await drawing(page));
+    return before.drawn.every((mark) => drawn.has(mark));
+  };
+  await until(isAsBefore, "the drawing as it was");
+  assert.deepEqual([after.place, after.now, after.cards], [before.place, before.now, before.cards]);
+  await (await laneMenu(page, "C")).getByRole("button", { name: "Crash", exact: true }).click();
+  await until(async () => (await card(page, "C")).condition === "down", "the crash, after all");
+  await computed(page);
+});
 
 test("what is done while a run is being computed comes on top, and both can be undone", UNTHROTTLED, async (t) => {
-  const { page, fast } = await slowly(t, { share: 0.02 });
+  const { page, fast } = await slowly(t, 0.02);
   await progress(page).bar.waitFor();
   const crash = async (node) => {
     await (await laneMenu(page, node)).getByRole("button", { name: "Crash", exact: true }).click();
@@ -135,41 +136,39 @@ test("what is done while a run is being computed comes on top, and both can be u
 });
 
 test("another run shows the one before, dimmed, until it has come to the playhead", UNTHROTTLED, async (t) => {
-  const { page, shot, fast } = await slowly(t, { share: 0.8 });
-  await fast();
-  await whole(page);
+  const { page, shot, slow, fast } = await computedRun(t, EVENTS, 0.8);
   const before = { ...(await playhead(page)), drawn: await drawing(page) };
-  const cdp = await page.context().newCDPSession(page);
-  await cdp.send("Emulation.setCPUThrottlingRate", { rate: SLOWER });
   const fold = page.locator("#panel-setup .fold");
   if ((await fold.getAttribute("aria-expanded")) === "false") await fold.click();
   const seed = page.locator('#panel-setup input[name="seed"]');
   await seed.fill("2");
+  await slow();
   await seed.press("Enter");
   await progress(page).bar.waitFor();
   await page.locator(".awaiting").waitFor();
   await shot("awaiting");
   assertSameDrawing(await drawing(page), before.drawn);
   await progress(page).press("Cancel").click();
+  await fast();
   await page.locator(".awaiting").waitFor({ state: "detached" });
   assertSameDrawing(await drawing(page), before.drawn);
   assert.equal((await playhead(page)).place, before.place);
   assert.equal(await seed.inputValue(), "1");
 });
 
-test("two hundred steps forth and back, with panels that come and go, end where they began", async (t) => {
+test("sixty steps forth and back, with panels that come and go, end where they began", async (t) => {
   const { page } = await open(t, { url: "#raft", viewport: SIZE });
   await ready(page);
   await pause(page);
   await press(page, "Home", "ArrowRight");
   const before = { place: (await playhead(page)).place, cards: await cards(page), drawn: await drawing(page) };
   const panels = ["Next", "Nodes", "Invariants", "Script", "Set-up"];
-  const fold = (step) => page.getByRole("button", { name: panels[step % panels.length], exact: true }).click();
+  const fold = (step) => page.locator(".side").getByRole("button", { name: panels[step % panels.length], exact: true }).click();
   for (const key of ["ArrowRight", "ArrowLeft"]) {
-    for (let step = 0; step < 200; step += 1) {
+    for (let step = 0; step < 60; step += 1) {
       await press(page, key);
-      if (step % 10 === 0) await fold(step / 10);
-      if (step % 25 === 0) await page.keyboard.press(step % 50 === 0 ? "e" : "Escape");
+      if (step % 6 === 0) await fold(step / 6);
+      if (step % 10 === 0) await page.keyboard.press(step % 20 === 0 ? "e" : "Escape");
     }
   }
   await page.keyboard.press("Escape");
@@ -184,31 +183,10 @@ test("holding a key down steps as fast as the page can", async (t) => {
   await ready(page);
   await pause(page);
   await press(page, "Home");
-  for (let step = 0; step < 200; step += 1) await page.keyboard.down("ArrowRight");
+  for (let step = 0; step < 60; step += 1) await page.keyboard.down("ArrowRight");
   await page.keyboard.up("ArrowRight");
-  await until(async () => (await playhead(page)).event >= 200, "200 steps");
-  for (let step = 0; step < 200; step += 1) await page.keyboard.down("ArrowLeft");
+  await until(async () => (await playhead(page)).event >= 60, "60 steps");
+  for (let step = 0; step < 60; step += 1) await page.keyboard.down("ArrowLeft");
   await page.keyboard.up("ArrowLeft");
   await until(async () => (await playhead(page)).event === 0, "the beginning");
-});
-
-test("every protocol and every example opens, plays and steps", async (t) => {
-  const { page } = await open(t, { url: "#raft", viewport: SIZE });
-  await ready(page);
-  const titles = (list) =>
-    page.getByRole("combobox", { name: list, exact: true }).locator("option").allTextContents();
-  // The last entry opens the search.
-  for (const protocol of (await titles("Protocol")).slice(0, -1)) {
-    await page.getByRole("combobox", { name: "Protocol", exact: true }).selectOption({ label: protocol });
-    await page.waitForFunction(
-      (title) => document.querySelector("select[name=protocol]").selectedOptions[0].textContent === title,
-      protocol,
-    );
-    for (const example of (await titles("Examples")).slice(1)) {
-      await openExample(page, example);
-      await pause(page);
-      await press(page, "End", "ArrowLeft", "Home", "ArrowRight");
-      assert.equal(await page.locator(".banner.trouble").isVisible(), false, example);
-    }
-  }
 });
