@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { cards, playhead, ready, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 /** A page with the panel open. */
 async function asking(t, url, options = {}) {
@@ -219,7 +219,7 @@ for (const [place, viewport] of [["desk", { width: 1440, height: 900 }], ["phone
 }
 
 for (const [name, viewport] of [["desk", { width: 1440, height: 900 }], ["phone", { width: 390, height: 844 }]]) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(name)) {
     test(`explore, ${name}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await asking(t, "#raft?t=300ms", { viewport, colorScheme });
       await page.getByText("What may go wrong, and limits").click();

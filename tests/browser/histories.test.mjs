@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { drop, pause, playhead, press, ready, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -177,7 +177,7 @@ test("ten thousand operations are scrolled through, and only what is in sight is
 });
 
 for (const [name, viewport] of [["desk", DESK], ["phone", PHONE]]) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(name)) {
     test(`what clients saw, ${name}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await judging(t, { viewport, colorScheme });
       await until(async () => (await verdict(page, "linearizable")) === "holds", "the verdict");

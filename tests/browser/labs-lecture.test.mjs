@@ -196,7 +196,7 @@ test("the second window has all that a step says, what is right, what comes next
 });
 
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`a lab before an audience, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await lecture(t, "raft/safety/5", { viewport, colorScheme });
       for (const beat of ["tell", "ask", "answer"]) {

@@ -9,7 +9,7 @@ import { root } from "./browser.mjs";
 import { script, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { at, COURSE, DESK, drop, heading, KINDS, lab, lose, next, PHONE, pictures, sandboxOf, verdict } from "./in-labs.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const choice = (page, words, exact) => page.locator(".choices li", { has: page.getByRole("button", { name: words, exact }) });
 
@@ -318,7 +318,7 @@ test("the sandbox leads to the labs, and in a lab it leaves the choice of run to
 
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   const context = place === "phone" ? { hasTouch: true, isMobile: true, deviceScaleFactor: 2 } : {};
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`labs, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await open(t, { url: "labs/", viewport, colorScheme, context });
       await pictures(page, COURSE.length);

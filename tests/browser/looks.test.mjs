@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { laneMenu, pause, press, ready, telling, toNode } from "./hands.mjs";
+import { laneMenu, painted, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -34,10 +34,7 @@ const SIGHTS = {
   help: (page) => page.keyboard.press("?"),
   jump: (page) => page.keyboard.press("J"),
   message: async (page) => {
-    await page.keyboard.press("e");
-    for (let step = 0; step < 20 && !(await page.locator(".look-message").count()); step += 1) {
-      await page.keyboard.press(step % 2 === 0 ? "<" : "Shift+ArrowLeft");
-    }
+    await pickMessage(page);
     await page.keyboard.press("m");
     await page.locator('[data-sheet="message"]').waitFor();
   },
@@ -66,8 +63,9 @@ const SIGHTS = {
 };
 
 /** Nothing of what is shown is still being fetched. */
-function arrived(page) {
-  return page.waitForFunction(() => !document.querySelector(".lazy"));
+async function arrived(page) {
+  await painted(page);
+  await page.waitForFunction(() => !document.querySelector(".lazy"));
 }
 
 /** On a phone the list of nodes is behind a tab. */
@@ -79,28 +77,20 @@ async function toNodes(page) {
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   const context = place === "phone" ? { hasTouch: true, isMobile: true, deviceScaleFactor: 2 } : {};
 
-  test(`${place}: nothing sticks out, and every target can be hit`, async (t) => {
-    const { page, shot } = await open(t, { url: "#raft?t=950ms", viewport, context });
-    await ready(page);
-    for (const [name, show] of Object.entries(SIGHTS)) {
-      await show(page);
-      await arrived(page);
-      await shot(`look-${place}-${name}`);
-      assert.deepEqual(await sideways(page), [], `${name}: wider than the window`);
-      assert.deepEqual(await smallTargets(page), [], `${name}: targets below 24 px`);
-      await page.keyboard.press("Escape");
-    }
-  });
-
-  for (const colorScheme of ["light", "dark"]) {
-    test(`${place}, ${colorScheme}: axe finds nothing`, async (t) => {
-      const { page } = await open(t, { url: "#raft?t=950ms", viewport, colorScheme, context });
+  // Some panels are shown only at a desk, so it has both schemes. The second needs only the rules about colours.
+  for (const colorScheme of place === "desk" ? ["light", "dark"] : schemes(place)) {
+    const rules = schemes(place).includes(colorScheme) ? undefined : ["color-contrast", "link-in-text-block"];
+    test(`${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
+      const { page, shot } = await open(t, { url: "#raft?t=950ms", viewport, colorScheme, context });
       await ready(page);
       const found = [];
       for (const [name, show] of Object.entries(SIGHTS)) {
         await show(page);
         await arrived(page);
-        found.push(...(await violations(page)).map((violation) => `${name}: ${violation}`));
+        await shot(`look-${place}-${colorScheme}-${name}`);
+        assert.deepEqual(await sideways(page), [], `${name}: wider than the window`);
+        assert.deepEqual(await smallTargets(page), [], `${name}: targets below 24 px`);
+        found.push(...(await violations(page, rules)).map((violation) => `${name}: ${violation}`));
         await page.keyboard.press("Escape");
       }
       assert.deepEqual([...new Set(found)], []);

@@ -6,7 +6,7 @@ import test from "node:test";
 
 import { copyLink, openExample, pause, playhead, press, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -268,7 +268,7 @@ test("a long run has only the rows in sight on the page, and is searched at once
 });
 
 for (const [place, viewport, context] of LOOKS) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing serious`, async (t) => {
       const { page, shot } = await at(t, "raft", { viewport, colorScheme, context });
       await cutOff(page, 3800);
