@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { download } from "./browser.mjs";
-import { copyLink, openFile, pause, playhead, press, ready, script, sharing, telling, toNode, trouble, typeInto } from "./hands.mjs";
+import { copyLink, openFile, pause, playhead, press, ready, script, sharing, stepFromStart, telling, toNode, trouble, typeInto } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -16,7 +16,7 @@ async function edited(t) {
   const { page } = opened;
   await ready(page);
   await pause(page);
-  await press(page, "Home", ...Array(8).fill("ArrowRight"));
+  await stepFromStart(page, 8);
   await toNode(page, "B", "Crash");
   return opened;
 }

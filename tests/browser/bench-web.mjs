@@ -17,6 +17,8 @@ const LENGTHS = [1_000, 10_000, 100_000, 1_000_000];
 const PATIENCE = 60_000;
 /** How often each is measured; a test that only looks whether all is measured says fewer. */
 const REPEATS = Number(process.env.BENCH_REPEATS ?? 41);
+/** The same for what needs a fresh profile each time, and so has no round to warm up. */
+const FRESH_REPEATS = Math.min(REPEATS - 1, 7);
 
 /** Milliseconds above the floor that are allowed, by figure and length; of a recomputation, in all. */
 const LIMITS = {
@@ -62,7 +64,7 @@ async function floors(base) {
   await page.route("**/empty", (route) => route.fulfill({ contentType: "text/html", body: EMPTY }));
   await page.goto(url);
   await page.evaluate(react);
-  const floor = { first: await first(url, Math.min(REPEATS, 7)) };
+  const floor = { first: await first(url, FRESH_REPEATS) };
   const kinds = { step: key(page), drag: drags(page, 700, 300), seek: press(page, 300, 300), pan: wheel(page) };
   for (const [name, how] of Object.entries(kinds)) {
     floor[name] = await measure(target, { ...how, sign: "floor", repeats: REPEATS });
@@ -175,7 +177,7 @@ async function at_length(base, events, note) {
       `memory: WebAssembly ${wasm.toFixed(0)} MB, scripts ${heap.toFixed(0)} MB`);
     const big = events > 100_000;
     const each = { repeats: Math.min(REPEATS, big ? 16 : 41) };
-    if (!big) rows.first = await first(url, Math.min(REPEATS, 7));
+    if (!big) rows.first = await first(url, FRESH_REPEATS);
     rows.step = await measure(target, { ...key(page), ...each });
     await page.mouse.move(...(await playhead(page)));
     await page.mouse.down();
@@ -248,7 +250,7 @@ async function main() {
     all.push([events, await at_length(base, events, (words) => console.log(words))]);
   }
   print(floor, all);
-  await explore(fresh, await browser(), base, Math.min(REPEATS, 7));
+  await explore(fresh, await browser(), base, FRESH_REPEATS);
   // Asking for lengths skips the logs.
   if (asked.length === 0) await logs(fresh, base, pans);
   console.log(`\n${load()}`);

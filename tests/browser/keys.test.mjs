@@ -208,11 +208,23 @@ test("playing takes its time where much happens, and stops at the last event", a
   const { page } = await open(t, { url: "#paxos?t=0s&until=300ms", viewport: SIZE });
   await ready(page);
   await pause(page);
-  const began = Date.now();
+  // Each frame counts as 100 ms, however fast the machine is.
+  await page.evaluate(() => {
+    const request = requestAnimationFrame;
+    let last;
+    window.played = 0;
+    window.requestAnimationFrame = (draw) =>
+      request((time) => {
+        if (time !== last) window.played += 100;
+        last = time;
+        draw(window.played);
+      });
+  });
   await page.keyboard.press("Space");
   await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-  assert.ok(Date.now() - began > 5_000, `over in ${Date.now() - began} ms`);
+  const played = await page.evaluate(() => window.played);
+  assert.ok(played > 5_000, `over in ${played} ms`);
   const { event, place } = await playhead(page);
   assert.equal(place, `event ${event} of ${event}`);
 });

@@ -19,6 +19,7 @@ import {
   ready,
   script,
   sharing,
+  stepFromStart,
   telling,
   toNode,
   typeInto,
@@ -33,7 +34,7 @@ async function raft(t, { steps = 12, ...options } = {}) {
   const opened = await open(t, { url: "#raft", viewport: SIZE, ...options });
   await ready(opened.page);
   await pause(opened.page);
-  await press(opened.page, "Home", ...Array(steps).fill("ArrowRight"));
+  await stepFromStart(opened.page, steps);
   return opened;
 }
 
