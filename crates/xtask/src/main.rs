@@ -4,7 +4,6 @@
 //! Each task installs what it needs and lacks, and otherwise says in one sentence what is missing. None of them looks
 //! into our other crates, except for the server: they call cargo and node, and read what those print.
 
-mod again;
 mod args;
 mod bench;
 mod bench_web;

@@ -161,8 +161,6 @@ pub struct BrowserTools {
     node: PathBuf,
     /// Environment variables for the tests: which browser, and where it is.
     told: Vec<(&'static str, OsString)>,
-    /// The whole browser, where the tests run in one without a window.
-    whole: Option<PathBuf>,
 }
 
 impl BrowserTools {
@@ -172,9 +170,8 @@ impl BrowserTools {
         install_library(project, &npm)?;
         // Not every system has it, and the whole browser does the same.
         let shell = get([Program::HeadlessShell]).ok().map(|[shell]| shell);
-        let whole = shell.is_some().then(|| chromium.clone());
         let told = vec![("BROWSER", "chromium".into()), ("CHROMIUM", shell.unwrap_or(chromium).into())];
-        Ok(BrowserTools { node, told, whole })
+        Ok(BrowserTools { node, told })
     }
 
     /// The same with Firefox.
@@ -182,20 +179,13 @@ impl BrowserTools {
         let [firefox, node, npm] = get([Program::Firefox, Program::Node, Program::Npm])?;
         install_library(project, &npm)?;
         let told = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
-        Ok(BrowserTools { node, told, whole: None })
+        Ok(BrowserTools { node, told })
     }
 
     /// Node, told where the browser is.
     pub fn node(&self) -> Command {
         let mut node = Command::new(&self.node);
         self.tell(&mut node);
-        node
-    }
-
-    /// The same with the whole browser, for what may want its window.
-    pub fn node_with_window(&self) -> Command {
-        let mut node = self.node();
-        node.envs(self.whole.iter().map(|whole| ("CHROMIUM", whole)));
         node
     }
 

@@ -7,11 +7,9 @@ use std::process::Command;
 use lightcone_site::{Prefix, Server, Site};
 
 use super::{Outcome, counted};
-use crate::again::Failed;
 use crate::failure::Failure;
 use crate::project::Project;
 use crate::system::{self, BrowserTools, Program};
-use crate::tally::Tally;
 use crate::{command, installed, package, quarto, tools};
 
 /// Where the browser tests find the page. It is never the host's root, so that every address in it must be relative.
@@ -98,15 +96,13 @@ pub(super) fn packages_stage(project: &Project, repository: &str) -> Outcome {
         tests
     };
     match ready {
-        Ok((tools, files)) => browser_tests(on, &tools, &files),
+        Ok((tools, files)) => counted(on(tools.node()).args(files)),
         Err(failure) => Outcome::of_step(Err(failure)),
     }
 }
 
 /// How many files of browser tests run at once: a browser waits much.
 const AT_ONCE: &str = "--test-concurrency=2";
-/// What failed gets the machine for itself: of two such options the last one counts.
-const ONE_BY_ONE: &str = "--test-concurrency=1";
 
 /// Arguments for node. A page that hangs must not hold everything up for ever.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
@@ -121,7 +117,7 @@ pub(super) fn browser_stage(
         Ok((tools, test_files(&project.browser_tests(), wanted)?, Server::start(site, Some(0))?))
     });
     match ready {
-        Ok((tools, files, server)) => browser_tests(|node| on(project, node, &server), &tools, &files),
+        Ok((tools, files, server)) => counted(on(project, tools.node(), &server).args(files)),
         Err(failure) => Outcome::of_step(Err(failure)),
     }
 }
@@ -130,24 +126,6 @@ pub(super) fn browser_stage(
 fn on(project: &Project, mut tests: Command, server: &Server) -> Command {
     tests.args(TESTING).env("LIGHTCONE_URL", server.address()).current_dir(project.root());
     tests
-}
-
-/// Runs files of browser tests, and once more what failed, if that is little: then in the whole browser.
-fn browser_tests(on: impl Fn(Command) -> Command, tools: &BrowserTools, files: &[PathBuf]) -> Outcome {
-    let (mut tally, mut failed) = (Tally::default(), Failed::default());
-    let result = command::run_watched(on(tools.node()).args(files), |line| {
-        tally += Tally::of_line(line);
-        failed.hear(line);
-    });
-    let first = Outcome::of_tests(tally, result);
-    let Some(again) = failed.again(first.tally.failed) else { return first };
-    println!("\nOnce more what failed, since browsers answer late on a busy machine:");
-    let second = counted(on(tools.node_with_window()).arg(ONE_BY_ONE).args(again));
-    if second.passed() && second.tally.passed == first.tally.failed {
-        let passed = first.tally.passed + second.tally.passed;
-        return Outcome { tally: Tally { passed, failed: 0 }, failures: Vec::new() };
-    }
-    first
 }
 
 fn test_files(folder: &Path, wanted: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>, Failure> {
