@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { at, DESK, heading, lab, PHONE, sandboxOf } from "./in-labs.mjs";
-import { toNode, until } from "./hands.mjs";
+import { escapeFrom, painted, toNode, until } from "./hands.mjs";
 import { screenshot } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 /** A lab before an audience. */
 async function lecture(t, place, options = {}) {
@@ -72,6 +72,25 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   await until(async () => (await textSize()) >= size * 1.2, "larger text");
 });
 
+test("a key means what it means in a lecture as soon as the lecture is shown", async (t) => {
+  const { page } = await lab(t, "raft/election");
+  await page.evaluate(() => {
+    // Each render seems slow, so Yew puts its effects off.
+    const now = Date.now;
+    let lag = 0;
+    Date.now = () => now() + (lag += 20);
+    const observer = new MutationObserver(() => {
+      if (!document.querySelector("[data-beat]")) return;
+      observer.disconnect();
+      Date.now = now;
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true, cancelable: true }));
+    });
+    observer.observe(document.body, { subtree: true, childList: true, attributes: true });
+  });
+  await page.keyboard.press("v");
+  await shows(page, "Everybody waits", "ask");
+});
+
 test("what a right answer speaks of, and a solution, are shown as runs", async (t) => {
   const { page, sandbox } = await lecture(t, "net/two-generals");
   await shows(page, "Three messengers", "tell");
@@ -105,15 +124,15 @@ test("keys are heard with the focus in the diagram; b darkens, o points, Escape 
     await dark.waitFor({ state: "hidden" });
   }
   await page.keyboard.press("o");
+  await painted(page);
   await page.mouse.move(500, 300);
   await page.mouse.move(520, 320);
+  await painted(page);
   const box = await page.locator(".laser").boundingBox();
   assert.ok(Math.abs(box.x + box.width / 2 - 520) < 1 && Math.abs(box.y + box.height / 2 - 320) < 1, JSON.stringify(box));
   await page.keyboard.press("o");
   // The click above may have picked something, of which Escape lets go first.
-  await page.keyboard.press("Escape");
-  await page.waitForTimeout(300);
-  if ((await page.locator("[data-beat]").count()) > 0) await page.keyboard.press("Escape");
+  await escapeFrom(page, "[data-beat]");
   await page.locator("[data-beat]").waitFor({ state: "detached" });
   await sandbox.locator(".transport").waitFor();
   await heading(page, "Everybody waits");
@@ -177,7 +196,7 @@ test("the second window has all that a step says, what is right, what comes next
 });
 
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`a lab before an audience, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await lecture(t, "raft/safety/5", { viewport, colorScheme });
       for (const beat of ["tell", "ask", "answer"]) {

@@ -9,7 +9,7 @@ import { root } from "./browser.mjs";
 import { script, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { at, COURSE, DESK, drop, heading, KINDS, lab, lose, next, PHONE, pictures, sandboxOf, verdict } from "./in-labs.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const choice = (page, words, exact) => page.locator(".choices li", { has: page.getByRole("button", { name: words, exact }) });
 
@@ -318,7 +318,7 @@ test("the sandbox leads to the labs, and in a lab it leaves the choice of run to
 
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   const context = place === "phone" ? { hasTouch: true, isMobile: true, deviceScaleFactor: 2 } : {};
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`labs, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await open(t, { url: "labs/", viewport, colorScheme, context });
       await pictures(page, COURSE.length);
@@ -330,7 +330,10 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       };
       await look("home");
       for (const step of [...Object.keys(KINDS), "raft/election/6", "raft/safety/4"]) {
+        const before = await page.$("iframe");
         await page.evaluate((step) => (location.hash = `#${step}`), step);
+        // Each lab has a frame of its own.
+        await before?.waitForElementState("hidden");
         await sandboxOf(page);
         await look(step.replaceAll("/", "-"));
       }

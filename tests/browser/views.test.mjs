@@ -6,7 +6,7 @@ import test from "node:test";
 
 import { copyLink, openExample, pause, playhead, press, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { sideways, smallTargets, violations } from "./sight.mjs";
+import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -227,6 +227,7 @@ test("whoever chooses the table goes on in it with the arrow keys; a page that o
   const { page: other } = await at(t, "raft?t=950ms");
   await other.keyboard.press("4");
   await view(other, "table").waitFor();
+  await other.waitForFunction(() => document.activeElement.getAttribute("role") === "grid");
   await other.keyboard.press("ArrowDown");
   const now = await other.locator(".event-row.now").getAttribute("data-event");
   const all = await rows(other);
@@ -267,7 +268,7 @@ test("a long run has only the rows in sight on the page, and is searched at once
 });
 
 for (const [place, viewport, context] of LOOKS) {
-  for (const colorScheme of ["light", "dark"]) {
+  for (const colorScheme of schemes(place)) {
     test(`${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing serious`, async (t) => {
       const { page, shot } = await at(t, "raft", { viewport, colorScheme, context });
       await cutOff(page, 3800);
