@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { choose, playhead, press, ready, script, telling, until } from "./hands.mjs";
+import { choose, painted, playhead, press, ready, script, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
@@ -46,6 +46,7 @@ async function far(page) {
   await page.keyboard.press("f");
   await afar(page).waitFor();
   await until(async () => (await drawn(page, ".stage canvas")).share > 0.01, "bars");
+  await painted(page);
 }
 
 for (const [name, viewport, colorScheme, deviceScaleFactor] of [
@@ -60,7 +61,7 @@ for (const [name, viewport, colorScheme, deviceScaleFactor] of [
     assert.match(await page.locator("svg.body").getAttribute("data-scale"), /^[\d\u202f\u00a0 ,]+ events in [\d.]+ m?s/);
     const canvas = await drawn(page, ".stage canvas");
     assert.ok(Math.abs(canvas.sharp - deviceScaleFactor) < 0.02, `${canvas.sharp} px a px`);
-    assert.ok((await drawn(page, ".minimap canvas")).share > 0.1);
+    await until(async () => (await drawn(page, ".minimap canvas")).share > 0.1, "bars on the map");
     // All so far is in sight, and the playhead with it.
     const now = await page.locator(".now-line").boundingBox();
     const window = await page.locator(".scroll").boundingBox();

@@ -152,8 +152,9 @@ test("attributes that others have written run no script", async (t) => {
   const dialogues = [];
   page.on("dialog", (dialogue) => dialogues.push(dialogue.message()) && dialogue.dismiss());
   await until(async () => page.frames().length > evil.length, "those that are taken for runs");
-  for (const frame of page.frames()) assert.match(frame.url(), /^(http:|about:blank$)/);
   await page.waitForTimeout(500);
+  // A frame has no address until its page begins to arrive.
+  for (const frame of page.frames()) assert.match(frame.url(), /^(http:|about:blank$|$)/);
   assert.deepEqual(dialogues, []);
 });
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { drop, pause, playhead, press, ready, until } from "./hands.mjs";
+import { drop, openExample, pause, playhead, press, ready, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
@@ -66,7 +66,7 @@ test("what Raft told its clients is linearizable, and each operation takes effec
 test("a stale read in the run is ringed on its own diagram, and comes into sight", async (t) => {
   const { page, shot } = await open(t, { url: "#backup", viewport: DESK });
   await ready(page);
-  await page.locator(".bar select").nth(1).selectOption({ label: "Backups that lag behind answer reads" });
+  await openExample(page, "Backups that lag behind answer reads");
   await pause(page);
   await press(page, "End");
   await page.locator('[data-panel="saw"] .fold').click();

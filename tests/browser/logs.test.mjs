@@ -67,6 +67,7 @@ test("a log is read by the expression that fits, opens as a run, and Back leads 
   assert.ok(await page.locator(".slowest").isHidden(), "a log without spans has no slowest request");
   await shot("log-run");
   await page.goBack();
+  await page.waitForFunction(() => document.querySelector("select[name=protocol]").value === "raft");
   await ready(page);
   assert.deepEqual(await script(page), before);
 });

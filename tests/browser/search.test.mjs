@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { openFile, until } from "./hands.mjs";
+import { openFile, painted, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const field = (page) => page.getByLabel("Search the events");
@@ -33,6 +33,7 @@ test("a search rings what it finds, counts it, and goes from one to the next", a
   await page.keyboard.press("/");
   await page.keyboard.type("kind:message append");
   await page.locator(".hit").first().waitFor({ state: "attached" });
+  await painted(page);
   const all = Number(await count(page).textContent());
   assert.ok(all > 0);
   await page.keyboard.press("Enter");
