@@ -295,7 +295,12 @@ fn summarise(report: &Report) -> ExitCode {
 
 fn fmt_stage(project: &Project) -> Outcome {
     Outcome::of_step(tools::component("rustfmt", "fmt").and_then(|()| {
-        command::run(command::cargo().args(["fmt", "--all", "--check"]).current_dir(project.root()))
+        command::run(command::cargo().args(["fmt", "--all", "--check"]).current_dir(project.root()))?;
+        // A macro lists these modules, so cargo does not find them.
+        let folder = project.root().join("crates/sim/src/scenario/kinds");
+        let files =
+            folder.read_dir().map_err(|source| Failure::File { doing: "list", path: folder, source })?;
+        command::run(Command::new("rustfmt").arg("--check").args(files.flatten().map(|file| file.path())))
     }))
 }
 

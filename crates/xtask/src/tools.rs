@@ -35,7 +35,7 @@ pub fn wasm_test_runner(project: &Project) -> Result<PathBuf, Failure> {
     if let Some(runner) = folders.find_map(|folder| runner_in(&folder, &version)) {
         return Ok(runner);
     }
-    println!("Installing {TEST_RUNNER} {version} into {} (once, about 3 minutes).", root.display());
+    println!("Installing {TEST_RUNNER} {version} into {} (once, about 2 minutes).", root.display());
     let build = project.target().join("tools");
     let mut install = command::cargo();
     install.args(["install", "--locked", "--no-default-features", "--bin", TEST_RUNNER]);

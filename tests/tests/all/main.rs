@@ -18,5 +18,6 @@ mod protocol_page;
 mod random_faults;
 mod reuse;
 mod thousand_nodes;
+mod time_travel;
 mod transport;
 mod versions;

@@ -1,0 +1,78 @@
+//! A node's past, derived again, is what the node was when the run passed there.
+
+use lightcone_protocols::Registered;
+use lightcone_protocols::paxos::Paxos;
+use lightcone_protocols::raft::Raft;
+use lightcone_sim::Cursor;
+use lightcone_sim::order::Key;
+use lightcone_sim::run::Run;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::{PendingWhat, Progress, Session};
+use lightcone_sim::single_step::Local;
+use lightcone_tests::models::{chance, offered};
+use lightcone_tests::random::Random;
+use lightcone_tests::run::{begin, whole};
+
+/// All nodes as they were at a moment of a run.
+type Moment<P> = (Key, Vec<Local<P>>);
+
+/// A scenario with faults of all kinds, slow disks and crashes inside a step among them.
+fn scenario<P: Registered>(seed: u64) -> Scenario {
+    let (entry, mut random) = (lightcone_protocols::find(P::NAME).unwrap(), Random::new(seed));
+    let mut scenario = random.scenario(entry, 3..=5);
+    chance::add_settings(seed, &mut scenario);
+    let calm = whole(begin(entry, &scenario));
+    random.add_faults(&mut scenario, &*calm, entry.ops);
+    offered::add_entries(seed, &mut scenario);
+    scenario
+}
+
+fn watched<P: Registered>(scenario: Scenario) -> (Run<P>, Vec<Moment<P>>) {
+    let (until, mut run, mut moments) = (scenario.until, P::start_run(scenario).unwrap(), Vec::new());
+    while moments.len() < 400 && run.run_until(until, 1) == Progress::More {
+        let trace = run.trace();
+        let now = trace.event(*trace.order().last().unwrap()).unwrap().key;
+        moments.push((now, trace.nodes().iter().map(|node| run.local(node).unwrap()).collect()));
+    }
+    run.run_until(until, 200);
+    (run, moments)
+}
+
+fn check<P: Registered>(seed: u64) -> usize {
+    let (run, moments) = watched::<P>(scenario::<P>(seed));
+    let (count, mut cursor) = (moments.len(), Cursor::new(&run));
+    let jumps = (0..count).map(|turn| turn * 7_919 % count).flat_map(|place| [place, place, place / 2 * 2]);
+    for place in (0..count).chain((0..count).rev()).chain(jumps) {
+        let (now, nodes) = &moments[place];
+        cursor.seek(&run, *now);
+        for (node, was) in run.trace().nodes().iter().zip(nodes) {
+            let expected = Some((was.state.as_ref(), &was.stable));
+            assert_eq!(cursor.state(&run, node), expected, "{}, seed {seed}: {node} at {now}", P::NAME);
+        }
+    }
+    for (now, nodes) in &moments {
+        let pending = run.pending(*now);
+        for (node, was) in run.trace().nodes().iter().zip(nodes) {
+            let timers = pending.iter().filter_map(|pending| match pending.what {
+                PendingWhat::Timer(id) if id.node == node => run.timer_for(id),
+                _ => None,
+            });
+            let timers: Vec<_> = timers.collect();
+            let are_same =
+                timers.len() == was.timers.len() && was.timers.iter().all(|set| timers.contains(&set));
+            assert!(
+                are_same,
+                "{}, seed {seed}: {node} at {now} had {:?}, not {timers:?}",
+                P::NAME,
+                was.timers
+            );
+        }
+    }
+    count
+}
+
+#[test]
+fn steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had() {
+    let moments: usize = (0..40).map(|seed| check::<Raft>(seed) + check::<Paxos>(seed)).sum();
+    assert!(moments > 5_000, "only {moments} moments were compared");
+}
