@@ -1,5 +1,7 @@
 //! A list to choose one of, with its label.
 
+use std::cell::Cell;
+
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -39,14 +41,7 @@ pub fn PickList(props: &PickListProps) -> Html {
             onpick.emit(chosen);
         })
     };
-    // An option's attribute counts only until the option has been chosen once; the list's own value counts always. It is set
-    // at once, since effects may come after the next paint, and again when new choices are there. The effect has no
-    // dependencies: a value can change and change back before it runs.
-    show(&node, &props.value);
-    use_effect({
-        let (node, value) = (node.clone(), props.value.clone());
-        move || show(&node, &value)
-    });
+    use_value(&node, props);
     let choice = |(value, words): &(AttrValue, AttrValue)| {
         html! { <option key={value.to_string()} value={value.clone()} selected={*value == props.value}>{ words.clone() }</option> }
     };
@@ -64,6 +59,24 @@ pub fn PickList(props: &PickListProps) -> Html {
             </select>
         </label>
     }
+}
+
+/// Sets the list's own value whenever the value or the choices change. An option's attribute counts only until the option has been
+/// chosen once. Other renders leave the list alone: somebody may be choosing in it.
+#[hook]
+fn use_value(node: &NodeRef, props: &PickListProps) {
+    // The dependencies of an effect would miss a value that changes and changes back before the effect runs.
+    let is_due = use_memo((props.value.clone(), props.choices.clone()), |_| Cell::new(true));
+    if is_due.get() {
+        // At once, since effects may come after the next paint; and again when new choices are there.
+        show(node, &props.value);
+    }
+    let (node, value) = (node.clone(), props.value.clone());
+    use_effect(move || {
+        if is_due.take() {
+            show(&node, &value);
+        }
+    });
 }
 
 /// A stretch of choices, and the group that they stand in.
