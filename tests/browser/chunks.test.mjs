@@ -10,7 +10,7 @@ import { address, open } from "./harness.mjs";
 
 /** A page that notes which chunks it asks for, and that can be kept from getting one. */
 async function watched(t, expect = []) {
-  const { page, context, shot } = await open(t, { url: "about:blank", expect });
+  const { page, context, shot } = await open(t, { url: "about:blank", expect, routed: true });
   const asked = [];
   context.on("request", (request) => asked.push(...(request.url().match(/(?<=-)\w+(?=\.wasm$)/) ?? [])));
   const lost = new Set();

@@ -15,9 +15,11 @@ export async function ready(page) {
   await effects(page);
 }
 
-/** Waits for the effects of what was rendered. After a slow render, Yew runs them from a timer, which comes before this one. */
+/** Waits for the effects of what was rendered. Yew runs them from a timer after a slow render, and they may cause further renders. */
 function effects(page) {
-  return page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
+  return page.evaluate(async () => {
+    for (let renders = 0; renders < 3; renders += 1) await new Promise((resolve) => setTimeout(resolve));
+  });
 }
 
 /** Stops what plays by itself when a document opens. */

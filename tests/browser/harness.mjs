@@ -38,17 +38,20 @@ const PATIENCE = 30_000;
  * @param options.viewport size of the window
  * @param options.colorScheme "light" or "dark"
  * @param options.expect patterns of errors that this test provokes on purpose
+ * @param options.routed whether the test adds routes to a page that is already open. Such a page can miss its first route for a
+ *   moment, so routing is switched on from the start
  * @param options.context further options of Playwright's browser.newContext, such as hasTouch or reducedMotion
  * @returns page (Playwright's), context, shot(name) which takes a screenshot, and problems seen so far
  */
 export async function open(
   t,
-  { url = "", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], context: more = {} } = {},
+  { url = "", viewport = { width: 1280, height: 800 }, colorScheme = "light", expect = [], routed = false, context: more = {} } = {},
 ) {
   // What the service worker fetches ahead would be told from what the page wants only with pains.
   const options = { viewport, colorScheme, serviceWorkers: "block", ...more };
   const [context, base] = await Promise.all([newContext(options), address()]);
   context.setDefaultTimeout(PATIENCE);
+  if (routed) await context.route("**/no-such-file", (route) => route.continue());
   const problems = [];
   context.on("page", (page) => watch(page, problems));
   t.after(async () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { card, laneMenu, openProtocol, pause, playhead, press, ready, script, telling } from "./hands.mjs";
+import { card, laneMenu, openProtocol, pause, playhead, press, ready, script, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1440, height: 900 };
@@ -221,7 +221,7 @@ test("playing takes its time where much happens, and stops at the last event", a
       });
   });
   await page.keyboard.press("Space");
-  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  await until(async () => /^event (\d+) of \1$/.test((await playhead(page)).place), "the last event");
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
   const played = await page.evaluate(() => window.played);
   assert.ok(played > 5_000, `over in ${played} ms`);

@@ -126,7 +126,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
 });
 
 test("a lab is fetched when it is opened; one that does not come says so, and can be tried again", async (t) => {
-  const { page, context } = await open(t, { url: "about:blank", viewport: DESK, expect: [/ERR_FAILED|NS_ERROR/] });
+  const { page, context } = await open(t, { url: "about:blank", viewport: DESK, expect: [/ERR_FAILED|NS_ERROR/], routed: true });
   const asked = [];
   context.on("request", (request) => asked.push(new URL(request.url()).pathname));
   const labs = () => asked.filter((path) => path.includes("/course-")).map((path) => path.replace(/^.*\/course-[0-9a-f]+\//, ""));

@@ -100,7 +100,7 @@ test("Paxos and two-phase commit can be had over connections, and some protocols
 
 test("where connections cannot be fetched the run stays, and they can be asked for again", async (t) => {
   const expect = [/-link_raft\.wasm/, /Failed to fetch/, /ERR_FAILED/, /^console: Error/];
-  const { page, context, transport } = await setup(t, "#raft?t=300ms", { expect });
+  const { page, context, transport } = await setup(t, "#raft?t=300ms", { expect, routed: true });
   await context.route("**/*-link_raft.wasm", (route) => route.abort());
   await transport.selectOption("connections");
   await page.locator(".banner.trouble").getByText("Connections could not be loaded").waitFor();
