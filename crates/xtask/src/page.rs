@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::thread;
 
 use crate::command;
@@ -50,6 +50,12 @@ pub fn build(project: &Project, artist: Artist, quality: Quality) -> Result<(), 
     offline::write(project)?;
     hosts::write(project, artist)?;
     packed::write(project)
+}
+
+/// Starts to compile the page in silence, for a build that comes later. That build shows what goes wrong.
+pub fn compile_ahead(project: &Project) -> Option<Child> {
+    tools::wasm_target().ok()?;
+    Quality::Release.compile(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
 /// Compiles the page and, beside it, what puts it together and draws its figures: the last step of the page keeps one core busy

@@ -222,6 +222,9 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
 /// run removes what was compiled for a stage as soon as hardly any later one uses it.
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
+    // Crates wait for each other, so the stages before the page often leave a core idle.
+    let has_time = stages.contains(&Stage::Native) && stages.contains(&Stage::Page);
+    let mut compiler = has_time.then(|| page::compile_ahead(project)).flatten();
     for &stage in stages {
         println!("\n=== {stage} ===");
         let page_failed = report.iter().any(|(stage, outcome, _)| {
@@ -234,6 +237,9 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
             continue;
         }
         let start = Instant::now();
+        if let Some(mut compiler) = compiler.take_if(|_| stage == Stage::Page) {
+            let _ = compiler.wait();
+        }
         let is_tested = report.iter().any(|(stage, ..)| *stage == Stage::Native);
         let is_there = is_tested && Artist::tested(project).is_file();
         let outcome = match stage.check(project, if is_there { Artist::Tested } else { Artist::Quick }) {
