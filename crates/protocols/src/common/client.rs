@@ -40,6 +40,16 @@ impl<O: Clone> Calls<O> {
         self.waiting.push_back(call);
     }
 
+    /// [`Calls::submit`] and then [`Calls::start_next`], without the queue where nothing is under way or waits.
+    pub fn submit_and_start(&mut self, call: Call<O>) -> Option<&Call<O>> {
+        if self.current.is_some() || !self.waiting.is_empty() {
+            self.submit(call);
+            return self.start_next();
+        }
+        self.server = call.at.unwrap_or(self.server);
+        Some(self.current.insert(call))
+    }
+
     /// Takes the next call under way, if none is and one waits. `None`: there is nothing to start.
     pub fn start_next(&mut self) -> Option<&Call<O>> {
         if self.current.is_some() {

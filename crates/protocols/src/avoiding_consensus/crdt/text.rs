@@ -104,7 +104,7 @@ impl Text {
                 Place::Beside(other, side) => beside.or_default((*other, *side)).push((0, *id)),
             }
         }
-        sort(&mut numbered);
+        numbered.sort();
         let mut order = numbered.into_iter().map(|(_, id)| id).collect_vec();
         // Through the tree: what stands to the left of a letter, the letter, and what stands to the right. `true`: the letter itself.
         let mut next: Vec<(Option<Id>, bool)> = vec![(None, false)];

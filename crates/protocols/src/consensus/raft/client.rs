@@ -31,14 +31,17 @@ impl Raft {
 impl ClientStep<'_, '_> {
     /// Someone asks for an operation.
     pub(super) fn on_op(&mut self, id: OpId, op: Op, at: Option<NodeId>) {
-        self.client.calls.submit(Call { id, op, at });
+        let started = self.client.calls.submit_and_start(Call { id, op, at });
+        let started = started.map(|call| (call.id, call.op.clone()));
         if self.client.request.is_some() {
             let waiting = self.client.calls.waiting();
             self.ctx.note(|| {
                 format!("Clients do one thing at a time: {waiting} wait behind the request under way.")
             });
         }
-        self.start_next();
+        if let Some((id, op)) = started {
+            self.number_and_send(id, op);
+        }
     }
 
     fn start_next(&mut self) {

@@ -88,8 +88,8 @@ impl Step<'_, '_> {
 
 /// The leader's side.
 impl Step<'_, '_> {
-    /// The highest entry that a majority stores, if that may be more than is committed. A leader that is being removed "does not count itself in majorities" (§6 of
-    /// the paper).
+    /// The highest entry that a majority stores, if that may be more than is committed. A leader that is being removed "does not
+    /// count itself in majorities" (§6 of the paper).
     pub(super) fn stored_by_majority(&self) -> Option<Index> {
         let (me, config, last) = (self.me(), self.config(), self.log().last_index());
         let Role::Leader { progress } = &self.server.role else { return None };
