@@ -1,4 +1,4 @@
-//! States that wait to be gone on from.
+//! States whose successors are still to be visited.
 
 use super::packed;
 
@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn it_is_a_stack_across_the_ends_of_blocks() {
         let (mut level, mut stack, mut read) = (Level::default(), Vec::new(), Vec::new());
-        for (pushes, pops) in [(BLOCK + 1, 1), (1, 2), (2 * BLOCK, BLOCK + 3), (5, BLOCK + 1)] {
+        for (pushes, pops) in [(BLOCK + 1, 1), (1, 2), (2 * BLOCK, BLOCK + 3), (5, 2 * BLOCK + 1)] {
             for _ in 0..pushes {
                 stack.push(state(stack.len() + pops));
                 level.push(&stack[stack.len() - 1]);

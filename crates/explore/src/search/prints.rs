@@ -1,14 +1,15 @@
 //! A set of fingerprints that stands in order, so that one look into memory finds most of them.
 
-/// Fingerprints, each at the place that its share of all 64-bit numbers names or as near behind it as there was room, all in ascending order.
+/// Fingerprints in ascending order. Each has a home in proportion to its value, and stands there or as near behind as there was
+/// room.
 ///
-/// So a search ends at the first that is greater, and a table that has grown too small is spread out where it is. (Linear
-/// probing sort: Gonnet and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
+/// So a search ends at the first that is greater, and a table that is too full can grow in place. (Linear probing sort: Gonnet
+/// and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
 #[derive(Debug)]
 pub(super) struct Prints {
     /// 0 where there is none.
     slots: Vec<u64>,
-    /// How many places fingerprints can name.
+    /// How many homes there are.
     places: usize,
     /// How many there are, 0 left aside.
     count: usize,
@@ -28,7 +29,7 @@ impl Default for Prints {
 }
 
 impl Prints {
-    /// The place that a fingerprint names. (Its first 32 bits are enough, and quick to multiply in WebAssembly.)
+    /// The home of a fingerprint. (Its first 32 bits are enough, and quick to multiply in WebAssembly.)
     fn home(&self, print: u64) -> usize {
         (((print >> 32) * self.places.min(u32::MAX as usize) as u64) >> 32) as usize
     }

@@ -9,7 +9,7 @@ pub(super) const NONE: u32 = u32::MAX;
 /// The way to a state is read from the last of every so many states before it.
 const INDEX_EVERY: usize = 256;
 
-/// Every state that was met: its fingerprint, and how it was come to. States are numbered in the order in which they came.
+/// Every state that was met: its fingerprint, and the way to it. States are numbered in the order in which they came.
 #[derive(Debug, Default)]
 pub(super) struct Visited {
     prints: Prints,
@@ -72,7 +72,7 @@ impl Visited {
         (parent, choice as u16)
     }
 
-    /// Which initial state a state was come to from, and the choices that lead from there.
+    /// The way to a state: the initial state at which it begins, and the choices from there.
     pub fn path_to(&self, mut state: u32) -> (usize, Vec<u16>) {
         let mut path = Vec::new();
         loop {
