@@ -14,6 +14,7 @@ mod leases;
 mod network;
 mod order;
 mod planted_engines;
+mod promises;
 mod protocol_page;
 mod random_faults;
 mod reuse;

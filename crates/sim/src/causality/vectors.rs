@@ -174,7 +174,7 @@ impl Pasts {
         Pasts { vectors: Vectors::new(lines), lines: vec![Vec::new(); lines] }
     }
 
-    /// Adds an event to a line. It has heard of others: each is told by its line and by its place there, counted from 1.
+    /// Adds an event to a line. `incoming` are the events that it hears of: each as its line and its place there, from 1.
     pub fn add(&mut self, line: usize, incoming: impl IntoIterator<Item = (usize, u32)>) {
         let before = self.lines[line].last().copied().unwrap_or(ZERO);
         self.lines[line].push(before);

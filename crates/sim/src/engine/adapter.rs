@@ -4,7 +4,7 @@
 //! the protocol. Decisions, words and loops belong into the engine.
 
 use std::any::Any;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -22,11 +22,14 @@ pub(crate) struct Factory {
     pub name: &'static str,
     /// The parameters' usual values, a JSON object.
     pub default_params: fn() -> Json,
-    pub make: fn(Json, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>,
-    pub parse_op: fn(&str) -> Result<Rc<dyn Text>, String>,
+    pub make: Make,
+    pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
     pub messages: NewColumn,
     pub timers: NewColumn,
 }
+
+/// Makes a protocol of its parameters. `None` stands for the usual ones.
+type Make = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
 
 /// Why parameters make no protocol.
 pub(crate) enum BadParams {
@@ -60,18 +63,24 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
 }
 
 #[inline(never)]
-pub(crate) fn configure<P: Protocol>(params: Json, nodes: Nodes) -> Result<P, BadParams> {
-    match params::read(params) {
+pub(crate) fn configure<P: Protocol>(params: Option<Json>, nodes: Nodes) -> Result<P, BadParams> {
+    let params = match params {
+        Some(params) => params::read(params),
+        None => Ok(P::Params::default()),
+    };
+    match params {
         Ok(params) => P::new(params, nodes).map_err(BadParams::Refused),
         Err(error) => Err(BadParams::Unreadable(error)),
     }
 }
 
-fn make<P: Protocol>(params: Json, nodes: Nodes) -> Result<Box<dyn AnyProtocol>, BadParams> {
+fn make<P: Protocol>(params: Option<Json>, nodes: Nodes) -> Result<Box<dyn AnyProtocol>, BadParams> {
     Ok(Box::new(Adapter(configure::<P>(params, nodes)?)))
 }
 
-fn parse_op<T: Text + std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<Rc<dyn Text>, String> {
+fn parse_op<T: Text + std::str::FromStr<Err: std::fmt::Display>>(
+    text: &str,
+) -> Result<Arc<dyn Text>, String> {
     match T::from_str(text) {
         Ok(op) => Ok(shared(op)),
         Err(error) => Err(in_words(&error)),
@@ -108,8 +117,7 @@ pub(crate) trait AnyProtocol: Any {
     fn boot(&self, stable: &mut dyn Any, ctx: &mut AnyCtx) -> Box<dyn Value>;
     fn on(&self, state: &mut dyn Any, stable: &mut dyn Any, event: &AnyEvent<'_>, ctx: &mut AnyCtx);
 
-    fn monitors(&self) -> Box<dyn Value>;
-    fn monitor_name(&self, monitors: &dyn Any, place: usize) -> Option<&'static str>;
+    fn monitors(&self) -> Box<dyn AnyMonitors>;
     /// Shows an event to the monitors. Returns the node's role and by how much it corrects its clock, unless it is down.
     fn observe(
         &self,
@@ -134,16 +142,27 @@ pub(crate) trait AnyProtocol: Any {
 /// The one implementation of [`AnyProtocol`].
 pub(crate) struct Adapter<P>(pub P);
 
+/// The monitors of one run.
+pub(crate) trait AnyMonitors: Any {
+    fn copy(&self) -> Box<dyn AnyMonitors>;
+    fn name(&self, place: usize) -> Option<&'static str>;
+}
+
 struct Monitors<P: Protocol>(Vec<Box<dyn Monitor<P>>>);
 
-impl<P: Protocol> Clone for Monitors<P> {
-    fn clone(&self) -> Self {
+impl<P: Protocol> AnyMonitors for Monitors<P> {
+    fn copy(&self) -> Box<dyn AnyMonitors> {
         let (mut copies, mut rest) = (Vec::new(), self.0.as_slice());
         while let [monitor, others @ ..] = rest {
             copies.push(monitor.copied());
             rest = others;
         }
-        Monitors(copies)
+        Box::new(Monitors(copies))
+    }
+
+    fn name(&self, place: usize) -> Option<&'static str> {
+        let monitors = self.0.as_slice();
+        if place < monitors.len() { Some(monitors[place].name()) } else { None }
     }
 }
 
@@ -170,13 +189,8 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
         self.0.on(state, event, &mut ctx);
     }
 
-    fn monitors(&self) -> Box<dyn Value> {
+    fn monitors(&self) -> Box<dyn AnyMonitors> {
         Box::new(Monitors(self.0.monitors()))
-    }
-
-    fn monitor_name(&self, monitors: &dyn Any, place: usize) -> Option<&'static str> {
-        let monitors = cast::<Monitors<P>>(monitors).0.as_slice();
-        if place < monitors.len() { Some(monitors[place].name()) } else { None }
     }
 
     fn observe(

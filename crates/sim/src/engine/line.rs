@@ -1,7 +1,7 @@
 //! What a node has sent, set and called in a run. The trace says when; here is what.
 
 use std::any::Any;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::adapter::Factory;
 use crate::ids::{MsgId, NodeId, OpId};
@@ -25,10 +25,10 @@ impl From<MsgId> for Form {
 #[derive(Clone)]
 pub(crate) struct Call {
     pub id: OpId,
-    pub op: Rc<dyn Text>,
+    pub op: Arc<dyn Text>,
     /// The server to ask first.
     pub at: Option<NodeId>,
-    pub ret: Option<Rc<dyn Text>>,
+    pub ret: Option<Arc<dyn Text>>,
 }
 
 /// How much of a node's line another run takes over.
@@ -101,7 +101,7 @@ impl Line {
     }
 
     /// An operation returns. Its place, unless it has returned before.
-    pub(super) fn answer(&mut self, op: OpId, ret: Rc<dyn Text>) -> Option<usize> {
+    pub(super) fn answer(&mut self, op: OpId, ret: Arc<dyn Text>) -> Option<usize> {
         let place = self.calls.iter().rposition(|call| call.id == op)?;
         let call = Some(&mut self.calls[place]).filter(|call| call.ret.is_none())?;
         call.ret = Some(ret);

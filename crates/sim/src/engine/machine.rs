@@ -5,14 +5,13 @@
 
 use std::hash::Hasher;
 
-use super::adapter::{AnyEvent, AnyProtocol, AnySeen, Factory};
+use super::adapter::{AnyEvent, AnyMonitors, AnyProtocol, AnySeen, Factory};
 use super::line::{Call, Form, Line};
 use super::memory::{Handler, Memory};
 use crate::chance::Chance;
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Report, Surroundings, Violation};
 use crate::plan::Plan;
-use crate::protocol::any::Value;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
 use crate::protocol::{Effect, Status};
 use crate::scenario::Scenario;
@@ -38,12 +37,12 @@ pub(super) type EffectInWords = Effect<String, String, String>;
 /// What all nodes hold and all monitors remember at one moment.
 pub(super) struct Memories {
     pub nodes: Vec<Memory>,
-    pub monitors: Box<dyn Value>,
+    pub monitors: Box<dyn AnyMonitors>,
 }
 
 impl Clone for Memories {
     fn clone(&self) -> Memories {
-        Memories { nodes: self.nodes.clone(), monitors: Value::copy(&*self.monitors) }
+        Memories { nodes: self.nodes.clone(), monitors: self.monitors.copy() }
     }
 }
 
@@ -137,7 +136,7 @@ impl Machine {
 
     /// Names of the invariants that are watched.
     pub(super) fn monitor_names(&self) -> Vec<&'static str> {
-        (0..).map_while(|place| self.protocol.monitor_name(&*self.memories.monitors, place)).collect()
+        (0..).map_while(|place| self.memories.monitors.name(place)).collect()
     }
 
     /// A client is asked for an operation. Returns whether its text is one.

@@ -4,13 +4,14 @@
 //! is: at most [`CHECKPOINT_EVERY`] activations are run again.
 
 use std::hash::Hasher;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::machine::EffectInWords;
 use super::memory::Memory;
 use super::{Activation, CHECKPOINT_EVERY, Engine};
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
+use crate::protocol::any::Reader;
 use crate::protocol::any_ctx::{AnyCtx, Detail};
 use crate::trace::{Cause, EventKind, EventRecord, Trace};
 
@@ -79,11 +80,12 @@ impl Engine {
             match event.cause {
                 Cause::Message(id) => {
                     let sender = self.trace.nodes.index(id.node).unwrap_or(index);
-                    self.machine.hash_message(sender, id.into(), reader);
+                    let (column, place) = self.machine.lines[sender].find(id.into());
+                    column.read_at(place, reader);
                 }
                 Cause::Op(place) => {
                     let call = &self.machine.lines[index].calls[place as usize];
-                    reader.write_usize(Rc::strong_count(&call.op));
+                    reader.write_usize(Arc::strong_count(&call.op));
                 }
                 _ => {}
             }
@@ -137,23 +139,6 @@ impl Engine {
     }
 }
 
-/// Reads all that it is given, and keeps next to nothing of it.
-struct Reader(u64);
-
-impl Hasher for Reader {
-    fn write(&mut self, bytes: &[u8]) {
-        self.0 ^= bytes.first().map_or(0, |&byte| u64::from(byte));
-    }
-
-    fn write_u64(&mut self, value: u64) {
-        self.0 ^= value;
-    }
-
-    fn finish(&self) -> u64 {
-        self.0
-    }
-}
-
 /// All nodes of a run at a playhead that moves. Near steps cost one activation, far ones a few dozen a node.
 pub(crate) struct Playback {
     /// How many events each node has had, and the node after them.
@@ -198,9 +183,9 @@ impl Playback {
         // After a jump in a long run all of this lies in cold memory. Read beforehand, and not one after another by handlers
         // that wait for each, it comes at once.
         if self.moves.len() > 1 {
-            let mut reader = Reader(0);
+            let mut reader = Reader::default();
             self.moves.iter().for_each(|&each| engine.prefetch(each, &mut reader));
-            std::hint::black_box(reader.0);
+            std::hint::black_box(reader.finish());
         }
         for &Move { index, from, .. } in &self.moves {
             let (count, past) = &mut self.nodes[index];

@@ -5,39 +5,41 @@
 use std::any::Any;
 use std::fmt::Display;
 use std::hash::{Hash, Hasher};
-use std::rc::Rc;
+use std::sync::Arc;
 
-/// A state, a disk or a list of monitors.
-pub(crate) trait Value: Any {
+/// A state or a disk.
+pub(crate) trait Value: Any + Send + Sync {
     fn copy(&self) -> Box<dyn Value>;
 }
 
-impl<T: Any + Clone> Value for T {
+impl<T: Any + Clone + Send + Sync> Value for T {
     fn copy(&self) -> Box<dyn Value> {
         Box::new(self.clone())
     }
 }
 
 /// An operation or its result.
-pub(crate) trait Text: Any + Display {}
+pub(crate) trait Text: Any + Display + Send + Sync {}
 
-impl<T: Any + Display> Text for T {}
+impl<T: Any + Display + Send + Sync> Text for T {}
 
 #[inline(never)]
-pub(crate) fn shared<T: Text>(value: T) -> Rc<dyn Text> {
-    Rc::new(value)
+pub(crate) fn shared<T: Text>(value: T) -> Arc<dyn Text> {
+    Arc::new(value)
 }
 
 /// A list of messages or of timers. It is a plain vector, because a box for each would take a tenth more memory.
-pub(crate) trait Column: Any {
+pub(crate) trait Column: Any + Send + Sync {
     fn get(&self, place: usize) -> Option<&dyn Any>;
     fn push_copy(&mut self, value: &dyn Any);
     fn is_at(&self, place: usize, value: &dyn Any) -> bool;
     fn hash_at(&self, place: usize, hasher: &mut dyn Hasher);
+    /// The same without a virtual call for each field.
+    fn read_at(&self, place: usize, reader: &mut Reader);
     fn clear(&mut self);
 }
 
-impl<T: Any + Clone + Eq + Hash> Column for Vec<T> {
+impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
     fn get(&self, place: usize) -> Option<&dyn Any> {
         if place < self.len() { Some(&self.as_slice()[place]) } else { None }
     }
@@ -52,6 +54,10 @@ impl<T: Any + Clone + Eq + Hash> Column for Vec<T> {
 
     fn hash_at(&self, place: usize, mut hasher: &mut dyn Hasher) {
         self.as_slice()[place].hash(&mut hasher);
+    }
+
+    fn read_at(&self, place: usize, reader: &mut Reader) {
+        self.as_slice()[place].hash(reader);
     }
 
     fn clear(&mut self) {
@@ -72,10 +78,25 @@ impl dyn Column {
     }
 }
 
+/// Reads all that it is given, and keeps next to nothing of it. That brings a value into the caches.
+#[derive(Default)]
+pub(crate) struct Reader(u64);
+
+impl Hasher for Reader {
+    #[inline]
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 ^= bytes.first().map_or(0, |&byte| u64::from(byte));
+    }
+
+    fn finish(&self) -> u64 {
+        self.0
+    }
+}
+
 /// Makes an empty column of one type.
 pub(crate) type NewColumn = fn() -> Box<dyn Column>;
 
-pub(crate) fn column<T: Any + Clone + Eq + Hash>() -> Box<dyn Column> {
+pub(crate) fn column<T: Any + Clone + Eq + Hash + Send + Sync>() -> Box<dyn Column> {
     Box::new(Vec::<T>::new())
 }
 

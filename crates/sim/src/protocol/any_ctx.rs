@@ -2,7 +2,7 @@
 //! generic code calls is never inlined, or it would be copied for each protocol after all.
 
 use std::any::Any;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use super::any::{Column, Text, Value, cast, column};
 use super::{Effect, EffectOf, Protocol};
@@ -56,7 +56,7 @@ pub(crate) enum Detail {
 }
 
 /// An effect whose message or timer is named by its place among those of the activation.
-pub(crate) type AnyEffect = Effect<usize, usize, Rc<dyn Text>>;
+pub(crate) type AnyEffect = Effect<usize, usize, Arc<dyn Text>>;
 
 /// What one activation knows and has done. It is used again for the next one, which saves allocations.
 pub(crate) struct AnyCtx {
@@ -233,7 +233,7 @@ impl AnyCtx {
     }
 
     #[inline(never)]
-    pub fn reply(&mut self, op: OpId, ret: Rc<dyn Text>) {
+    pub fn reply(&mut self, op: OpId, ret: Arc<dyn Text>) {
         if self.count_effect() {
             self.effects.push(Effect::Reply { op, ret });
         }

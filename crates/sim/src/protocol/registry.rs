@@ -64,7 +64,7 @@ fn check_op(factory: &Factory, text: &str) -> Result<(), String> {
 }
 
 fn check_params(factory: &Factory, params: Value, nodes: Nodes) -> Result<(), String> {
-    (factory.make)(params, nodes).map(drop).map_err(|error| match error {
+    (factory.make)(Some(params), nodes).map(drop).map_err(|error| match error {
         BadParams::Unreadable(error) => error.to_string(),
         BadParams::Refused(why) => why,
     })

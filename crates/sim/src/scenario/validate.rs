@@ -120,7 +120,7 @@ pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
 }
 
 /// All parameters of a scenario, once it is known that they and its operations suit the protocol.
-fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Value, BadScenario> {
+fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, BadScenario> {
     any_protocol(factory, scenario)?;
     all_params(factory, scenario)
 }
@@ -169,16 +169,14 @@ fn check_ops<T>(scenario: &Scenario, check: fn(&str) -> Result<T, String>) -> Re
     Ok(())
 }
 
-/// The scenario's parameters over the usual ones.
-fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Value, BadScenario> {
-    let mut all = (factory.default_params)();
-    if let Some(all) = all.as_object_mut() {
-        if scenario.params.keys().any(|name| !all.contains_key(name)) {
-            check_each_param(factory, scenario)?;
-        }
-        all.extend(scenario.params.clone());
+/// The scenario's parameters over the usual ones. `None`: the protocol's parameters are no object, so nothing can be set.
+fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, BadScenario> {
+    let Value::Object(mut all) = (factory.default_params)() else { return Ok(None) };
+    if scenario.params.keys().any(|name| !all.contains_key(name)) {
+        check_each_param(factory, scenario)?;
     }
-    Ok(all)
+    all.extend(scenario.params.clone());
+    Ok(Some(Value::Object(all)))
 }
 
 /// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
@@ -196,7 +194,7 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
         }
         all.insert(name.clone(), value.clone());
         if let Err(BadParams::Unreadable(error)) =
-            (factory.make)(Value::Object(all.clone()), scenario.node_set())
+            (factory.make)(Some(Value::Object(all.clone())), scenario.node_set())
         {
             return bad(format!("parameter `{name}` is invalid: {}", line(&error)));
         }

@@ -69,6 +69,8 @@ macro_rules! iterator {
 
         impl<K, V> ExactSizeIterator for $name<'_, K, V> {}
 
+        impl<K, V> std::iter::FusedIterator for $name<'_, K, V> {}
+
         impl<K, V> Clone for $name<'_, K, V> {
             fn clone(&self) -> Self {
                 $name(self.0)
