@@ -38,10 +38,17 @@ fn parameters_that_are_no_object_have_their_default() {
     assert_eq!(Run::<Plain>::start(Plain::scenario(None)).unwrap().protocol().0, 1);
 }
 
-// The compiler checks these.
+#[test]
+fn the_iterator_of_a_map_is_fused() {
+    fn twice_past_the_end(mut pairs: impl FusedIterator) -> bool {
+        pairs.by_ref().count() == 1 && pairs.next().is_none() && pairs.next().is_none()
+    }
+    assert!(twice_past_the_end(Map::from([(1, 2)]).iter()));
+}
+
+// The compiler checks this.
 const _: () = {
     const fn crosses_threads<T: Send + Sync>() {}
     crosses_threads::<Ctx<'static, Plain>>();
     crosses_threads::<Cursor<Plain>>();
 };
-const _: fn(&Map<u8, u8>) -> Box<dyn FusedIterator<Item = (&u8, &u8)> + '_> = |map| Box::new(map.iter());
