@@ -72,7 +72,7 @@ impl<P: Protocol> Run<P> {
 
     /// What one of a client's operations asks, and what it was told if it has returned.
     pub fn asked(&self, id: OpId) -> Option<(&P::Op, Option<&P::Ret>)> {
-        let (op, ret) = self.engine.asked(id)?;
+        let (op, ret) = self.engine.op_and_result(id)?;
         Some((cast(op), cast_some(ret)))
     }
 

@@ -17,7 +17,7 @@ use crate::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use crate::scenario::params;
 use crate::time::Ns;
 
-/// What is known of a protocol before it has parameters.
+/// The functions that build a protocol from its parameters, parse its operations and make its columns.
 pub(crate) struct Factory {
     pub name: &'static str,
     /// The parameters' usual values, a JSON object.

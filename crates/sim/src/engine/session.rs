@@ -214,7 +214,7 @@ impl Engine {
     }
 
     /// What an operation asks, and its result if it has returned.
-    pub fn asked(&self, id: OpId) -> Option<(&dyn Any, Option<&dyn Any>)> {
+    pub fn op_and_result(&self, id: OpId) -> Option<(&dyn Any, Option<&dyn Any>)> {
         let line = &self.machine.lines[self.trace.nodes.index(id.client)?];
         let call = line.calls.iter().find(|call| call.id == id)?;
         Some((&*call.op, call.ret.as_deref().map(|ret| ret as &dyn Any)))
