@@ -45,10 +45,6 @@ use crate::trace::{Cause, Instant, Lane, Trace};
 use crate::validate::BadScenario;
 use crate::vectors::Vectors;
 
-/// After how many of its events a node's state is kept whole. More often costs memory, more seldom time to go back: 16
-/// would take 510 bytes an event instead of 470 and three quarters of the time of a seek.
-const CHECKPOINT_EVERY: u32 = 24;
-
 /// One run of a scenario, whatever its protocol.
 pub(crate) struct Engine {
     pub scenario: Scenario,
@@ -56,7 +52,7 @@ pub(crate) struct Engine {
     plan: Plan,
     chance: Chance,
     pub trace: Trace,
-    /// Each node after [`CHECKPOINT_EVERY`], twice that, … of its events.
+    /// Copies of each node, one for each [`replay::checkpoint_interval`] of its events.
     checkpoints: Vec<Vec<Checkpoint>>,
     /// Messages under way after each [`MARK_EVERY`](crate::trace::MARK_EVERY) events.
     marks: Vec<Vec<MsgId>>,

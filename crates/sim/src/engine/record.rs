@@ -1,15 +1,15 @@
-//! How an event enters the trace: with its ghost clocks, under the monitors' eyes, and with states kept for later.
+//! How an event enters the trace: its logical clocks, the monitors, and checkpoints for time travel.
 
+use super::Engine;
 use super::machine::Observed;
-use super::replay::{Checkpoint, Past};
-use super::{CHECKPOINT_EVERY, Engine};
+use super::replay::{Checkpoint, Past, checkpoint_interval};
 use crate::ids::EventId;
 use crate::order::Key;
 use crate::trace::{Cause, EventKind, EventRecord, FateKind, MARK_EVERY, Mark, Trace};
 use crate::vectors::{Line, ZERO};
 
 impl Engine {
-    /// Writes an event into the trace, with its ghost clocks, and lets the monitors see it.
+    /// Writes an event into the trace, with its logical clocks, and lets the monitors see it.
     pub(super) fn record(&mut self, key: Key, index: usize, kind: EventKind, cause: Cause) {
         let node = self.trace.nodes.at(index);
         let lamport = if kind.is_activation() { self.tick(index, cause) } else { 0 };
@@ -52,7 +52,7 @@ impl Engine {
         {
             self.trace.acted.extend(notes.iter().copied());
         }
-        if event.index.is_multiple_of(CHECKPOINT_EVERY) {
+        if event.index.is_multiple_of(checkpoint_interval(node)) {
             let memory = self.machine.memories.nodes[index].clone();
             let past = Past { is_up: live.is_up, is_paused: live.is_paused, memory };
             self.checkpoints[index].push(Checkpoint { past, timers: live.timers.as_slice().into() });

@@ -1,19 +1,25 @@
 //! The past, derived again: a node's state at any of its events, from the nearest checkpoint.
 //!
 //! Nodes are isolated, so one node's past needs only that node's inputs. The cost does not depend on how long the run
-//! is: at most [`CHECKPOINT_EVERY`] activations are run again.
+//! is: at most one [`checkpoint_interval`] is run again.
 
 use std::hash::Hasher;
 use std::sync::Arc;
 
 use super::machine::EffectInWords;
 use super::memory::Memory;
-use super::{Activation, CHECKPOINT_EVERY, Engine};
+use super::{Activation, Engine};
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
 use crate::protocol::any::Reader;
 use crate::protocol::any_ctx::{AnyCtx, Detail};
 use crate::trace::{Cause, EventKind, EventRecord, Trace};
+
+/// After how many of its events a node is copied. A shorter interval costs memory, and a longer one makes seeking slower.
+/// Clients have small states and few events, so their copies cost less.
+pub(super) fn checkpoint_interval(node: NodeId) -> u32 {
+    if node.is_client() { 10 } else { 27 }
+}
 
 /// A node as it was after one of its events.
 #[derive(Clone)]
@@ -39,13 +45,19 @@ impl Engine {
 
     fn replay(&self, index: usize, count: u32, ctx: &mut AnyCtx) -> Past {
         let mut past = self.recall(index, count);
-        self.repeat(Move { index, from: count - count % CHECKPOINT_EVERY, to: count }, &mut past, ctx);
+        self.repeat(Move { index, from: self.checkpointed(index, count), to: count }, &mut past, ctx);
         past
+    }
+
+    /// How many of a node's first `count` events come before its last checkpoint among them.
+    fn checkpointed(&self, index: usize, count: u32) -> u32 {
+        count - count % checkpoint_interval(self.trace.nodes.at(index))
     }
 
     /// The last checkpoint among a node's first `count` events.
     fn checkpoint(&self, index: usize, count: u32) -> Option<&Checkpoint> {
-        self.checkpoints[index].get(((count / CHECKPOINT_EVERY) as usize).checked_sub(1)?)
+        let taken = count / checkpoint_interval(self.trace.nodes.at(index));
+        self.checkpoints[index].get((taken as usize).checked_sub(1)?)
     }
 
     /// The node at that checkpoint, or before it first started.
@@ -64,7 +76,7 @@ impl Engine {
         let lane = &self.trace.lanes[index];
         let set_by = |count: u32| count.checked_sub(1).map_or(0, |last| lane.events[last as usize].timers);
         let earlier = self.checkpoint(index, count).into_iter().flat_map(|checkpoint| &checkpoint.timers);
-        let later = set_by(count - count % CHECKPOINT_EVERY) + 1..=set_by(count);
+        let later = set_by(self.checkpointed(index, count)) + 1..=set_by(count);
         earlier
             .copied()
             .chain(later)
@@ -175,7 +187,7 @@ impl Playback {
         self.moves.clear();
         for (index, ((current, _), &to)) in self.nodes.iter().zip(&self.counts).enumerate() {
             if *current != to {
-                let kept = to - to % CHECKPOINT_EVERY;
+                let kept = engine.checkpointed(index, to);
                 let from = if (kept..=to).contains(current) { *current } else { kept };
                 self.moves.push(Move { index, from, to });
             }

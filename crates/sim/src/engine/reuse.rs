@@ -5,8 +5,9 @@
 //! first of those was decided that it touches. The loop goes on from the last snapshot before that.
 
 use super::line::Extent;
+use super::replay::checkpoint_interval;
 use super::snapshot::Snapshot;
-use super::{CHECKPOINT_EVERY, Engine, message_id};
+use super::{Engine, message_id};
 use crate::cone::changed_entries;
 use crate::faults::What;
 use crate::ids::{EntryId, NodeId};
@@ -184,7 +185,7 @@ impl Engine {
         let (sent, timers, activations) = last
             .map_or((0, 0, 0), |last| (last.sent as usize, last.timers as usize, last.activation as usize));
         let called = lane.ops.partition_point(|op| op.invoked <= count);
-        let checkpoints = (count / CHECKPOINT_EVERY) as usize;
+        let checkpoints = (count / checkpoint_interval(old.trace.nodes.at(index))) as usize;
         let extent = Extent { messages: sent, timers, calls: called };
         self.machine.lines[index].take_over(&old.machine.lines[index], extent);
         self.checkpoints[index] = head(&old.checkpoints[index], checkpoints);
