@@ -1,47 +1,47 @@
-// <lightcone-diagram>: a run of Lightcone on any page, as a figure at first and live once it is in sight. It is one classic
-// script, which uses nothing and shares no global with the page around it. `docs/embedding.md` tells what can be written.
+// <lightcone-diagram>: shows a Lightcone run on any page, first as a figure, then live once it is visible. This is one classic
+// script with no dependencies and no globals. `docs/embedding.md` lists its attributes.
 // The same text is a module as well (`lightcone.mjs`, written by crates/xtask/src/hosts.rs).
 //
-// What is live stands in a frame, which is asked for absolute steps (`docs/frames.md`, "Messages"): so it shows the same
-// however one came there. Until it has drawn, and on paper always, a figure stands in its place. Labs have figures as files.
+// The live diagram runs in a frame. Requests name absolute steps (`docs/frames.md`, "Messages"), so a step looks the same
+// however it was reached. A figure replaces the frame until it has drawn, and always in print. Labs have figures as files.
 // The figure of a run comes from its frame, or from a temporary frame while the diagram is not live.
 
 (() => {
   const NAME = "lightcone-diagram";
-  // Where a page is drawn on a server there are no elements.
+  // Server-side rendering has no custom elements.
   if (!globalThis.customElements || customElements.get(NAME)) return;
 
   /** The version of the messages. */
   const VERSION = 1;
   /** Addresses that a page can have; `javascript:` is refused. */
   const PAGES = /^(https?|file):\/\//i;
-  /** A run that was saved as HTML: its file, and perhaps another run that it is to open. */
+  /** Matches the file of a run saved as HTML. A fragment after it may name another run to open. */
   const FILE = /^[^?#]+\.html?(?=#|$)/i;
   /** The name of a diagram that has no `title`. */
   const UNTITLED = "Diagram of a distributed system";
   const SCRIPT = document.currentScript?.src;
-  /** The folder of the page: the one around this script's. Text within a page, or in a `data:` address, has none. */
+  /** The folder of Lightcone's page: the parent of this script's folder. Unknown for an inline or `data:` script. */
   let home = PAGES.test(SCRIPT ?? "") ? new URL("..", SCRIPT).href : undefined;
-  /** How far below or above what is in sight a diagram begins to be fetched. */
-  const AHEAD = "400px";
-  /** How often one that is hidden looks whether it still is, in ms. */
-  const OFTEN = 200;
-  /** So long, in ms, after a frame has loaded, it may take to give a sign. */
-  const PATIENCE = 8_000;
+  /** A diagram starts to load at this distance from the viewport. */
+  const PRELOAD_MARGIN = "400px";
+  /** How often a hidden diagram checks whether it has become visible, in ms. */
+  const VISIBILITY_POLL_INTERVAL = 200;
+  /** How long a loaded frame may take to send its first message, in ms. */
+  const ANSWER_TIMEOUT = 8_000;
   /** The same for a file, which waits for no network. */
-  const FILE_PATIENCE = 1_000;
-  /** So long, in ms, a diagram stands still before its picture is taken. */
-  const REST = 500;
+  const FILE_ANSWER_TIMEOUT = 1_000;
+  /** How long a diagram must be unchanged before its picture is taken, in ms. */
+  const PICTURE_DELAY = 500;
   /** How long a run that is not live waits before it asks for a snapshot, in ms. */
   const SNAPSHOT_DELAY = 1_500;
   /** How long a temporary frame may take to send its picture, in ms. */
   const SNAPSHOT_TIMEOUT = 20_000;
-  /** So long, in ms, a page takes at most to fade from light to dark. */
-  const FADE = 600;
-  // The same by the names of today and those of before 2024.
-  const SEEN = { opacityProperty: true, visibilityProperty: true, checkOpacity: true, checkVisibilityCSS: true };
+  /** The longest time that a page is expected to fade between light and dark, in ms. */
+  const FADE_DURATION = 600;
+  // Options of `checkVisibility`, under their current names and those from before 2024.
+  const VISIBILITY_OPTIONS = { opacityProperty: true, visibilityProperty: true, checkOpacity: true, checkVisibilityCSS: true };
 
-  // Sheets that a script makes are allowed where a page's policy forbids styles within it.
+  // A constructed style sheet works even if the page's security policy forbids inline styles.
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(`
     :host { display: block; position: relative; box-sizing: border-box; max-width: 100%; break-inside: avoid; }
@@ -76,31 +76,31 @@
     }
   `);
 
-  /** What browsers still call keys by number, for pages that look at nothing else. */
-  const NUMBERS = {
+  /** Legacy `keyCode` values, for pages that read nothing else. */
+  const KEY_CODES = {
     Backspace: 8, Tab: 9, Enter: 13, Escape: 27, " ": 32, PageUp: 33, PageDown: 34, End: 35, Home: 36,
     ArrowLeft: 37, ArrowUp: 38, ArrowRight: 39, ArrowDown: 40, Delete: 46, ".": 190, "/": 191, "?": 191,
   };
-  const numberOf = (key) => {
+  const keyCodeOf = (key) => {
     const functionKey = /^F(\d\d?)$/.exec(key);
     if (functionKey) return 111 + Number(functionKey[1]);
-    return NUMBERS[key] ?? (/^[a-z0-9]$/i.test(key) ? key.toUpperCase().charCodeAt(0) : 0);
+    return KEY_CODES[key] ?? (/^[a-z0-9]$/i.test(key) ? key.toUpperCase().charCodeAt(0) : 0);
   };
 
   /** A whole address that ends with a slash. */
   const folder = (address) => new URL(address.replace(/\/?$/, "/"), document.baseURI).href;
 
-  /** How long the frame at an address may take to give a sign after it has loaded, in ms. */
-  const patience = (address) => (address.startsWith("file:") ? FILE_PATIENCE : PATIENCE);
+  /** How long the frame at an address may take to send its first message after it has loaded, in ms. */
+  const answerTimeout = (address) => (address.startsWith("file:") ? FILE_ANSWER_TIMEOUT : ANSWER_TIMEOUT);
 
   const isCount = (number) => Number.isSafeInteger(number) && number > 0;
-  /** A step as it is written in an attribute; what is none is the first. */
-  const read = (text) => (isCount(Number(text)) ? Number(text) : 1);
+  /** Parses the step in an attribute. Invalid text gives step 1. */
+  const parseStep = (text) => (isCount(Number(text)) ? Number(text) : 1);
   /** The step to which a link to a lab leads, if it names one: `…/labs/#raft/election/3`. */
   const stepOf = (src) => /(?:^|#)(?:lab\/)?[\w-]+\/[\w-]+\/(\d+)$/.exec(src ?? "")?.[1];
 
-  /** How light a colour is, from 0 to 1, and how opaque, in the forms in which browsers tell what was computed. */
-  function shade(colour) {
+  /** The lightness and opacity of a computed CSS colour, each from 0 to 1. */
+  function lightnessAndOpacity(colour) {
     const [, form, numbers] = /^([a-z]+)\((?:[a-z][\w-]* )?(.*)\)$/.exec(colour) ?? [];
     if (!form) return [0, 0];
     const [first, second, third, opacity = 1] = numbers.match(/[^\s,/]+/g).map((number) => Number.parseFloat(number) || 0);
@@ -111,8 +111,8 @@
     return [form === "color" ? light : light / 255, opacity];
   }
 
-  /** The colour between all those that a ground names by numbers. What is below them, from 0 to 255, shows through. */
-  function between(ground, below) {
+  /** Averages the rgb and hex colours in a background. Translucent ones are blended with the grey `below`, 0 to 255. */
+  function averageColour(ground, below) {
     const colours = (ground.match(/rgba?\([^)]*\)|#[\da-f]{3,6}\b/gi) ?? []).map((colour) => {
       const digits = colour.length > 4 ? /[\da-f]{2}/gi : /[\da-f]/gi;
       const [red, green, blue, opacity = 1] = colour.startsWith("#")
@@ -125,8 +125,8 @@
     return `rgb(${sums.map((sum) => Math.round(sum / colours.length)).join(", ")})`;
   }
 
-  /** What reveal.js draws beside a slide, as the ground of it. */
-  const SLIDE_GROUND = ["", "-color", "-gradient", "-image", "-video", "-iframe"].map((kind) => `data-background${kind}`);
+  /** The attributes that set a slide's background in reveal.js, which draws it outside the slide. */
+  const SLIDE_BACKGROUND_ATTRIBUTES = ["", "-color", "-gradient", "-image", "-video", "-iframe"].map((kind) => `data-background${kind}`);
 
   /** The end of the queue of snapshots. They take turns, so that a page has at most one temporary frame. */
   let snapshots = Promise.resolve();
@@ -135,27 +135,27 @@
   function snapshot(parent, address, step, signal) {
     const frame = Object.assign(document.createElement("iframe"), { src: address, inert: true });
     const listening = new AbortController();
-    const ask = (message) => frame.contentWindow.postMessage({ lightcone: VERSION, id: 1, ...message }, "*");
+    const send = (message) => frame.contentWindow.postMessage({ lightcone: VERSION, id: 1, ...message }, "*");
     let timeout;
-    let silence;
+    let answerTimer;
     let hasAnswered = false;
     return new Promise((resolve) => {
       const fail = () => resolve();
-      const hear = ({ source, data }) => {
+      const receive = ({ source, data }) => {
         if (source !== frame.contentWindow || data?.lightcone !== VERSION) return;
         hasAnswered = true;
-        if (data.type === "ready") ask(data.step === step ? { type: "figure" } : { type: "goto", step });
-        else if (data.type === "stepchanged" && data.id) ask({ type: "figure" });
+        if (data.type === "ready") send(data.step === step ? { type: "figure" } : { type: "goto", step });
+        else if (data.type === "stepchanged" && data.id) send({ type: "figure" });
         else if (data.type === "figure") resolve(data.svg);
         else if (data.type === "error") fail();
       };
-      addEventListener("message", hear, { signal: listening.signal });
+      addEventListener("message", receive, { signal: listening.signal });
       signal.addEventListener("abort", fail);
-      frame.addEventListener("load", () => (silence = setTimeout(() => hasAnswered || fail(), patience(address))));
+      frame.addEventListener("load", () => (answerTimer = setTimeout(() => hasAnswered || fail(), answerTimeout(address))));
       timeout = setTimeout(fail, SNAPSHOT_TIMEOUT);
       parent.append(frame);
     }).finally(() => {
-      [timeout, silence].forEach(clearTimeout);
+      [timeout, answerTimer].forEach(clearTimeout);
       listening.abort();
       frame.remove();
     });
@@ -164,51 +164,51 @@
   class Diagram extends HTMLElement {
     static observedAttributes = ["lab", "src", "step", "view", "theme", "keys", "title", "base", "still"];
 
-    #room = document.createElement("div");
-    #own = document.createElement("slot");
+    #container = document.createElement("div");
+    #authorSlot = document.createElement("slot");
     #figure = document.createElement("img");
     /** A picture of a run, and the step that it shows. Labs have figures of their own. */
     #picture;
-    #picturing;
+    #pictureTimer;
     /** The latest request for a snapshot: its step, and the controller that aborts it. */
     #snapshot;
     /** The title and the address, for paper, if there is no figure. */
     #link = document.createElement("a");
-    /** The address of a figure that did not come. */
-    #lost;
-    /** What keeps it from being live, in a sentence. */
-    #missing = document.createElement("p");
+    /** The address of a figure that failed to load. */
+    #failedFigureSrc;
+    /** Shows why the diagram cannot go live. */
+    #problem = document.createElement("p");
     #frame = null;
     /** Whether the frame has drawn its first picture. */
     #isLive = false;
     #step = 1;
-    /** The step that the author's own figure shows: that at which the diagram stood when it came into the page. */
-    #first;
+    /** The step that the author's figure shows: the diagram's step when it was added to the page. */
+    #authorStep;
     #steps;
-    /** The number of the last request, and of the last for a step: what answers an earlier one of these is out of date. */
-    #asked = 0;
-    #wanted = 0;
-    /** What was asked for before there was anybody to ask. */
-    #waiting = [];
+    /** The ids of the last request and of the last step request. Replies to earlier step requests are stale. */
+    #lastRequestId = 0;
+    #lastStepRequestId = 0;
+    /** Requests made before the frame was ready. */
+    #queuedRequests = [];
     #whenReady = [];
     #isNear = false;
-    #later;
-    #silence;
-    /** Whether the frame has given a sign: the page is there, and may take long to start. */
+    #visibilityTimer;
+    #answerTimer;
+    /** Whether the frame has sent a message. If so, the page exists, though it may be slow to start. */
     #hasAnswered = false;
-    #sight = new IntersectionObserver((seen) => this.#near(seen.at(-1).isIntersecting), { rootMargin: AHEAD });
-    #hear = (event) => this.#heard(event);
-    #refused = ({ effectiveDirective, blockedURI }) => {
+    #viewportObserver = new IntersectionObserver((entries) => this.#startIfVisible(entries.at(-1).isIntersecting), { rootMargin: PRELOAD_MARGIN });
+    #onMessage = (event) => this.#receive(event);
+    #onPolicyViolation = ({ effectiveDirective, blockedURI }) => {
       const { origin } = new URL(this.#frame.src);
       if (effectiveDirective !== "frame-src" || !blockedURI.startsWith(origin)) return;
-      this.#miss(`The security policy of this page forbids the diagram. Add to it: frame-src ${origin}`);
+      this.#showProblem(`The security policy of this page forbids the diagram. Add to it: frame-src ${origin}`);
     };
-    /** The ground that was told last, and what may change it: a page's reader often chooses between light and dark. */
-    #shown;
-    #fading;
-    #system = matchMedia("(prefers-color-scheme: dark)");
-    #turns = new MutationObserver(() => this.#turned());
-    #turn = () => this.#turned();
+    /** The theme last sent to the frame. The fields below watch for a switch between light and dark. */
+    #sentTheme;
+    #fadeTimer;
+    #darkPreference = matchMedia("(prefers-color-scheme: dark)");
+    #ancestorObserver = new MutationObserver(() => this.#checkTheme());
+    #onThemeChange = () => this.#checkTheme();
 
     constructor() {
       super();
@@ -217,19 +217,19 @@
       // There is no slot `fallback`: such content shows only until the element is defined.
       const figure = document.createElement("div");
       figure.className = "figure";
-      figure.append(this.#own, this.#figure);
-      this.#room.className = "room";
-      this.#missing.className = "missing";
-      this.#missing.setAttribute("role", "alert");
+      figure.append(this.#authorSlot, this.#figure);
+      this.#container.className = "room";
+      this.#problem.className = "missing";
+      this.#problem.setAttribute("role", "alert");
       this.#link.className = "link";
-      this.#room.append(figure, this.#link, this.#missing);
-      this.#own.addEventListener("slotchange", () => this.#draw());
+      this.#container.append(figure, this.#link, this.#problem);
+      this.#authorSlot.addEventListener("slotchange", () => this.#draw());
       this.#figure.addEventListener("error", () => {
-        this.#lost = this.#figure.getAttribute("src");
+        this.#failedFigureSrc = this.#figure.getAttribute("src");
         this.#draw();
       });
-      this.#room.addEventListener("transitionend", this.#turn);
-      root.append(this.#room);
+      this.#container.addEventListener("transitionend", this.#onThemeChange);
+      root.append(this.#container);
     }
 
     /** The address of the page for all diagrams that have no `base`. A bundled script cannot know it. */
@@ -260,146 +260,146 @@
       if (!isCount(Number(step))) throw new RangeError(`steps are counted from 1: ${step} is not a step`);
       this.#step = Number(step);
       this.#draw();
-      if (this.#isLive) this.#ask({ type: "goto", step: this.#step });
+      if (this.#isLive) this.#send({ type: "goto", step: this.#step });
     }
 
     next() {
-      if (this.#isLive) this.#ask({ type: "next" });
+      if (this.#isLive) this.#send({ type: "next" });
       else this.goto(this.#step + 1);
     }
 
     previous() {
-      if (this.#isLive) this.#ask({ type: "previous" });
+      if (this.#isLive) this.#send({ type: "previous" });
       else this.goto(Math.max(1, this.#step - 1));
     }
 
     play() {
       this.start();
-      this.#ask({ type: "play" });
+      this.#send({ type: "play" });
     }
 
     pause() {
-      this.#ask({ type: "pause" });
+      this.#send({ type: "pause" });
     }
 
     /** Shows another run or lab: a link to it, or what stands behind the link's `#`. */
     load(src) {
       for (const name of ["lab", "step"]) this.removeAttribute(name);
-      this.#step = read(stepOf(src));
+      this.#step = parseStep(stepOf(src));
       this.setAttribute("src", src);
-      this.#renew();
+      this.#restart();
       this.#draw();
     }
 
-    /** Makes it live now, rather than when it comes into sight; the promise is kept when it has drawn. */
+    /** Goes live now, without waiting to become visible. The promise resolves once the frame has drawn. */
     start() {
       const ready = new Promise((resolve) => (this.#isLive ? resolve() : this.#whenReady.push(resolve)));
       if (this.#frame || !this.isConnected || this.#isStill()) return ready;
       const { address, problem } = this.#source();
       if (problem) {
-        this.#miss(problem);
+        this.#showProblem(problem);
         return ready;
       }
-      this.#sight.disconnect();
+      this.#viewportObserver.disconnect();
       this.#cancelSnapshot();
-      // A frame whose address changes would add to the history of the page around it, so that each address has its own.
+      // Changing a frame's address would add to the host page's history, so each address gets a new frame.
       this.#frame = document.createElement("iframe");
       this.#frame.src = address;
       // A file has no origin that could be allowed by name.
       this.#frame.allow = `fullscreen${address.startsWith("file:") ? " *" : ""}; clipboard-write`;
       this.#frame.title = this.title || UNTITLED;
-      this.#shown = JSON.stringify(this.#ground());
+      this.#sentTheme = JSON.stringify(this.#theme());
       this.#frame.style.colorScheme = this.#scheme(true);
       this.#frame.addEventListener("load", ({ target }) => {
-        // A file or a server that is not there gives no error, but a page of the browser's.
+        // A missing file or server fires no error event: the browser loads its own error page.
         if (this.#hasAnswered || target !== this.#frame) return;
-        clearTimeout(this.#silence);
-        this.#silence = setTimeout(() => this.#miss(`Nothing answers at ${address.replace(/[?#].*$/s, "")}`), patience(address));
+        clearTimeout(this.#answerTimer);
+        this.#answerTimer = setTimeout(() => this.#showProblem(`Nothing answers at ${address.replace(/[?#].*$/s, "")}`), answerTimeout(address));
       });
-      this.#missing.before(this.#frame);
-      addEventListener("message", this.#hear);
-      document.addEventListener("securitypolicyviolation", this.#refused);
+      this.#problem.before(this.#frame);
+      addEventListener("message", this.#onMessage);
+      document.addEventListener("securitypolicyviolation", this.#onPolicyViolation);
       return ready;
     }
 
     /**
-     * Makes it live when it is seen. Slides often lie over one another, and to an observer those that are not shown are as
-     * near as the one that is.
+     * Starts the diagram once it is near the viewport and visible. Slides are often stacked, and an intersection observer
+     * reports the hidden ones too.
      */
-    #near(isNear) {
-      clearTimeout(this.#later);
+    #startIfVisible(isNear) {
+      clearTimeout(this.#visibilityTimer);
       this.#isNear = isNear;
       if (!isNear || this.#frame || this.#isStill()) return;
-      if (this.checkVisibility?.(SEEN) ?? true) this.start();
-      else this.#later = setTimeout(() => this.#near(this.#isNear), OFTEN);
+      if (this.checkVisibility?.(VISIBILITY_OPTIONS) ?? true) this.start();
+      else this.#visibilityTimer = setTimeout(() => this.#startIfVisible(this.#isNear), VISIBILITY_POLL_INTERVAL);
     }
 
     /** Whether it is to remain a figure, and has one of its step. A picture of a run comes too late to count. */
     #isStill() {
-      return this.hasAttribute("still") && this.#room.classList.contains("drawn") && !this.#figure.matches("[src^='data:']:not([hidden])");
+      return this.hasAttribute("still") && this.#container.classList.contains("drawn") && !this.#figure.matches("[src^='data:']:not([hidden])");
     }
 
     connectedCallback() {
-      this.#first ??= this.#step;
+      this.#authorStep ??= this.#step;
       this.#draw();
       this.#watch();
       for (let around = this.parentElement; around; around = around.parentElement) {
-        this.#turns.observe(around, { attributes: true });
+        this.#ancestorObserver.observe(around, { attributes: true });
       }
-      this.#system.addEventListener("change", this.#turn);
+      this.#darkPreference.addEventListener("change", this.#onThemeChange);
     }
 
     disconnectedCallback() {
-      this.#turns.disconnect();
-      this.#system.removeEventListener("change", this.#turn);
-      clearTimeout(this.#fading);
+      this.#ancestorObserver.disconnect();
+      this.#darkPreference.removeEventListener("change", this.#onThemeChange);
+      clearTimeout(this.#fadeTimer);
       this.#stop();
-      this.#near(false);
-      this.#sight.disconnect();
+      this.#startIfVisible(false);
+      this.#viewportObserver.disconnect();
     }
 
     attributeChangedCallback(name, before, now) {
       if (before === now) return;
       if (name === "step") {
-        if (read(now) !== this.#step) this.goto(read(now));
+        if (parseStep(now) !== this.#step) this.goto(parseStep(now));
       } else if (name === "src" && !this.hasAttribute("step") && stepOf(now)) {
-        this.#step = read(stepOf(now));
-        if (this.#first !== undefined) this.#renew();
+        this.#step = parseStep(stepOf(now));
+        if (this.#authorStep !== undefined) this.#restart();
       } else if (name === "theme") {
-        this.#shade();
+        this.#applyTheme();
       } else if (name === "keys" && this.#frame) {
-        this.#ask({ type: "keys", use: now ?? "usual" });
+        this.#send({ type: "keys", use: now ?? "usual" });
       } else if (name === "title") {
         if (this.#frame && now) this.#frame.title = now;
       } else if (name === "still") {
         if (this.#isStill()) this.#stop();
         this.#watch();
-      } else if (this.#first !== undefined) {
-        this.#renew();
+      } else if (this.#authorStep !== undefined) {
+        this.#restart();
       }
       this.#draw();
     }
 
-    /** Another run, or another look at it: it begins anew. */
-    #renew() {
-      // The author's figure is of another one.
-      this.#first = 0;
+    /** Restarts after the run or its view has changed. */
+    #restart() {
+      // The author's figure no longer matches.
+      this.#authorStep = 0;
       this.#stop();
       this.#watch();
     }
 
-    /** Waits until it is seen. That is told later, when other attributes may have changed as well. */
+    /** Waits until the diagram nears the viewport. The observer reports later, so other attributes can change first. */
     #watch() {
       this.#isNear = false;
-      this.#sight.unobserve(this);
-      this.#sight.observe(this);
+      this.#viewportObserver.unobserve(this);
+      this.#viewportObserver.observe(this);
     }
 
-    /** Takes the frame away: the figure is there again. */
+    /** Removes the frame and shows the figure again. */
     #stop() {
-      removeEventListener("message", this.#hear);
-      document.removeEventListener("securitypolicyviolation", this.#refused);
-      this.#miss("");
+      removeEventListener("message", this.#onMessage);
+      document.removeEventListener("securitypolicyviolation", this.#onPolicyViolation);
+      this.#showProblem("");
       this.#hasAnswered = false;
       this.#frame?.remove();
       this.#frame = null;
@@ -407,14 +407,14 @@
       this.#steps = undefined;
       this.#picture = undefined;
       this.#cancelSnapshot();
-      this.#room.classList.remove("live");
+      this.#container.classList.remove("live");
     }
 
-    /** Says what is missing, in its place. The figure stays. */
-    #miss(text) {
-      clearTimeout(this.#silence);
-      if (text === this.#missing.textContent) return;
-      this.#missing.textContent = text;
+    /** Shows a problem over the figure and logs it. Empty text clears it. */
+    #showProblem(text) {
+      clearTimeout(this.#answerTimer);
+      if (text === this.#problem.textContent) return;
+      this.#problem.textContent = text;
       if (text) console.error(`${NAME}: ${text}`);
     }
 
@@ -431,7 +431,7 @@
       const [file] = FILE.exec(written) ?? [];
       // A saved file lies beside this page, or where its path leads from here.
       const src = file ? new URL(file, document.baseURI).href + written.slice(file.length) : written;
-      // A whole address says where its page is; anything else stands behind a `#`, and may have one itself.
+      // A whole address names its page. Anything else is a fragment, which may itself contain a `#`.
       const page = PAGES.test(src) ? src.replace(/#.*$/s, "") : "";
       const home = page && !lab ? page.replace(/[?].*$/s, "") : this.#home();
       const shown = lab ? `lab/${lab}/${this.#step}` : src.slice(page.length).replace(/^#/, "");
@@ -440,8 +440,8 @@
         return { problem: "The file of this run has become part of the page. Add `data-external=\"1\"` so that Pandoc does not embed it." };
       }
       if (!PAGES.test(home ?? "")) return { problem: "This diagram needs a `base`: the address or folder of Lightcone's page." };
-      const asked = { view: this.getAttribute("view"), ...this.#ground(), keys: this.getAttribute("keys") };
-      const query = Object.entries(asked).filter(([, value]) => value);
+      const options = { view: this.getAttribute("view"), ...this.#theme(), keys: this.getAttribute("keys") };
+      const query = Object.entries(options).filter(([, value]) => value);
       const words = query.map(([name, value]) => `&${name}=${encodeURIComponent(value)}`);
       // At the address of a folder there may be a list of its files, or a page of the server's own.
       const index = home.endsWith("/") ? "index.html" : "";
@@ -450,71 +450,71 @@
     }
 
     /**
-     * The theme: as it is written, else that of the ground on which this stands. A ground of one colour is taken over, and
-     * any other one shows through.
+     * The `theme` attribute, or else a theme that matches the background. A solid background colour is copied; any other
+     * background shows through.
      */
-    #ground() {
+    #theme() {
       const written = this.getAttribute("theme");
       if (written) return { theme: written };
       for (let around = this; around; around = around.parentElement ?? around.getRootNode().host) {
         const { backgroundColor, backgroundImage } = getComputedStyle(around);
-        if (backgroundImage !== "none") return this.#clear(backgroundImage);
-        const [light, opacity] = shade(backgroundColor);
+        if (backgroundImage !== "none") return this.#transparentTheme(backgroundImage);
+        const [light, opacity] = lightnessAndOpacity(backgroundColor);
         if (opacity === 1) return { theme: light < 0.5 ? "dark" : "light", ground: backgroundColor };
-        const slide = around.matches("section") && SLIDE_GROUND.map((name) => around.getAttribute(name)).find(Boolean);
-        if (slide) return this.#clear(slide);
-        if (opacity > 0) return this.#clear(backgroundColor);
+        const slide = around.matches("section") && SLIDE_BACKGROUND_ATTRIBUTES.map((name) => around.getAttribute(name)).find(Boolean);
+        if (slide) return this.#transparentTheme(slide);
+        if (opacity > 0) return this.#transparentTheme(backgroundColor);
       }
-      return this.#clear();
+      return this.#transparentTheme();
     }
 
-    /** A ground that shows through. If its colours are not known, its text tells: that is light where the ground is dark. */
-    #clear(written = "") {
-      const isLight = shade(getComputedStyle(this).color)[0] > 0.5;
-      const ground = between(written, isLight ? 0 : 255);
-      const isDark = ground ? shade(ground)[0] < 0.5 : isLight;
+    /** The theme for a background that shows through. If its colours are unknown, light text implies a dark background. */
+    #transparentTheme(written = "") {
+      const isLight = lightnessAndOpacity(getComputedStyle(this).color)[0] > 0.5;
+      const ground = averageColour(written, isLight ? 0 : 255);
+      const isDark = ground ? lightnessAndOpacity(ground)[0] < 0.5 : isLight;
       return { theme: isDark ? "transparent-dark" : "transparent", ground };
     }
 
-    /** The colour scheme of the figure, or of the frame: that is see-through only where it has that of what is in it. */
+    /** The colour scheme of the figure or the frame. A frame is transparent only if its scheme matches its content's. */
     #scheme(isFrame) {
-      const { theme } = this.#ground();
+      const { theme } = this.#theme();
       if (theme.startsWith("transparent")) return !isFrame && theme.endsWith("dark") ? "dark" : "light";
       return theme === "auto" ? "light dark" : theme;
     }
 
-    /** The page around it may have turned dark or light, at once or by and by. */
-    #turned() {
-      clearTimeout(this.#fading);
-      this.#shade();
-      this.#fading = setTimeout(() => this.#shade(), FADE);
+    /** The host page may have switched between light and dark. Checks now, and again after a possible fade. */
+    #checkTheme() {
+      clearTimeout(this.#fadeTimer);
+      this.#applyTheme();
+      this.#fadeTimer = setTimeout(() => this.#applyTheme(), FADE_DURATION);
     }
 
-    /** Tells the frame of its ground, where that has changed. */
-    #shade() {
-      const ground = this.#ground();
+    /** Applies the theme to the figure, and sends it to the frame if it has changed. */
+    #applyTheme() {
+      const ground = this.#theme();
       const shown = JSON.stringify(ground);
       this.#figure.style.colorScheme = this.#scheme();
-      if (!this.#frame || shown === this.#shown) return;
-      this.#shown = shown;
+      if (!this.#frame || shown === this.#sentTheme) return;
+      this.#sentTheme = shown;
       this.#frame.style.colorScheme = this.#scheme(true);
-      this.#ask({ type: "theme", ...ground });
+      this.#send({ type: "theme", ...ground });
     }
 
     /** Puts the figure of its step in place: the author's own, or that of the lab. */
     #draw() {
       const lab = this.getAttribute("lab");
       const home = this.#home();
-      const isOwn = this.#own.assignedNodes().some((node) => node.nodeType === Node.ELEMENT_NODE || node.data.trim());
-      const isFirst = this.#step === this.#first;
-      // With this view of it come its words, and the page's ground.
+      const isOwn = this.#authorSlot.assignedNodes().some((node) => node.nodeType === Node.ELEMENT_NODE || node.data.trim());
+      const isFirst = this.#step === this.#authorStep;
+      // The `#caption` view of a figure adds its caption and uses the page's background.
       const ofRun = this.#picture?.step === this.#step ? this.#picture.src : undefined;
       const src = lab && home ? `${home}figures/${lab}/${this.#step}.svg#caption` : ofRun;
-      const isOurs = Boolean(src && src !== this.#lost && !(isOwn && isFirst));
+      const isOurs = Boolean(src && src !== this.#failedFigureSrc && !(isOwn && isFirst));
       this.#figure.hidden = !isOurs;
-      this.#own.hidden = isOurs;
-      this.#room.classList.toggle("drawn", isOurs || (isOwn && isFirst));
-      this.#near(this.#isNear);
+      this.#authorSlot.hidden = isOurs;
+      this.#container.classList.toggle("drawn", isOurs || (isOwn && isFirst));
+      this.#startIfVisible(this.#isNear);
       if (!isOurs) {
         if (!(isOwn && isFirst)) this.#replaceFigure();
         return;
@@ -537,7 +537,7 @@
       const take = async () => {
         const address = !signal.aborted && this.#source().address;
         const svg = address && (await snapshot(this.shadowRoot, address, step, signal));
-        if (svg && !signal.aborted) this.#take({ svg }, step);
+        if (svg && !signal.aborted) this.#setPicture({ svg }, step);
       };
       // Diagrams in sight go live first, and need no snapshot.
       setTimeout(() => (snapshots = snapshots.then(take).catch(reportError)), SNAPSHOT_DELAY);
@@ -548,88 +548,88 @@
       this.#snapshot = undefined;
     }
 
-    #ask(message) {
+    #send(message) {
       if (!this.#isLive) {
-        this.#waiting.push(message);
+        this.#queuedRequests.push(message);
         return;
       }
-      this.#asked += 1;
-      if (["goto", "next", "previous"].includes(message.type)) this.#wanted = this.#asked;
-      // Nothing secret is said, and a frame in a sandbox or from a file has no origin to name.
-      this.#frame.contentWindow.postMessage({ lightcone: VERSION, id: this.#asked, ...message }, "*");
+      this.#lastRequestId += 1;
+      if (["goto", "next", "previous"].includes(message.type)) this.#lastStepRequestId = this.#lastRequestId;
+      // Any origin will do: messages hold no secrets, and a sandboxed or `file:` frame has no origin to name.
+      this.#frame.contentWindow.postMessage({ lightcone: VERSION, id: this.#lastRequestId, ...message }, "*");
     }
 
-    #heard({ source, data }) {
+    #receive({ source, data }) {
       if (!this.#frame || source !== this.#frame.contentWindow || data?.lightcone !== VERSION) return;
-      if (!this.#hasAnswered) this.#miss("");
+      if (!this.#hasAnswered) this.#showProblem("");
       this.#hasAnswered = true;
-      if (data.type === "ready") this.#ready(data);
-      else if (data.type === "stepchanged") this.#moved(data);
+      if (data.type === "ready") this.#onReady(data);
+      else if (data.type === "stepchanged") this.#onStepChanged(data);
       else if (data.type === "resize") this.#resize(data);
-      else if (data.type === "figure") this.#take(data);
-      else if (data.type === "key") this.#press(data);
-      else if (data.type === "error") this.#failed(data);
+      else if (data.type === "figure") this.#setPicture(data);
+      else if (data.type === "key") this.#forwardKey(data);
+      else if (data.type === "error") this.#onError(data);
     }
 
-    #ready({ step, steps, title }) {
+    #onReady({ step, steps, title }) {
       this.#isLive = true;
       this.#steps = steps;
-      this.#room.classList.add("live");
+      this.#container.classList.add("live");
       if (!this.title && title) this.#frame.title = title;
       if (step !== this.#step) this.goto(this.#step);
-      for (const message of this.#waiting.splice(0)) this.#ask(message);
+      for (const message of this.#queuedRequests.splice(0)) this.#send(message);
       for (const resolve of this.#whenReady.splice(0)) resolve();
-      this.#tell("ready", { step: this.#step, steps });
-      this.#wantPicture();
+      this.#emit("ready", { step: this.#step, steps });
+      this.#schedulePicture();
     }
 
-    /** On paper a frame would be cut off, or empty if it was out of sight: so a run has its picture taken. */
-    #wantPicture() {
-      clearTimeout(this.#picturing);
-      if (!this.getAttribute("lab")) this.#picturing = setTimeout(() => this.#isLive && this.#ask({ type: "figure" }), REST);
+    /** Requests a picture of a run for printing. A printed frame would be cut off, or empty if it was off screen. */
+    #schedulePicture() {
+      clearTimeout(this.#pictureTimer);
+      if (!this.getAttribute("lab")) this.#pictureTimer = setTimeout(() => this.#isLive && this.#send({ type: "figure" }), PICTURE_DELAY);
     }
 
-    #take({ svg }, step = this.#step) {
+    #setPicture({ svg }, step = this.#step) {
       this.#picture = { step, src: `data:image/svg+xml,${encodeURIComponent(svg)}#caption` };
       this.#draw();
     }
 
-    #moved({ id, step, steps }) {
-      if (!isCount(step) || (id !== undefined && id !== this.#wanted)) return;
+    #onStepChanged({ id, step, steps }) {
+      if (!isCount(step) || (id !== undefined && id !== this.#lastStepRequestId)) return;
       const isNew = step !== this.#step || steps !== this.#steps || id !== undefined;
       this.#step = step;
       this.#steps = steps;
       this.#draw();
-      this.#wantPicture();
-      if (isNew) this.#tell("stepchanged", { step, steps, asked: id !== undefined });
+      this.#schedulePicture();
+      if (isNew) this.#emit("stepchanged", { step, steps, asked: id !== undefined });
     }
 
-    /** Without a height of its own it is as high as what it shows. */
+    /** Without an explicit height, the diagram takes the aspect ratio of its content. */
     #resize({ width, height }) {
-      if (width > 0 && height > 0) this.#room.style.aspectRatio = `${width} / ${height}`;
+      if (width > 0 && height > 0) this.#container.style.aspectRatio = `${width} / ${height}`;
       // The picture has the shape of the frame.
-      this.#wantPicture();
+      this.#schedulePicture();
     }
 
     /** A key that the frame does not use is the page's, as if it had been pressed on this element. */
-    #press({ key, code, shiftKey, ctrlKey, altKey, metaKey, repeat }) {
+    #forwardKey({ key, code, shiftKey, ctrlKey, altKey, metaKey, repeat }) {
       if (typeof key !== "string") return;
-      const number = numberOf(key);
-      const told = { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat, keyCode: number, which: number };
+      const number = keyCodeOf(key);
+      const init = { key, code, shiftKey, ctrlKey, altKey, metaKey, repeat, keyCode: number, which: number };
       for (const type of ["keydown", "keyup"]) {
-        this.dispatchEvent(new KeyboardEvent(type, { ...told, bubbles: true, composed: true, cancelable: true }));
+        this.dispatchEvent(new KeyboardEvent(type, { ...init, bubbles: true, composed: true, cancelable: true }));
       }
     }
 
-    #failed({ text, of }) {
+    #onError({ text, of }) {
       // Paper gets the title and the link instead.
       if (of === "figure") return;
-      if (!this.#isLive) this.#miss(String(text));
-      this.#tell("error", { text: String(text) });
+      if (!this.#isLive) this.#showProblem(String(text));
+      this.#emit("error", { text: String(text) });
     }
 
-    /** These events stay here: others of the same names may be meant for what is around. */
-    #tell(type, detail) {
+    /** These events do not bubble: ancestors may listen for other events with the same names. */
+    #emit(type, detail) {
       this.dispatchEvent(new CustomEvent(type, { detail }));
     }
   }
