@@ -222,8 +222,8 @@ impl<P: Protocol> Protocol for Switched<P> {
 
     fn describe(&self, packet: &Packet<P::Msg>) -> MsgView {
         let Packet { from, to, msg } = packet;
-        let told = self.inside.describe(msg);
-        MsgView { sentence: format!("From {from} to {to}: {}", told.sentence), ..told }
+        let inner = self.inside.describe(msg);
+        MsgView { sentence: format!("From {from} to {to}: {}", inner.sentence), ..inner }
     }
 
     fn describe_timer(&self, timer: &Self::Timer) -> String {

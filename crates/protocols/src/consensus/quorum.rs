@@ -57,8 +57,8 @@ pub enum Vote {
 
 /// How a vote among these servers stands, where `answer` tells what each has said so far. A vote without voters is won.
 pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vote {
-    let said = |what| voters.iter().count_if(|&&voter| answer(voter) == Some(what));
-    let (yes, no) = (said(true), said(false));
+    let count = |what| voters.iter().count_if(|&&voter| answer(voter) == Some(what));
+    let (yes, no) = (count(true), count(false));
     if voters.is_empty() || yes >= majority(voters.len()) {
         Vote::Won
     } else if voters.len() - no < majority(voters.len()) {

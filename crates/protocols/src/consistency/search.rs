@@ -281,13 +281,13 @@ impl Protocol for Search {
     fn view(&self, state: &State, (): &()) -> View {
         match state {
             State::Aggregator(searches) => {
-                let told = |view: View, (op, gathered): (&OpId, &Gathered)| {
+                let add_search = |view: View, (op, gathered): (&OpId, &Gathered)| {
                     view.field(
                         "search",
                         format!("{op}: {} shards, {}", gathered.shards.len(), gathered.found),
                     )
                 };
-                searches.iter().fold(View::default(), told)
+                searches.iter().fold(View::default(), add_search)
             }
             State::Shard => View::default().field("documents", "its share"),
             State::Client(Client { calls, requests, harvest, .. }) => View::default()

@@ -235,11 +235,11 @@ impl Protocol for Oral {
     fn view(&self, general: &General, (): &()) -> View {
         let order = general.heard.get(&vec![COMMANDER]);
         let order = order.text_or("none yet");
-        let told = general.heard.iter().filter(|(path, _)| path.len() > 1);
-        let told = told.map(|(path, value)| format!("{}: {value}", mouths(&path[1..]))).join(", ");
+        let relayed = general.heard.iter().filter(|(path, _)| path.len() > 1);
+        let relayed = relayed.map(|(path, value)| format!("{}: {value}", mouths(&path[1..]))).join(", ");
         let decision = general.decision.text_or("not yet");
         let view = View::default().field("order heard", order);
-        view.field("others say it was", told).field("decision", decision)
+        view.field("others say it was", relayed).field("decision", decision)
     }
 
     fn describe(&self, word: &Word) -> MsgView {

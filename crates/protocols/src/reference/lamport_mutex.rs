@@ -202,12 +202,13 @@ impl Protocol for LamportMutex {
     }
 
     fn view(&self, process: &Process, (): &()) -> View {
-        let asked = process.requests().filter(|&(_, time)| time > 0);
-        let asked =
-            asked.map(|(node, time)| format!("{} at {time}", NodeId::server(node))).join_or(", ", "nobody");
+        let requests = process.requests().filter(|&(_, time)| time > 0);
+        let requests = requests
+            .map(|(node, time)| format!("{} at {time}", NodeId::server(node)))
+            .join_or(", ", "nobody");
         View::default()
             .field("clock", process.clock)
-            .field("req", asked)
+            .field("req", requests)
             .field("ack", names(bits(process.ack)))
     }
 

@@ -261,12 +261,12 @@ impl Protocol for PaxosTla {
     }
 
     fn view(&self, state: &State, (): &()) -> View {
-        let said = |vote: &Option<Vote>| {
+        let describe_vote = |vote: &Option<Vote>| {
             vote.map_or("none".owned(), |(ballot, value)| format!("v{value} in {ballot}"))
         };
         match state {
             State::Acceptor { max_bal, vote } => {
-                View::default().field("maxBal", max_bal.text_or("-1")).field("last vote", said(vote))
+                View::default().field("maxBal", max_bal.text_or("-1")).field("last vote", describe_vote(vote))
             }
             State::Proposer { promises, proposed, accepted, .. } => View::default()
                 .field("promises", promises.len())

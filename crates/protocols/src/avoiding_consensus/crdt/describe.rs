@@ -38,8 +38,8 @@ pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
             }
         }
         Msg::Updates(updates) => {
-            let told = updates.iter().map(update).join(", ");
-            view("update", told.clone(), format!("Do this, too: {told}."))
+            let summary = updates.iter().map(update).join(", ");
+            view("update", summary.clone(), format!("Do this, too: {summary}."))
         }
     }
 }

@@ -200,10 +200,10 @@ fn after(node: NodeId, ctx: &Ctx<'_, Crdt>) -> NodeId {
 /// Clients.
 impl Crdt {
     fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
-        let asked = calls.current().map(|call| call.id);
+        let pending_id = calls.current().map(|call| call.id);
         match event {
             Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
-            Event::Message { msg: Msg::Answer(id, ret), .. } if asked == Some(*id) => {
+            Event::Message { msg: Msg::Answer(id, ret), .. } if pending_id == Some(*id) => {
                 calls.finish();
                 ctx.cancel(Timer::Patience);
                 ctx.reply(*id, ret.clone());

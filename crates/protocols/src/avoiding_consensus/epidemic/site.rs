@@ -81,13 +81,13 @@ impl Epidemic {
         } else if self.params.direction == Direction::Pull {
             ctx.send(partner, Msg::Pull);
         } else if site.is_hot() {
-            self.tell(site, partner, ctx);
+            self.send_rumours(site, partner, ctx);
         }
         self.wait_for_cycle(site, ctx);
     }
 
     /// Tells another site all hot rumours.
-    fn tell(&self, site: &mut Site, to: NodeId, ctx: &mut Ctx<'_, Epidemic>) {
+    fn send_rumours(&self, site: &mut Site, to: NodeId, ctx: &mut Ctx<'_, Epidemic>) {
         let items = ctx.stable();
         let rumours: Items =
             site.hot.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
@@ -127,7 +127,7 @@ impl Epidemic {
 
     pub(super) fn on_message(&self, site: &mut Site, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Epidemic>) {
         match msg {
-            Msg::Pull if site.is_hot() => self.tell(site, from, ctx),
+            Msg::Pull if site.is_hot() => self.send_rumours(site, from, ctx),
             Msg::Pull => {}
             Msg::Rumours(items) => {
                 let (known, needed) = self.learn(site, items, ctx);

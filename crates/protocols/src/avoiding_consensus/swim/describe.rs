@@ -14,11 +14,11 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Kind::Ack(member) => ("ack", format!("{member} is up"), format!("{member} is up.")),
     };
-    let told = msg.news.iter().map(news).join(", ");
+    let news_text = msg.news.iter().map(news).join(", ");
     let is_quiet = msg.news.is_empty() && !matches!(msg.kind, Kind::PingReq(_));
     let (label, sentence) = match msg.news.is_empty() {
         true => (label, sentence),
-        false => (format!("{kind}: {told}"), format!("{sentence} News: {told}.")),
+        false => (format!("{kind}: {news_text}"), format!("{sentence} News: {news_text}.")),
     };
     MsgView { kind, label, sentence, epoch: None, routine: is_quiet }
 }

@@ -104,7 +104,7 @@ impl Members {
 
     /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. A member
     /// marked suspected or dead is notified too, since only it can refute that.
-    pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<News> {
+    pub fn take_news(&mut self, to: NodeId, times: u32) -> Vec<News> {
         let mut next = self.untold.iter().map(|(member, told)| (*told, *member)).collect_vec();
         sort(&mut next);
         next.truncate(NEWS_A_MESSAGE);
@@ -122,6 +122,11 @@ impl Members {
             news.push(about_it);
         }
         news
+    }
+
+    #[doc(hidden)]
+    pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<News> {
+        self.take_news(to, times)
     }
 }
 
@@ -165,13 +170,13 @@ mod tests {
     fn news_is_told_so_many_times_and_a_suspect_always_hears_of_it() {
         let [a, b, c] = [0, 1, 2].map(NodeId::server);
         let mut members = Members::new([a, b, c].into_iter());
-        assert!(members.tell(b, 2).is_empty());
+        assert!(members.take_news(b, 2).is_empty());
         let suspicion = (c, standing(0, 0, Health::Suspect));
         assert!(members.learn(suspicion));
         assert!(!members.learn(suspicion), "it is known");
-        assert_eq!(members.tell(b, 2), [suspicion]);
-        assert_eq!(members.tell(b, 2), [suspicion]);
-        assert!(members.tell(b, 2).is_empty());
-        assert_eq!(members.tell(c, 2), [suspicion]);
+        assert_eq!(members.take_news(b, 2), [suspicion]);
+        assert_eq!(members.take_news(b, 2), [suspicion]);
+        assert!(members.take_news(b, 2).is_empty());
+        assert_eq!(members.take_news(c, 2), [suspicion]);
     }
 }

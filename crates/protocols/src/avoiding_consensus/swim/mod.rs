@@ -205,7 +205,7 @@ impl Swim {
     }
 
     fn send(&self, member: &mut Member, to: NodeId, kind: Kind, number: u32, ctx: &mut Ctx<'_, Swim>) {
-        let news = member.members.tell(to, times_told(ctx.server_count()));
+        let news = member.members.take_news(to, times_told(ctx.server_count()));
         ctx.send(to, Msg { kind, number, news });
     }
 

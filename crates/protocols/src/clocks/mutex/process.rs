@@ -93,10 +93,10 @@ impl Process {
         });
         self.mine = Some(mine);
         self.queue.insert(mine);
-        self.tell_all(&Body::Request(mine), ctx);
+        self.broadcast(&Body::Request(mine), ctx);
     }
 
-    fn tell_all(&mut self, body: &Body, ctx: &mut Ctx<'_, Mutex>) {
+    fn broadcast(&mut self, body: &Body, ctx: &mut Ctx<'_, Mutex>) {
         for peer in ctx.peers() {
             self.channels.send(peer, body.clone(), ctx);
         }
@@ -154,7 +154,7 @@ impl Process {
         ctx.note(|| format!("Rule 3: I take {mine} out of my queue, and tell every other process so."));
         self.inside = false;
         self.queue.remove(&mine);
-        self.tell_all(&Body::Release { time, of: mine }, ctx);
+        self.broadcast(&Body::Release { time, of: mine }, ctx);
         if !self.callers.is_empty() {
             let op = self.callers.remove(0);
             self.channels.send(op.client, Body::Done(op, mine), ctx);

@@ -104,7 +104,7 @@ impl Segment<MsgView> {
     /// The same once its message is described: so the words are compiled once.
     fn view(self, has_colour: bool) -> MsgView {
         let colour = |pair: Pair| has_colour.then(|| pair.epoch());
-        let told = |kind, label: String, sentence: String, epoch, routine| MsgView {
+        let make_view = |kind, label: String, sentence: String, epoch, routine| MsgView {
             kind,
             label,
             sentence,
@@ -115,11 +115,11 @@ impl Segment<MsgView> {
             Segment::Datagram(view) => view,
             Segment::Syn(number) => {
                 let sentence = format!("I want to open a connection. I call it {number}.");
-                told("SYN", format!("SYN {number}"), sentence, None, false)
+                make_view("SYN", format!("SYN {number}"), sentence, None, false)
             }
             Segment::SynAck(pair) => {
                 let sentence = format!("Agreed: what you call {} I call {}.", pair.yours, pair.mine);
-                told("SYN-ACK", format!("SYN-ACK {}", pair.mine), sentence, colour(pair), false)
+                make_view("SYN-ACK", format!("SYN-ACK {}", pair.mine), sentence, colour(pair), false)
             }
             Segment::Ack { pair, next, limit } => {
                 let window = limit.saturating_add(1).saturating_sub(next);
@@ -128,17 +128,17 @@ impl Segment<MsgView> {
                     "I have everything before {next}, and room for {window} more. \
                      That it has come does not say that the application has seen it."
                 );
-                told("ACK", label, sentence, colour(pair), true)
+                make_view("ACK", label, sentence, colour(pair), true)
             }
             Segment::Data { pair, seq, msg: view } => {
                 // First the message: where there is little room, only the first word is shown.
                 let sentence = format!("Number {seq} of this connection: {}", view.sentence);
                 let epoch = view.epoch.or_else(|| colour(pair));
-                told(view.kind, format!("{} [{seq}]", view.label), sentence, epoch, view.routine)
+                make_view(view.kind, format!("{} [{seq}]", view.label), sentence, epoch, view.routine)
             }
             Segment::Rst(pair) => {
                 let sentence = format!("I know of no connection that you call {}.", pair.yours);
-                told("RST", "RST".owned(), sentence, colour(pair), false)
+                make_view("RST", "RST".owned(), sentence, colour(pair), false)
             }
         }
     }

@@ -219,10 +219,10 @@ fn names(nodes: &Set<NodeId>) -> String {
 /// Clients.
 impl Bully {
     fn on_client(&self, calls: &mut Calls<Who>, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
-        let asked = calls.current().map(|call| call.id);
+        let pending_id = calls.current().map(|call| call.id);
         match event {
             Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
-            Event::Message { msg: Msg::Follows(id, coordinator), .. } if asked == Some(*id) => {
+            Event::Message { msg: Msg::Follows(id, coordinator), .. } if pending_id == Some(*id) => {
                 calls.finish();
                 ctx.cancel(Timer::NoAnswer);
                 ctx.reply(*id, Coordinator(*coordinator));

@@ -32,7 +32,7 @@ impl Step<'_, '_> {
         if accepted.is_none_or(|(_, before)| *before != votes) {
             self.write(txn, None, &votes);
         }
-        self.tell(txn, None, votes, leader);
+        self.send_accepted(txn, None, votes, leader);
     }
 
     /// Accepts, on disk. The deviation forgets what was promised.
@@ -47,7 +47,7 @@ impl Step<'_, '_> {
     }
 
     /// To the leader of the ballot; or to all managers, and to any leader that has taken over.
-    fn tell(&mut self, txn: Txn, ballot: Ballot, votes: Votes, leader: NodeId) {
+    fn send_accepted(&mut self, txn: Txn, ballot: Ballot, votes: Votes, leader: NodeId) {
         let msg = Msg::Accepted { txn, ballot, votes };
         let mut is_told = false;
         if self.commit.params.faster {
@@ -81,7 +81,7 @@ impl Step<'_, '_> {
     pub(super) fn accept(&mut self, from: NodeId, txn: Txn, ballot: Ballot, votes: &Votes) {
         if !self.is_too_late(from, txn, ballot) {
             self.write(txn, ballot, votes);
-            self.tell(txn, ballot, votes.clone(), from);
+            self.send_accepted(txn, ballot, votes.clone(), from);
         }
     }
 

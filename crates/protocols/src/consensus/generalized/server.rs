@@ -122,7 +122,7 @@ impl Step<'_, '_> {
                 if accepted.history.append(&self.protocol.key(&request.op), request) {
                     self.ctx.persist(|disk| disk.accepted = Some(accepted.clone()));
                 }
-                self.tell(&accepted, &[from]);
+                self.send_accepted(&accepted, &[from]);
             }
             None => {
                 let is_new = self.server.waiting.iter().all(|other| other.id != request.id);
@@ -136,7 +136,7 @@ impl Step<'_, '_> {
     }
 
     /// Tells the leader of the ballot, and some clients, what it has accepted.
-    fn tell(&mut self, accepted: &Accepted, clients: &[NodeId]) {
+    fn send_accepted(&mut self, accepted: &Accepted, clients: &[NodeId]) {
         for &client in clients {
             self.ctx.send(client, Msg::Accepted(accepted.clone()));
         }
@@ -227,7 +227,7 @@ impl Step<'_, '_> {
         }
         self.ctx.persist(|disk| disk.accepted = Some(accepted.clone()));
         let clients = self.server.clients.iter().copied().collect_vec();
-        self.tell(&accepted, &clients);
+        self.send_accepted(&accepted, &clients);
     }
 
     /// The leader looks for collisions in its ballot.

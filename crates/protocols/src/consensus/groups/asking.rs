@@ -51,10 +51,10 @@ impl Leaders {
 
     /// No answer came: the next server of the group may know more.
     pub fn doubt(&mut self, group: u16, groups: &Groups) {
-        let asked = self.of(group, groups);
-        let mut others = groups.members(group).skip_while(|&node| node != asked).skip(1);
+        let current = self.of(group, groups);
+        let mut others = groups.members(group).skip_while(|&node| node != current).skip(1);
         let next = others.next().or_else(|| groups.members(group).next());
-        self.0.insert(group, next.unwrap_or(asked));
+        self.0.insert(group, next.unwrap_or(current));
     }
 }
 

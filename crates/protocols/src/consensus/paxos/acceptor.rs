@@ -88,11 +88,11 @@ impl Paxos {
         ctx.note(|| {
             format!("I have promised nothing above {ballot}, so I accept {value}, on disk first, and tell the learners.")
         });
-        self.tell_learners(server, proposal, ctx);
+        self.notify_learners(server, proposal, ctx);
     }
 
     /// §2.3: each acceptor tells each learner; and the ballot's proposer, who wants to know how it ended.
-    fn tell_learners(&self, server: &mut Server, proposal: &Proposal, ctx: &mut Ctx<'_, Paxos>) {
+    fn notify_learners(&self, server: &mut Server, proposal: &Proposal, ctx: &mut Ctx<'_, Paxos>) {
         let accepted = Msg::Accepted { proposal: proposal.clone() };
         let proposer = proposal.ballot.proposer;
         if !Self::plays(&self.learners, proposer) {

@@ -92,11 +92,11 @@ impl Step<'_, '_> {
 
     /// Repeats what it has said about the numbers of a view.
     fn say_again(&mut self, to: NodeId, view: u64, executed: Index) {
-        let said = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
-        let said = said.filter(|(_, proposal)| proposal.view == view);
-        let said = said.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
+        let proposals = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
+        let proposals = proposals.filter(|(_, proposal)| proposal.view == view);
+        let proposals = proposals.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
         let was_primary = self.pbft.primary(view) == self.ctx.me();
-        for (n, Proposal { digest, command, .. }) in said {
+        for (n, Proposal { digest, command, .. }) in proposals {
             let is_prepared = self.disk().prepared.get(&n).is_some_and(|known| known.view == view);
             if was_primary {
                 self.ctx.send(to, Msg::PrePrepare { view, n, digest, command });

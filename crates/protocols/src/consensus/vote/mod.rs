@@ -211,7 +211,7 @@ impl Vote {
         (0..some).map(NodeId::client)
     }
 
-    fn tell(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
+    fn send_vote(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
         for learner in self.learners() {
             ctx.send(learner, Msg::Vote(value));
         }
@@ -236,7 +236,7 @@ impl Vote {
         }
         // On disk first: a vote that could be forgotten could be cast twice.
         ctx.persist(|disk| disk.votes.push(value));
-        self.tell(value, ctx);
+        self.send_vote(value, ctx);
     }
 
     fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
@@ -382,7 +382,7 @@ impl Protocol for Vote {
             ctx.note(|| {
                 format!("My disk says that I voted for {value}. Perhaps nobody has heard: I say so again.")
             });
-            self.tell(value, ctx);
+            self.send_vote(value, ctx);
         }
         State::Acceptor
     }

@@ -260,7 +260,7 @@ impl Protocol for Vr {
                         step.on_replica(from, restarts, body)
                     }
                     Event::Timer(Timer::Primary) => step.primary_is_silent(),
-                    Event::Timer(Timer::Commit) => step.tell_commit(),
+                    Event::Timer(Timer::Commit) => step.send_heartbeat(),
                     Event::Timer(Timer::Recovery) => step.ask_to_recover(),
                     // These are clients' business.
                     Event::Message { msg: Msg::Reply { .. }, .. }

@@ -59,7 +59,7 @@ impl Step<'_, '_> {
             Some(_) => Body::AskRestarts { nonce },
             None => Body::Recovery { nonce },
         };
-        self.tell_others(&question);
+        self.broadcast(&question);
         let patience = self.vr.params.commit_interval + self.vr.params.commit_interval;
         self.ctx.set_timer(Timer::Recovery, patience, patience);
     }
@@ -114,7 +114,7 @@ impl Step<'_, '_> {
     pub(super) fn help_to_recover(&mut self, from: NodeId, nonce: Nonce) {
         if self.is_normal() {
             let state = self.is_primary().then(|| (self.replica.log.clone(), self.replica.commit));
-            self.tell(from, Body::RecoveryResponse { view: self.replica.view, nonce, state });
+            self.send_to_replica(from, Body::RecoveryResponse { view: self.replica.view, nonce, state });
         }
     }
 

@@ -85,14 +85,14 @@ impl Step<'_, '_> {
         self.replica.is_primary()
     }
 
-    pub(super) fn tell(&mut self, to: NodeId, body: Body) {
+    pub(super) fn send_to_replica(&mut self, to: NodeId, body: Body) {
         let restarts = self.replica.restarts.clone();
         self.ctx.send(to, Msg::Replica { restarts, body });
     }
 
-    pub(super) fn tell_others(&mut self, body: &Body) {
+    pub(super) fn broadcast(&mut self, body: &Body) {
         for peer in self.ctx.peers().collect_vec() {
-            self.tell(peer, body.clone());
+            self.send_to_replica(peer, body.clone());
         }
     }
 
@@ -100,7 +100,7 @@ impl Step<'_, '_> {
     pub(super) fn on_replica(&mut self, from: NodeId, restarts: &Restarts, body: &Body) {
         if let Body::AskRestarts { nonce } = body {
             if !matches!(self.replica.status, Status::Recovering(_)) {
-                self.tell(from, Body::KnownRestarts { nonce: *nonce });
+                self.send_to_replica(from, Body::KnownRestarts { nonce: *nonce });
             }
             return;
         }
@@ -161,7 +161,7 @@ impl Step<'_, '_> {
         let entry = Entry { term: Term(view), command: Command::Client(request.clone()) };
         self.replica.log.append(entry.clone());
         let (op, commit) = (self.replica.log.last_index(), self.replica.commit);
-        self.tell_others(&Body::Prepare { view, op, entry, commit });
+        self.broadcast(&Body::Prepare { view, op, entry, commit });
         self.commit_prepared();
     }
 
@@ -177,7 +177,7 @@ impl Step<'_, '_> {
         if op == last.next() {
             self.replica.log.append(entry.clone());
         }
-        self.tell(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
+        self.send_to_replica(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
         self.learn_commit(from, commit);
     }
 
@@ -200,14 +200,14 @@ impl Step<'_, '_> {
             self.replica.log.delete_from(commit.next());
             self.enter(view);
         }
-        self.tell(from, Body::GetState { view, after: commit });
+        self.send_to_replica(from, Body::GetState { view, after: commit });
         false
     }
 
     fn get_missing(&mut self, from: NodeId, after: Index) {
         let (me, view) = (self.ctx.me(), self.replica.view);
         self.ctx.note(|| format!("{me} lacks operations after number {after}, and asks for them (§5.2)."));
-        self.tell(from, Body::GetState { view, after });
+        self.send_to_replica(from, Body::GetState { view, after });
     }
 
     /// "A replica responds to a GETSTATE message only if its status is normal and it is currently in view v" (§5.2).
@@ -215,7 +215,7 @@ impl Step<'_, '_> {
         if self.is_normal() && view == self.replica.view {
             let (entries, commit) =
                 (self.replica.log.entries_from(after.next(), u32::MAX), self.replica.commit);
-            self.tell(from, Body::NewState { view, after, entries, commit });
+            self.send_to_replica(from, Body::NewState { view, after, entries, commit });
         }
     }
 
@@ -234,7 +234,7 @@ impl Step<'_, '_> {
         for entry in entries.iter().skip(known) {
             self.replica.log.append(entry.clone());
         }
-        self.tell(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
+        self.send_to_replica(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
         self.learn_commit(from, commit);
     }
 
@@ -295,16 +295,16 @@ impl Step<'_, '_> {
         self.ctx.set_timer(Timer::Commit, interval, interval);
     }
 
-    /// The primary shows that it is there, and repeats the last operation if nobody has heard of it.
-    pub(super) fn tell_commit(&mut self) {
+    /// The primary sends a heartbeat, or repeats its last operation if that is overdue.
+    pub(super) fn send_heartbeat(&mut self) {
         if !self.is_primary() {
             return;
         }
         let (view, commit, op) = (self.replica.view, self.replica.commit, self.replica.log.last_index());
         let is_overdue = op > commit && op == self.replica.told;
         match self.replica.log.get(op).filter(|_| is_overdue).cloned() {
-            Some(entry) => self.tell_others(&Body::Prepare { view, op, entry, commit }),
-            None => self.tell_others(&Body::Commit { view, commit }),
+            Some(entry) => self.broadcast(&Body::Prepare { view, op, entry, commit }),
+            None => self.broadcast(&Body::Commit { view, commit }),
         }
         self.replica.told = op;
         self.commit_later();

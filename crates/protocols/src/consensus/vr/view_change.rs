@@ -28,7 +28,7 @@ impl Step<'_, '_> {
         self.replica.view = view;
         self.replica.status = Status::ViewChange { started: Set::new(), is_told: false, held: Map::new() };
         self.wait_for_primary();
-        self.tell_others(&Body::StartViewChange { view });
+        self.broadcast(&Body::StartViewChange { view });
         self.count_started();
     }
 
@@ -58,7 +58,7 @@ impl Step<'_, '_> {
             Held { log: replica.log.clone(), last_normal: replica.last_normal, commit: replica.commit };
         match self.vr.primary(view) {
             primary if primary == me => self.do_view_change(me, view, &held),
-            primary => self.tell(primary, Body::DoViewChange { view, held }),
+            primary => self.send_to_replica(primary, Body::DoViewChange { view, held }),
         }
     }
 
@@ -95,7 +95,7 @@ impl Step<'_, '_> {
         });
         self.replica.log = log.clone();
         self.enter(view);
-        self.tell_others(&Body::StartView { view, log, commit });
+        self.broadcast(&Body::StartView { view, log, commit });
         self.commit_later();
         self.execute_to(commit);
         self.commit_prepared();
@@ -125,7 +125,7 @@ impl Step<'_, '_> {
         self.enter(view);
         let op = log.last_index();
         if op > commit {
-            self.tell(from, Body::PrepareOk { view, op });
+            self.send_to_replica(from, Body::PrepareOk { view, op });
         }
         self.execute_to(commit);
     }

@@ -37,10 +37,10 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Server(server) => server_view(server, stable),
         State::Client(client) => {
-            let asked = client.asked.as_ref().map_or_else(|| "–".owned(), |(_, ask)| client::text(ask));
+            let request = client.asked.as_ref().map_or_else(|| "–".owned(), |(_, ask)| client::text(ask));
             View::default()
                 .durable("number", stable.serial)
-                .field("request", asked)
+                .field("request", request)
                 .field("connected to", client.calls.server())
                 .field("has seen", client.seen)
                 .field("waiting", client.calls.waiting())

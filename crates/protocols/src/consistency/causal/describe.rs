@@ -48,8 +48,8 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 pub(super) fn message(msg: &Msg) -> MsgView {
     match msg {
         Msg::Ask(_, op, context) => {
-            let asked = describe_ask(op);
-            MsgView { sentence: format!("{} I depend on {}.", asked.sentence, listed(context)), ..asked }
+            let view = describe_ask(op);
+            MsgView { sentence: format!("{} I depend on {}.", view.sentence, listed(context)), ..view }
         }
         Msg::Answer(_, ret, _) => describe_answer(ret),
         Msg::Replicate(write) => MsgView {

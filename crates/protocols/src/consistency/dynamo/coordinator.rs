@@ -51,7 +51,7 @@ impl Request {
         self.answers.values().flatten().max().max(self.written.as_ref())
     }
 
-    fn tell(&mut self, id: OpId, ret: Ret, version: Option<Stamp>, ctx: &mut Ctx<'_, Dynamo>) {
+    fn answer_client(&mut self, id: OpId, ret: Ret, version: Option<Stamp>, ctx: &mut Ctx<'_, Dynamo>) {
         self.is_told = true;
         ctx.send(self.client, Msg::Answer(Answer { id, ret, version }));
     }
@@ -164,7 +164,7 @@ impl Coordinator {
                 None => (Ret::Value(newest.map(|newest| newest.value)), stamp),
             };
             ctx.note(|| format!("{} of {} have answered: that is enough.", request.answers.len(), params.n));
-            request.tell(id, ret, version, ctx);
+            request.answer_client(id, ret, version, ctx);
         }
         if request.missing().is_empty() {
             ctx.cancel(Timer::Silent(id));
@@ -206,7 +206,7 @@ impl Coordinator {
                 Some(_) => Ret::NoAnswer,
                 None => Ret::Refused(format!("{come} of {quorum} answered").into()),
             };
-            request.tell(id, ret, None, ctx);
+            request.answer_client(id, ret, None, ctx);
         }
         let Some(newest) = request.newest().filter(|_| params.read_repair && request.written.is_none())
         else {

@@ -22,16 +22,16 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
         State::Client(client) => return client.view(),
         State::Server(coordinator) => coordinator,
     };
-    let said = |written: &Written| format!("{} of {}", written.value, ms(written.stamp.0));
+    let describe_write = |written: &Written| format!("{} of {}", written.value, ms(written.stamp.0));
     let mut view = View::default().field("coordinates", coordinator.requests.len());
     for node in coordinator.silent.keys() {
         view = view.field("silent", node);
     }
     for (key, written) in &disk.store {
-        view = view.durable("store", format!("{key}={}", said(written)));
+        view = view.durable("store", format!("{key}={}", describe_write(written)));
     }
     for ((home, key), written) in &disk.hints {
-        view = view.durable("hint", format!("{key}={}, for {home}", said(written)));
+        view = view.durable("hint", format!("{key}={}, for {home}", describe_write(written)));
     }
     view
 }

@@ -107,12 +107,12 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             (kind, label(request), sentence)
         }
         Body::Answer(Answer::Read(seen)) => {
-            let said = match seen.iter().next() {
+            let text = match seen.iter().next() {
                 Some((_, value)) if seen.len() == 1 => shown(Some(value)),
                 Some(_) => listed(seen),
                 None => shown(None),
             };
-            ("value", said.clone(), format!("It is {said}."))
+            ("value", text.clone(), format!("It is {text}."))
         }
         Body::Answer(Answer::Written) => {
             ("written", "ok".owned(), "It is written, until you commit or abort.".owned())

@@ -103,8 +103,8 @@ pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx
     ctx.send(from, Msg::Done(which, ret, wid, had));
 }
 
-/// Another server, picked at random, is told all that this one has.
-pub(super) fn tell(ctx: &mut Ctx<'_, Session>) {
+/// Sends this server's whole database to a random peer.
+pub(super) fn gossip(ctx: &mut Ctx<'_, Session>) {
     let peers = ctx.peers().collect_vec();
     let all = Database { settled: TreeSet::new(), ..ctx.stable().clone() };
     if let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize).filter(|_| all.clock > 0) {

@@ -181,7 +181,7 @@ impl Protocol for Session {
             },
             (State::Server, Event::Timer(_)) => {
                 ctx.set_timer(Timer::Exchange, Ns(self.params.exchange.0 / 2), self.params.exchange);
-                database::tell(ctx);
+                database::gossip(ctx);
             }
             (State::Server, Event::Op { .. }) => {}
         }

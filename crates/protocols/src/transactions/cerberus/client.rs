@@ -131,12 +131,12 @@ impl Step<'_, '_> {
             return None;
         }
         if txn.known.is_none() {
-            self.tell_keeper();
+            self.send_begin();
         }
         self.client.txn.known.clone()
     }
 
-    fn tell_keeper(&mut self) {
+    fn send_begin(&mut self) {
         let Txn { entity, heard, .. } = &self.client.txn;
         let question = Question::Begin(entity.clone(), heard.clone());
         self.ask(vec![(KEEPER, question)]);
@@ -161,7 +161,7 @@ impl Step<'_, '_> {
             }
             Answer::Written(vector) => {
                 (self.client.txn.heard, self.client.txn.is_written) = (vector.clone(), true);
-                self.tell_keeper();
+                self.send_begin();
             }
             Answer::Newer(vector) => self.restart(vector),
         }

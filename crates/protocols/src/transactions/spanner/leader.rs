@@ -163,7 +163,7 @@ impl Step<'_, '_> {
             let coordinator = prepared.coordinator;
             let is_first = self.server.office.heard.remove(&txn).is_some();
             if is_first && coordinator != mine {
-                self.tell(coordinator, txn, Question::Wound(client));
+                self.send_to_leader(coordinator, txn, Question::Wound(client));
             }
             return false;
         }
@@ -215,7 +215,7 @@ impl Step<'_, '_> {
                 self.give_up(txn, why);
                 return false;
             }
-            self.tell(commit.coordinator, txn, Question::Vote(mine, Err(why)));
+            self.send_to_leader(commit.coordinator, txn, Question::Vote(mine, Err(why)));
             return true;
         }
         let keys = commit.writes.keys().cloned().map(Items::One).collect_vec();
@@ -347,7 +347,7 @@ impl Step<'_, '_> {
             groups.clone_from(&commit.groups);
         }
         for group in groups.into_iter().filter(|&group| group != mine) {
-            self.tell(group, txn, Question::End(fate.clone()));
+            self.send_to_leader(group, txn, Question::End(fate.clone()));
         }
     }
 
@@ -355,7 +355,7 @@ impl Step<'_, '_> {
         let mine = self.spanner.groups.of(self.ctx.me());
         if let Some(Prepared { coordinator, at, .. }) = self.server.store.prepared.get(&txn) {
             let (coordinator, at) = (*coordinator, *at);
-            self.tell(coordinator, txn, Question::Vote(mine, Ok(at)));
+            self.send_to_leader(coordinator, txn, Question::Vote(mine, Ok(at)));
         }
     }
 

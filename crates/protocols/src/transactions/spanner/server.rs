@@ -215,7 +215,7 @@ impl Step<'_, '_> {
     }
 
     /// Says something about a transaction to another group's leader.
-    pub(super) fn tell(&mut self, group: u16, txn: Txn, question: Question) {
+    pub(super) fn send_to_leader(&mut self, group: u16, txn: Txn, question: Question) {
         let leader = self.server.leaders.of(group, &self.spanner.groups);
         self.ctx.send(leader, GroupMsg::Ask(Call::about(txn), question));
     }

@@ -238,7 +238,7 @@ impl ThreePhaseCommit {
             Msg::Elected(txn) => self.on_elected(all, from, *txn, ctx),
             Msg::StateRequest(txn) => self.on_state_request(all, from, *txn, ctx),
             Msg::State(txn, phase) => self.on_state(all, from, *txn, *phase, ctx),
-            Msg::HowDidItEnd(txn) => Self::tell_decision(from, *txn, ctx),
+            Msg::HowDidItEnd(txn) => Self::send_decision(from, *txn, ctx),
             Msg::Outcome(..) => {}
         }
     }
@@ -252,10 +252,10 @@ impl ThreePhaseCommit {
         event: Event<'_, ThreePhaseCommit>,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
-        let asked = calls.current().map(|call| call.id);
+        let pending_id = calls.current().map(|call| call.id);
         match event {
             Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
-            Event::Message { msg: Msg::Outcome(id, outcome), .. } if asked == Some(*id) => {
+            Event::Message { msg: Msg::Outcome(id, outcome), .. } if pending_id == Some(*id) => {
                 calls.finish();
                 ctx.cancel(Timer::Patience);
                 ctx.reply(*id, *outcome);

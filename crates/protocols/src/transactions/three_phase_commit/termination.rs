@@ -62,7 +62,7 @@ impl ThreePhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
-        let Some(open) = all.get_mut(&txn) else { return Self::tell_decision(from, txn, ctx) };
+        let Some(open) = all.get_mut(&txn) else { return Self::send_decision(from, txn, ctx) };
         if matches!(open.waits, Waits::Coordinator(_)) {
             let me = ctx.me();
             open.down.extend(ctx.servers().filter(|server| *server < me));
@@ -144,7 +144,7 @@ impl ThreePhaseCommit {
     }
 
     /// Tells how a transaction ended, if that is known here.
-    pub(super) fn tell_decision(to: NodeId, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+    pub(super) fn send_decision(to: NodeId, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         match ctx.stable().phases.get(&txn) {
             Some(phase) if phase.is_final() => ctx.send(to, Msg::Decide(txn, *phase == Phase::Committed)),
             Some(_) => {}
