@@ -118,8 +118,8 @@ struct Touched {
 impl Touched {
     fn by(space: &StateSpace, led: Move) -> Touched {
         let place_of = |node| space.tables.nodes.index(node);
-        let told = match led.deed {
-            Intervention::Lie(_, told) => Some(told),
+        let lie = match led.deed {
+            Intervention::Lie(_, lie) => Some(lie),
             _ => None,
         };
         let (place, message) = match led.deed {
@@ -137,7 +137,7 @@ impl Touched {
             | Intervention::Tick(Some(node)) => (place_of(node), None),
             Intervention::Cut(_) | Intervention::Heal | Intervention::Tick(None) => (None, None),
         };
-        let mut messages: Vec<u32> = message.into_iter().chain(told).collect();
+        let mut messages: Vec<u32> = message.into_iter().chain(lie).collect();
         messages.extend(led.outcome.into_iter().flat_map(|outcome| space.tables.sends(outcome)));
         let is_of_message =
             matches!(led.deed, Intervention::Drop(_) | Intervention::Duplicate(_) | Intervention::Lie(..));

@@ -33,8 +33,8 @@ pub(crate) struct Stepped {
     pub sends: Vec<u32>,
     /// How many operations were answered.
     pub replies: u16,
-    /// With what, if that is asked for.
-    pub told: Vec<u32>,
+    /// Their results, if those are watched.
+    pub returned: Vec<u32>,
     pub answers: Answers,
     /// How many effects it would have had without a crash.
     pub effects_in_all: u32,
@@ -48,7 +48,7 @@ impl Stepped {
             local: 0,
             sends: Vec::new(),
             replies: 0,
-            told: Vec::new(),
+            returned: Vec::new(),
             answers: answers.clone(),
             effects_in_all,
         }

@@ -20,17 +20,20 @@ use crate::search::Found;
 use crate::space::{Space, StateSpace};
 use crate::start::AnyStart;
 
-/// Why a story cannot be told as a scenario.
+/// Why a path cannot be replayed as a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Untold(pub String);
+pub struct ReplayError(pub String);
 
-impl fmt::Display for Untold {
+impl fmt::Display for ReplayError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl std::error::Error for Untold {}
+impl std::error::Error for ReplayError {}
+
+#[doc(hidden)]
+pub use self::ReplayError as Untold;
 
 /// From one step of a story to the next.
 const STEP: Ns = Ns::ms(20);
@@ -47,22 +50,30 @@ const PACE: u64 = 1_000;
 /// So many seeds are tried for one that picks as the story wants.
 const SEEDS: u64 = 2_000;
 
-/// The scenario in which what was found happens, or why there is none. `base` says protocol, parameters and nodes.
-pub fn scenario<P: Explored>(space: &Space<P>, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
-    tell(space.states(), base, found)
+/// Builds a scenario that replays a finding. `base` gives the protocol, parameters and nodes.
+pub fn scenario<P: Explored>(
+    space: &Space<P>,
+    base: &Scenario,
+    found: &Found,
+) -> Result<Scenario, ReplayError> {
+    build_scenario(space.states(), base, found)
 }
 
-pub(crate) fn tell(space: &StateSpace, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
+pub(crate) fn build_scenario(
+    space: &StateSpace,
+    base: &Scenario,
+    found: &Found,
+) -> Result<Scenario, ReplayError> {
     if let Some(start) = &space.start {
-        return Teller::going_on(space, start).tell(found);
+        return ScenarioBuilder::continuing(space, start).build(found);
     }
     let picks = !found.path.iter().all(|choice| choice.answers.is_empty()) || found.start > 0;
     let seeds = if picks { SEEDS } else { 1 };
-    let mut why = Untold("there is nothing to tell".to_owned());
+    let mut why = ReplayError("there is nothing to tell".to_owned());
     // What nodes read off their clocks may stand in messages. Then the story needs clocks that stand still, as they did here.
     for clocks_stand in [false, true] {
         for seed in base.seed..base.seed + seeds {
-            match Teller::new(space, base, seed, clocks_stand).tell(found) {
+            match ScenarioBuilder::new(space, base, seed, clocks_stand).build(found) {
                 Ok(scenario) => return Ok(scenario),
                 Err(error) => why = error,
             }
@@ -71,8 +82,8 @@ pub(crate) fn tell(space: &StateSpace, base: &Scenario, found: &Found) -> Result
     Err(why)
 }
 
-/// Tells one story.
-struct Teller<'a> {
+/// Builds the scenario that replays one path.
+struct ScenarioBuilder<'a> {
     space: &'a StateSpace,
     scenario: Scenario,
     now: Ns,
@@ -81,8 +92,8 @@ struct Teller<'a> {
     part: Ns,
 }
 
-impl<'a> Teller<'a> {
-    fn new(space: &'a StateSpace, base: &Scenario, seed: u64, clocks_stand: bool) -> Teller<'a> {
+impl<'a> ScenarioBuilder<'a> {
+    fn new(space: &'a StateSpace, base: &Scenario, seed: u64, clocks_stand: bool) -> ScenarioBuilder<'a> {
         let network = Links { latency: Latency::Constant(Ns::ms(10)), ..Links::default() };
         let mut scenario = Scenario { seed, network, faults: Vec::new(), script: Vec::new(), ..base.clone() };
         scenario.workload.ops.clear();
@@ -96,24 +107,24 @@ impl<'a> Teller<'a> {
             scenario.clocks.extend(clock.map(|clock| (node, clock)));
         }
         let (step, part) = (Ns(STEP.0 / slowly), Ns(PART.0 / slowly));
-        Teller { space, scenario, now: Ns::ZERO, step, part }.holding_all()
+        ScenarioBuilder { space, scenario, now: Ns::ZERO, step, part }.holding_all()
     }
 
-    /// Tells it as what follows in a run from a moment on.
-    fn going_on(space: &'a StateSpace, start: &AnyStart) -> Teller<'a> {
+    /// A builder that continues an existing run from the start of the search.
+    fn continuing(space: &'a StateSpace, start: &AnyStart) -> ScenarioBuilder<'a> {
         let (scenario, now) = (start.base.clone(), start.at + Ns(1));
-        Teller { space, scenario, now, step: STEP, part: PART }.holding_all()
+        ScenarioBuilder { space, scenario, now, step: STEP, part: PART }.holding_all()
     }
 
-    /// From now on everything waits for the person. Clients' calls have the numbers below.
-    fn holding_all(mut self) -> Teller<'a> {
+    /// Holds everything from now on until the script releases it. Client calls use the ids below this entry's.
+    fn holding_all(mut self) -> ScenarioBuilder<'a> {
         let id = self.space.tables.first_after_calls();
         let first = Entry { id, at: self.now, rank: 0, action: Action::HoldAll { on: true } };
         self.scenario.script.push(first);
         self
     }
 
-    fn tell(mut self, found: &Found) -> Result<Scenario, Untold> {
+    fn build(mut self, found: &Found) -> Result<Scenario, ReplayError> {
         self.see_at_once()?;
         for (place, choice) in found.path.iter().enumerate() {
             self.now = Ns((self.now.0 / self.step.0 + 1) * self.step.0);
@@ -123,34 +134,36 @@ impl<'a> Teller<'a> {
         }
         self.scenario.until = self.now + self.step + self.step;
         let run = self.run(self.scenario.until)?;
-        self.is_told(&*run, found)?;
+        self.check_replay(&*run, found)?;
         Ok(self.scenario)
     }
 
-    /// Whether a run comes to what was found.
-    fn is_told(&self, run: &dyn Session, found: &Found) -> Result<(), Untold> {
+    /// Checks that the replayed run reproduces the finding.
+    fn check_replay(&self, run: &dyn Session, found: &Found) -> Result<(), ReplayError> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
         if run.monitors().contains(&found.property) && !is_broken {
-            return Err(Untold(format!(
+            return Err(ReplayError(format!(
                 "the replayed run does not violate {}: a run cannot reproduce a node's random choices",
                 found.property
             )));
         }
         if found.property == LINEARIZABLE && self.space.model.is_explained(run) {
-            return Err(Untold("in the replayed run, an order of the calls explains all answers".to_owned()));
+            return Err(ReplayError(
+                "in the replayed run, an order of the calls explains all answers".to_owned(),
+            ));
         }
         if let Watched::Shown(shown) = &self.space.tables.watched {
             let nodes = self.space.tables.nodes.iter();
             if nodes.filter(|&node| shown.is_in_run(run, node)).count() < usize::from(shown.servers.max(1)) {
-                return Err(Untold("the replayed run does not reach the requested state".to_owned()));
+                return Err(ReplayError("the replayed run does not reach the requested state".to_owned()));
             }
         }
         Ok(())
     }
 
-    fn run(&self, until: Ns) -> Result<Box<dyn Session>, Untold> {
+    fn run(&self, until: Ns) -> Result<Box<dyn Session>, ReplayError> {
         let scenario = Scenario { until: until.max(Ns(1)), ..self.scenario.clone() };
-        self.space.runs.play(scenario, until).map_err(Untold)
+        self.space.runs.play(scenario, until).map_err(ReplayError)
     }
 
     /// The messages that wait, in the order in which they were sent.
@@ -166,17 +179,17 @@ impl<'a> Teller<'a> {
         waiting
     }
 
-    fn message(&self, number: u32) -> Result<MsgId, Untold> {
+    fn message(&self, number: u32) -> Result<MsgId, ReplayError> {
         let run = self.run(self.now - Ns(1))?;
         let waiting = Self::waiting(&*run, &|id, to| self.space.model.is_letter(&*run, id, to, number));
         // A copy first: who asks for a message that is to come again has made one.
         let found = waiting.iter().find(|id| id.is_copy()).or(waiting.first());
         found.copied().ok_or_else(|| {
-            Untold(format!("no waiting message says {}", self.space.model.letter_in_full(number)))
+            ReplayError(format!("no waiting message says {}", self.space.model.letter_in_full(number)))
         })
     }
 
-    fn step(&mut self, choice: &Choice, comes_again: bool) -> Result<(), Untold> {
+    fn step(&mut self, choice: &Choice, comes_again: bool) -> Result<(), ReplayError> {
         if let (Some(after), Some(node)) = (choice.crash_after, self.who(choice.deed)) {
             let run = self.run(self.now - Ns(1))?;
             let events = run.trace().lane(node).map_or(0, |lane| lane.events.len() as u32);
@@ -219,14 +232,14 @@ impl<'a> Teller<'a> {
         Ok(())
     }
 
-    /// What is said instead of a message.
-    fn lie(&mut self, message: u32, lie: u32) -> Result<Action, Untold> {
+    /// The action that replaces a message with a lie.
+    fn lie(&mut self, message: u32, lie: u32) -> Result<Action, ReplayError> {
         let model = &self.space.model;
         let Some((field, value)) =
             model.lies(message).find(|&(name, value)| model.is_lie(message, name, value, lie))
         else {
             let [truth, lie] = [message, lie].map(|number| model.letter_in_full(number));
-            return Err(Untold(format!("changing one number cannot turn {truth} into {lie}")));
+            return Err(ReplayError(format!("changing one number cannot turn {truth} into {lie}")));
         };
         if self.space.rules.network == Network::Set {
             let message = self.message(message)?;
@@ -267,19 +280,19 @@ impl<'a> Teller<'a> {
         Action::Partition { groups: vec![cut, others], until: None, one_way: false }
     }
 
-    fn timer(&self, node: NodeId, number: u32) -> Result<TimerId, Untold> {
+    fn timer(&self, node: NodeId, number: u32) -> Result<TimerId, ReplayError> {
         let run = self.run(self.now - Ns(1))?;
         let mut set = run.pending(played::end(&*run)).into_iter().filter_map(|pending| match pending.what {
             PendingWhat::Timer(id) if id.node == node => Some(id),
             _ => None,
         });
         set.find(|&id| self.space.model.is_timer(&*run, id, number)).ok_or_else(|| {
-            Untold(format!("{node} has set no timer for {}", self.space.model.timer_in_full(number)))
+            ReplayError(format!("{node} has set no timer for {}", self.space.model.timer_in_full(number)))
         })
     }
 
     /// What is sent to those that see it at once arrives now.
-    fn see_at_once(&mut self) -> Result<(), Untold> {
+    fn see_at_once(&mut self) -> Result<(), ReplayError> {
         loop {
             let run = self.run(self.now)?;
             let sees =

@@ -114,8 +114,8 @@ pub(crate) struct Tables {
     /// What clients were told, where that is watched.
     pub rets: Numbering,
     milestones: Interner<Milestone>,
-    /// By milestone: a node's state that makes it true, and which of those it tells of this is.
-    told_by: Vec<(u32, u32)>,
+    /// By milestone: a node state that reaches it, and its index among that state's milestones.
+    milestone_source: Vec<(u32, u32)>,
     /// From a node's state and what sets it going to the first outcome of that step.
     steps: Memo,
     outcomes: Vec<Outcome>,
@@ -123,8 +123,8 @@ pub(crate) struct Tables {
     sends: Lists,
     /// By outcome: what was picked.
     picks: Lists,
-    /// By outcome: what clients were told, where that is watched.
-    told: Lists,
+    /// By outcome: the results returned to clients, if they are watched.
+    returned: Lists,
     /// By message: which list has what it can be turned into by a lie.
     lies: Memo,
     all_lies: Lists,
@@ -149,12 +149,12 @@ impl Tables {
             timers: Numbering::default(),
             rets: Numbering::default(),
             milestones: Interner::default(),
-            told_by: Vec::new(),
+            milestone_source: Vec::new(),
             steps: Memo::default(),
             outcomes: Vec::new(),
             sends: Lists::default(),
             picks: Lists::default(),
-            told: Lists::default(),
+            returned: Lists::default(),
             lies: Memo::default(),
             all_lies: Lists::default(),
             lies_kept: 0,
@@ -172,7 +172,7 @@ impl Tables {
         for (milestone, place) in milestones {
             let (milestone, is_new) = self.milestones.number(milestone);
             if is_new {
-                self.told_by.push((number, place));
+                self.milestone_source.push((number, place));
             }
             reached.push(milestone);
         }
@@ -223,9 +223,9 @@ impl Tables {
         u32::from(from) << 16 | u32::from(to)
     }
 
-    /// A node's state that makes a milestone true, and which of those it tells of this is.
-    pub fn told_by(&self, milestone: u32) -> (u32, u32) {
-        self.told_by[milestone as usize]
+    /// A node state that reaches a milestone, and the milestone's index among that state's milestones.
+    pub fn milestone_source(&self, milestone: u32) -> (u32, u32) {
+        self.milestone_source[milestone as usize]
     }
 
     /// The number of a milestone that some node's state has told of.
@@ -254,7 +254,7 @@ impl Tables {
     }
 
     /// Keeps an outcome, the last of its step so far.
-    pub fn keep_outcome(&mut self, outcome: Outcome, sends: Vec<u32>, picks: &[u64], told: Vec<u32>) {
+    pub fn keep_outcome(&mut self, outcome: Outcome, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
         let sets_out = |(place, message): (usize, &u32)| {
             let to = usize::from(self.ends(*message).1);
             to < self.nodes.len() && !self.sees_at_once(to) && !sends[..place].contains(message)
@@ -263,7 +263,7 @@ impl Tables {
         self.outcomes.push(Outcome { is_plain, ..outcome });
         self.sends.push(sends);
         self.picks.push(picks.iter().map(|&pick| pick as u32));
-        self.told.push(told);
+        self.returned.push(returned);
     }
 
     /// A step has no more outcomes than those that were kept.
@@ -289,7 +289,7 @@ impl Tables {
 
     /// What clients were told, by number, where that is watched.
     pub fn returned(&self, outcome: u32) -> &[u32] {
-        self.told.get(outcome)
+        self.returned.get(outcome)
     }
 
     /// What a message can be turned into by a lie; `None`: it has not been worked out.
@@ -328,7 +328,8 @@ impl Tables {
     /// About how many bytes all of it takes.
     pub fn bytes(&self) -> u64 {
         let numberings = [&self.locals, &self.letters, &self.timers, &self.rets];
-        let lists = [&self.timers_set, &self.reached, &self.sends, &self.picks, &self.told, &self.all_lies];
+        let lists =
+            [&self.timers_set, &self.reached, &self.sends, &self.picks, &self.returned, &self.all_lies];
         numberings.map(Numbering::bytes).iter().sum::<u64>()
             + lists.map(Lists::bytes).iter().sum::<u64>()
             + self.milestones.bytes()

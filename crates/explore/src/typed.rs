@@ -249,7 +249,7 @@ impl<P: Explored> Model for Typed<P> {
                     stepped.replies += 1;
                     // A constant condition: most protocols have no object.
                     if const { P::OBJECT.is_some() } && wanted.is_judged {
-                        stepped.told.push(self.number_ret(tables, ret.clone()));
+                        stepped.returned.push(self.number_ret(tables, ret.clone()));
                     }
                 }
                 _ => {}

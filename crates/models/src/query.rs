@@ -1,6 +1,6 @@
 //! A question on its way to an answer.
 
-use lightcone_explore::story::Untold;
+use lightcone_explore::story::ReplayError;
 use lightcone_explore::{
     ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Found, Growing,
     Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
@@ -26,7 +26,7 @@ pub trait Exploring {
     fn story(&self, found: &Found) -> Vec<String>;
 
     /// The scenario in which what was found happens.
-    fn scenario(&self, found: &Found) -> Result<Scenario, Untold>;
+    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError>;
 
     /// The properties that are watched and must never break.
     fn properties(&self) -> Vec<&'static str>;
@@ -56,7 +56,7 @@ impl Exploring for Held {
         lines(&found.path, &|step| self.search.words(step))
     }
 
-    fn scenario(&self, found: &Found) -> Result<Scenario, Untold> {
+    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError> {
         self.search.scenario(&self.base, found)
     }
 

@@ -6,7 +6,7 @@ use super::{Exploration, Found, Growing, Limits, Progress, Report, Strategy};
 use crate::choice::Intervention;
 use crate::minimal::minimise;
 use crate::space::{AnySpace, TooBig};
-use crate::story::{Untold, tell};
+use crate::story::{ReplayError, build_scenario};
 
 /// A [`super::Search`] of any protocol. It shortens the path that it finds, and puts it in causal order.
 pub struct AnySearch {
@@ -53,7 +53,7 @@ impl AnySearch {
     }
 
     /// The scenario that plays a path. `base` has protocol, parameters and nodes.
-    pub fn scenario(&self, base: &Scenario, found: &Found) -> Result<Scenario, Untold> {
-        tell(&self.space.0, base, found)
+    pub fn scenario(&self, base: &Scenario, found: &Found) -> Result<Scenario, ReplayError> {
+        build_scenario(&self.space.0, base, found)
     }
 }

@@ -115,8 +115,8 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growing)> {
             }
         }
     }
-    let told = growing
+    let fields = growing
         .into_iter()
         .map(|(name, (nodes, (late, values)))| (late, Growing::Field { name, nodes, values, late }));
-    told.collect()
+    fields.collect()
 }

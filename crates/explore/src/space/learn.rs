@@ -77,12 +77,12 @@ impl StateSpace {
     /// Takes a step in one way and keeps its outcome. Tells what was answered, and how many effects it would have had without a
     /// crash.
     fn take(&mut self, step: Step, answers: Answers) -> (Answers, u32) {
-        let Stepped { local, sends, replies, told, answers, effects_in_all } =
+        let Stepped { local, sends, replies, returned, answers, effects_in_all } =
             self.model.step(&mut self.tables, step, answers);
         // More effects than that no step has: a crash after so many is none.
         let crash_after = step.crash_after.map(|after| u16::try_from(after).unwrap_or(u16::MAX));
         let outcome = Outcome::new(local, replies, crash_after);
-        self.tables.keep_outcome(outcome, sends, answers.given(), told);
+        self.tables.keep_outcome(outcome, sends, answers.given(), returned);
         (answers, effects_in_all)
     }
 

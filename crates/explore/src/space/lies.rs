@@ -23,19 +23,19 @@ impl StateSpace {
                 out.missing.push(Missing::Lies { message });
                 continue;
             };
-            for &told in lies {
+            for &lie in lies {
                 let mut next = out.copy(now);
                 self.spend(&mut next, Kind::Lie);
                 match self.rules.network {
                     // It keeps its place on its link.
-                    Network::Fifo => next[fixed + place] = told,
-                    Network::Set => self.rules.network.add(&mut next, fixed, told, &self.tables),
+                    Network::Fifo => next[fixed + place] = lie,
+                    Network::Set => self.rules.network.add(&mut next, fixed, lie, &self.tables),
                     _ => {
                         next.remove(fixed + place);
-                        self.rules.network.add(&mut next, fixed, told, &self.tables);
+                        self.rules.network.add(&mut next, fixed, lie, &self.tables);
                     }
                 }
-                out.push(&next, Move { deed: Intervention::Lie(message, told), outcome: None });
+                out.push(&next, Move { deed: Intervention::Lie(message, lie), outcome: None });
                 out.give_back(next);
             }
         }

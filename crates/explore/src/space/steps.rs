@@ -82,9 +82,9 @@ impl StateSpace {
             Input::Op(number) => Some(Self::call_of(client, number)),
             _ => None,
         };
-        let told = self.tables.returned(outcome).iter().map(|&ret| Self::answer_to(client, ret));
+        let answers = self.tables.returned(outcome).iter().map(|&ret| Self::answer_to(client, ret));
         let at = self.at_history();
-        for by in call.into_iter().chain(told) {
+        for by in call.into_iter().chain(answers) {
             match self.history_seen(state[at], by) {
                 Some(history) => state[at] = history,
                 None => {

@@ -265,7 +265,7 @@ impl StateSpace {
 
     /// The state that has told of it tells of both in the same order, whatever its name.
     fn renamed_milestone(&mut self, number: u32, names: &Names<'_>) -> u32 {
-        let (local, which) = self.tables.told_by(number);
+        let (local, which) = self.tables.milestone_source(number);
         let renamed = self.model.renamed_local(&mut self.tables, local, names);
         let milestone = self.model.milestone(renamed, which);
         milestone.map_or(number, |milestone| self.tables.milestone_number(milestone))
