@@ -61,7 +61,9 @@ pub use logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
 pub use overview::{Overview, Scale, Strip, overview, strip};
 pub use palette::{Theme, css, rules, variables};
 pub use scene::{Anchor, Geometry, Layer, Scene, Shape, Target};
-pub use stamps::{Teller, can_tell, tell_ghosts, with_ghosts};
+#[doc(hidden)]
+pub use stamps::{ClockFormatter as Teller, can_format as can_tell, format_logical_clock as tell_ghosts};
+pub use stamps::{ClockFormatter, can_format, format_logical_clock, with_ghosts};
 pub use svg::{Caption, Sheet, svg, svg_between, svg_of_either, svg_on, svg_with_caption};
 pub use view::{Flow, Frame, Labels, Selected, Space, Stamps, TimeScale, View};
 pub use walk::Way;

@@ -17,24 +17,24 @@ use crate::text::shorten;
 use crate::view::{Flow, Labels, Stamps, View};
 use crate::weave::CHUNK;
 
-/// Tells dotted version vectors and interval tree clocks.
-pub type Teller = fn(&dyn Session, &mut Ghosts, EventId, Stamps) -> Option<String>;
+/// Formats dotted version vectors and interval tree clocks.
+pub type ClockFormatter = fn(&dyn Session, &mut Ghosts, EventId, Stamps) -> Option<String>;
 
-/// It is heavy for what it is needed for: a page fetches it when it is.
-static TELLER: OnceLock<Teller> = OnceLock::new();
+/// The formatter is large and rarely needed, so the page loads it on demand.
+static FORMATTER: OnceLock<ClockFormatter> = OnceLock::new();
 
-/// Lets dotted version vectors and interval tree clocks be told from here on, by [`tell_ghosts`].
-pub fn with_ghosts(teller: Teller) {
-    TELLER.get_or_init(|| teller);
+/// Installs the formatter for dotted version vectors and interval tree clocks, usually [`format_logical_clock`].
+pub fn with_ghosts(formatter: ClockFormatter) {
+    FORMATTER.get_or_init(|| formatter);
 }
 
-/// Whether these can be told.
-pub fn can_tell(stamps: Stamps) -> bool {
-    !matches!(stamps, Stamps::Dotted | Stamps::Tree) || TELLER.get().is_some()
+/// Whether these stamps can be formatted: some need [`with_ghosts`] first.
+pub fn can_format(stamps: Stamps) -> bool {
+    !matches!(stamps, Stamps::Dotted | Stamps::Tree) || FORMATTER.get().is_some()
 }
 
-/// What a dotted version vector or an interval tree clock shows at an event.
-pub fn tell_ghosts(
+/// Formats the dotted version vector or interval tree clock of an event.
+pub fn format_logical_clock(
     session: &dyn Session,
     ghosts: &mut Ghosts,
     event: EventId,
@@ -62,7 +62,7 @@ fn stamp(session: &dyn Session, ghosts: &mut ClockCache, event: EventId, stamps:
             Some(format!("[{}]", entries.join(" ")))
         }
         Stamps::Dotted | Stamps::Tree => {
-            TELLER.get()?(session, ghosts.get_or_insert_with(Box::default), event, stamps)
+            FORMATTER.get()?(session, ghosts.get_or_insert_with(Box::default), event, stamps)
         }
     }
 }

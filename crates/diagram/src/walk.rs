@@ -114,8 +114,8 @@ impl Layout {
         marks
     }
 
-    /// A mark in a sentence: what it is, where and when, and whence and whither. After `until` nothing is told.
-    pub fn tell(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
+    /// Describes a mark in a sentence: what it is, its place and time, its source and target. Omits all after `until`.
+    pub fn describe(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
         let description = match mark {
             Selected::Event(id) => describe_event(session, id),
             Selected::Message(id) => {
@@ -133,6 +133,11 @@ impl Layout {
             }
         };
         description.unwrap_or_default()
+    }
+
+    #[doc(hidden)]
+    pub fn tell(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
+        self.describe(session, mark, until)
     }
 }
 

@@ -59,7 +59,7 @@ pub(super) fn run(
     picture: &Picture,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    lightcone_diagram::with_ghosts(lightcone_diagram::tell_ghosts);
+    lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
     let kind = Kind::of(&picture.output)?;
     let to_stdout = picture.output.as_os_str() == "-";
     if picture.frames && to_stdout {

@@ -35,7 +35,7 @@ fn name(layer: Part, side: Side) -> &'static str {
         Part::Marks => ["marks", "own-marks", "other-marks"],
         Part::Labels => ["labels", "own-labels", "other-labels"],
         Part::UnderWay => ["under-way", "own-under-way", "other-under-way"],
-        Part::Said => ["said", "own-said", "other-said"],
+        Part::LabelsAbove => ["said", "own-said", "other-said"],
     };
     names[side as usize]
 }
@@ -50,7 +50,7 @@ enum Part {
     Marks,
     Labels,
     UnderWay,
-    Said,
+    LabelsAbove,
 }
 
 impl Overlay {
@@ -155,7 +155,7 @@ impl Context<'_> {
             self.selection(pen, chosen);
         });
         stack.layer("now", 0, true, &|pen| axis::now_along(pen, layout, moment, &line));
-        stack.sides(Part::Said, 0, true, &|pen, side| {
+        stack.sides(Part::LabelsAbove, 0, true, &|pen, side| {
             for chunk in chunks.clone() {
                 self.labels(pen, side, &presents, chunk, Depth::Above);
             }

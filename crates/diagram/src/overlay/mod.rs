@@ -243,9 +243,9 @@ impl Overlay {
         })
     }
 
-    /// A mark in a sentence, with the run that alone has it.
-    pub fn tell(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
-        let description = self.layout(side).tell(two.of(side), mark, until);
+    /// Describes a mark in a sentence. If only one run has the mark, the sentence names that run.
+    pub fn describe(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
+        let description = self.layout(side).describe(two.of(side), mark, until);
         let of = match mark {
             Selected::Event(id) => self.side_of(side, id),
             Selected::Message(id) => self.side_of_message(two, side, id),
@@ -255,6 +255,11 @@ impl Overlay {
             Side::First => format!("Only in {}: {description}", two.names[0]),
             Side::Second => format!("Only in {}: {description}", two.names[1]),
         }
+    }
+
+    #[doc(hidden)]
+    pub fn tell(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
+        self.describe(two, side, mark, until)
     }
 
     /// Where a mark stands that is looked at in a run, as (x, y) in the body.

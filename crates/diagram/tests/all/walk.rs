@@ -45,8 +45,8 @@ fn from_the_first_mark_of_a_lane_one_comes_to_each_that_is_drawn_and_back() {
             assert_eq!(layout.walk(trace, pair[1], Way::Back, END), Some(pair[0]));
         }
         for mark in walked {
-            let told = layout.tell(&*session, mark, END);
-            assert!(told.len() > 10 && !told.contains("  "), "{mark:?}: {told}");
+            let description = layout.describe(&*session, mark, END);
+            assert!(description.len() > 10 && !description.contains("  "), "{mark:?}: {description}");
         }
     }
 }
@@ -86,6 +86,6 @@ fn what_is_to_come_is_neither_gone_to_nor_told_in_a_quiz() {
     }
     let flying = trace.messages().find(|(_, record)| record.is_under_way(now.instant()));
     let (id, _) = flying.expect("a message under way");
-    assert!(layout.tell(&*session, Selected::Message(id), now).contains("under way"));
-    assert!(!layout.tell(&*session, Selected::Message(id), END).contains("under way"));
+    assert!(layout.describe(&*session, Selected::Message(id), now).contains("under way"));
+    assert!(!layout.describe(&*session, Selected::Message(id), END).contains("under way"));
 }

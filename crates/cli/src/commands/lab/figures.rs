@@ -31,7 +31,7 @@ const MAX_EVENTS: u64 = 10_000_000;
 
 /// Writes the figures of every step of every lab of the course, and one of each lab.
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
-    lightcone_diagram::with_ghosts(lightcone_diagram::tell_ghosts);
+    lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
         for (name, figure) in figures(&lab, registry)? {
@@ -43,7 +43,7 @@ pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, F
 
 /// Writes a picture of each lab of the course. Sites that show what a link leads to read no SVG.
 pub(super) fn write_covers(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
-    lightcone_diagram::with_ghosts(lightcone_diagram::tell_ghosts);
+    lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
         let Some(step) = lab.steps.first() else { continue };
