@@ -92,5 +92,5 @@ fn build(root: &Path, out: &Path, options: &[&str]) -> Result<PathBuf, String> {
 fn has_wasm() -> bool {
     let rustc = env::var_os("RUSTC").expect("cargo names the compiler");
     let library = Command::new(rustc).args(["--print", "target-libdir", "--target", WASM]).output();
-    library.is_ok_and(|said| Path::new(String::from_utf8_lossy(&said.stdout).trim()).is_dir())
+    library.is_ok_and(|output| Path::new(String::from_utf8_lossy(&output.stdout).trim()).is_dir())
 }

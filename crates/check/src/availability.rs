@@ -112,13 +112,13 @@ pub struct Availability {
 impl Availability {
     /// Looks at the operations that were begun in a window of true time.
     pub fn new(session: &dyn Session, window: Range<Ns>, patience: Ns) -> Availability {
-        let told = history_of(session, Key::end_of(session.trace().reached()));
+        let history = history_of(session, Key::end_of(session.trace().reached()));
         let mut conditions = Conditions::new(session.trace());
         let mut addresses = Addresses::default();
-        let mut asked = Vec::new();
-        for call in calls(session, &told, Ns::ZERO..window.end) {
+        let mut requests = Vec::new();
+        for call in calls(session, &history, Ns::ZERO..window.end) {
             // Those before the window tell where a client has been.
-            let Some(address) = addresses.next(session.trace(), told.ids[call.operation as usize]) else {
+            let Some(address) = addresses.next(session.trace(), history.ids[call.operation as usize]) else {
                 continue;
             };
             if call.at < window.start || (call.answer.is_none() && call.waited < patience) {
@@ -133,9 +133,9 @@ impl Availability {
                 None => Fate::TooLate,
             };
             let (operation, is_loyal, in_majority) = (call.operation, address.is_loyal, stood.in_majority);
-            asked.push(Request { operation, server, fate, is_loyal, in_majority });
+            requests.push(Request { operation, server, fate, is_loyal, in_majority });
         }
-        Availability { told, asked }
+        Availability { told: history, asked: requests }
     }
 
     /// What each server did with each kind of operation.

@@ -59,11 +59,11 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     let mut free: BTreeMap<NodeId, Key> = BTreeMap::new();
     let mut ends = Vec::new();
     for (place, call) in calls.iter().enumerate() {
-        let free = free.entry(call.id.client).or_insert(call.asked);
+        let free = free.entry(call.id.client).or_insert(call.invoked);
         let began = match call.ended {
             // One that was answered before the one before it did not wait for that.
-            Some(ended) if ended < *free => call.asked,
-            _ => call.asked.max(*free),
+            Some(ended) if ended < *free => call.invoked,
+            _ => call.invoked.max(*free),
         };
         *free = call.ended.map_or(*free, |ended| ended.max(*free));
         if is_about_servers(&call.op) {
@@ -78,7 +78,7 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
     let mut places = vec![0; calls.len()];
     for (at, &(key, place, side)) in ends.iter().enumerate() {
         run.history.times.push(Some(key.at.0));
-        let Call { id, asked, op, ret, .. } = &mut calls[place];
+        let Call { id, invoked, op, ret, .. } = &mut calls[place];
         if side == Side::Ends {
             let operation = &mut run.history.operations[places[place]];
             operation.ended = (operation.outcome != Outcome::Unknown).then_some(at as u32);
@@ -88,7 +88,7 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
         let process = process(&mut run.history.processes, &id.client.to_string());
         run.history.operations.push(operation(at as u32, process, op, ret.as_deref()));
         run.ids.push(*id);
-        run.asked.push(asked.at);
+        run.asked.push(invoked.at);
     }
     transactions::complete(&mut run.history.operations);
     run
@@ -101,16 +101,16 @@ enum Side {
     Ends,
 }
 
-/// What a client was asked for.
+/// An operation that was invoked on a client.
 struct Call {
     id: OpId,
-    asked: Key,
+    invoked: Key,
     ended: Option<Key>,
     op: String,
     ret: Option<String>,
 }
 
-/// All of them, each client's in the order in which it was asked.
+/// All calls up to `now`. Each client's calls are in the order of invocation.
 fn calls(session: &dyn Session, now: Key) -> Vec<Call> {
     let trace = session.trace();
     let call = |record: &OpRecord| {
@@ -118,9 +118,9 @@ fn calls(session: &dyn Session, now: Key) -> Vec<Call> {
             let event = trace.event(EventId { node: record.id.client, index })?;
             Some(event.key).filter(|&key| key <= now)
         };
-        let (asked, (op, ret)) = (when(record.invoked)?, session.op(record.id)?);
+        let (invoked, (op, ret)) = (when(record.invoked)?, session.op(record.id)?);
         let ended = record.returned.and_then(when);
-        Some(Call { id: record.id, asked, ended, op, ret: ret.filter(|_| ended.is_some()) })
+        Some(Call { id: record.id, invoked, ended, op, ret: ret.filter(|_| ended.is_some()) })
     };
     trace.ops().filter_map(call).collect()
 }

@@ -72,7 +72,7 @@ fn line(
         operation.key.as_ref().map_or(String::new(), |key| format!(r#""key":{},"#, json!(key.as_str())));
     let time = time.map_or(String::new(), |time| format!(r#","time":{time}"#));
     let f = json!(operation.f.as_str());
-    let error = Some(&operation.told).filter(|told| kind == "fail" && !told.is_null());
+    let error = Some(&operation.told).filter(|error| kind == "fail" && !error.is_null());
     let error = error.map_or(String::new(), |error| format!(r#","error":{error}"#));
     format!(
         r#"{{"index":{index},"process":{process},"type":"{kind}","f":{f},{key}"value":{value}{time}{error}}}"#

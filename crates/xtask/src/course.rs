@@ -28,10 +28,10 @@ pub fn write(project: &Project) -> Result<(), Failure> {
         path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritten)?;
         fs::write(&path, text).map_err(unwritten)?;
     }
-    tell(&dist, &folder)?;
+    write_course_path(&dist, &folder)?;
     name(&dist.join("index.html"), &labs)?;
     // The sandbox shows a lab where others embed one.
-    tell(&project.dist(), &format!("labs/{folder}"))
+    write_course_path(&project.dist(), &format!("labs/{folder}"))
 }
 
 /// Names the labs in their page, which shows their texts before its program has come (web/labs/first.js).
@@ -43,8 +43,8 @@ fn name(page: &Path, labs: &[LabFile]) -> Result<(), Failure> {
     fs::write(page, named).map_err(failed("write"))
 }
 
-/// Tells the page in a folder of dist/ where the labs are.
-fn tell(dist: &Path, course: &str) -> Result<(), Failure> {
+/// Writes the path of the labs into the page in a folder of dist/.
+fn write_course_path(dist: &Path, course: &str) -> Result<(), Failure> {
     let page = dist.join("index.html");
     let html = fs::read_to_string(&page).map_err(|source| Failure::File {
         doing: "read",

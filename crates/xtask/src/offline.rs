@@ -158,9 +158,9 @@ mod tests {
         ];
         let text = build(&files).unwrap().worker(SOURCE);
         let lines: Vec<&str> = text.lines().collect();
-        let told =
+        let expected =
             r#"const FILES = {"": ["app-1234567890abcdef_bg.wasm"], "labs/": ["app-1234567890abcdee.js"]};"#;
-        assert_eq!(lines[1..], [told, "use(VERSION);", "use(FILES);"]);
+        assert_eq!(lines[1..], [expected, "use(VERSION);", "use(FILES);"]);
     }
 
     #[test]

@@ -154,11 +154,11 @@ mod tests {
             &[],
         );
         let flags = flags.to_string_lossy();
-        let told: Vec<&str> = flags.split('\u{1f}').collect();
-        assert!(told.contains(&"--remap-path-prefix=/home/me/lightcone=lightcone"), "{told:?}");
+        let arguments: Vec<&str> = flags.split('\u{1f}').collect();
+        assert!(arguments.contains(&"--remap-path-prefix=/home/me/lightcone=lightcone"), "{arguments:?}");
         assert!(
-            told.contains(&"--remap-path-prefix=/home/me/.cargo/registry/src/mirror-1=crates"),
-            "{told:?}"
+            arguments.contains(&"--remap-path-prefix=/home/me/.cargo/registry/src/mirror-1=crates"),
+            "{arguments:?}"
         );
     }
 }

@@ -130,11 +130,11 @@ fn chosen(variable: &str) -> Option<PathBuf> {
 
 fn is_recent(node: &Path) -> bool {
     command::output(Command::new(node).arg("--version"))
-        .is_some_and(|said| node_version(&said) >= Some(OLDEST_NODE))
+        .is_some_and(|output| node_version(&output) >= Some(OLDEST_NODE))
 }
 
-fn node_version(said: &str) -> Option<(u32, u32)> {
-    let mut numbers = said.trim().strip_prefix('v')?.split('.').map(|number| number.parse().ok());
+fn node_version(output: &str) -> Option<(u32, u32)> {
+    let mut numbers = output.trim().strip_prefix('v')?.split('.').map(|number| number.parse().ok());
     Some((numbers.next()??, numbers.next()??))
 }
 
@@ -160,7 +160,7 @@ fn apt_install(packages: &[&str]) -> Result<(), Failure> {
 pub struct BrowserTools {
     node: PathBuf,
     /// Environment variables for the tests: which browser, and where it is.
-    told: Vec<(&'static str, OsString)>,
+    environment: Vec<(&'static str, OsString)>,
 }
 
 impl BrowserTools {
@@ -170,28 +170,29 @@ impl BrowserTools {
         install_library(project, &npm)?;
         // Not every system has it, and the whole browser does the same.
         let shell = get([Program::HeadlessShell]).ok().map(|[shell]| shell);
-        let told = vec![("BROWSER", "chromium".into()), ("CHROMIUM", shell.unwrap_or(chromium).into())];
-        Ok(BrowserTools { node, told })
+        let environment =
+            vec![("BROWSER", "chromium".into()), ("CHROMIUM", shell.unwrap_or(chromium).into())];
+        Ok(BrowserTools { node, environment })
     }
 
     /// The same with Firefox.
     pub fn with_firefox(project: &Project) -> Result<BrowserTools, Failure> {
         let [firefox, node, npm] = get([Program::Firefox, Program::Node, Program::Npm])?;
         install_library(project, &npm)?;
-        let told = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
-        Ok(BrowserTools { node, told })
+        let environment = vec![("BROWSER", "firefox".into()), ("FIREFOX", firefox.into())];
+        Ok(BrowserTools { node, environment })
     }
 
     /// Node, told where the browser is.
     pub fn node(&self) -> Command {
         let mut node = Command::new(&self.node);
-        self.tell(&mut node);
+        self.configure(&mut node);
         node
     }
 
-    /// Tells a command that will run node where the browser is.
-    pub fn tell<'command>(&self, command: &'command mut Command) -> &'command mut Command {
-        command.envs(self.told.iter().map(|(name, value)| (name, value)))
+    /// Sets the browser's environment variables on a command that will run node.
+    pub fn configure<'command>(&self, command: &'command mut Command) -> &'command mut Command {
+        command.envs(self.environment.iter().map(|(name, value)| (name, value)))
     }
 }
 

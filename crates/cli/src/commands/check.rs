@@ -278,12 +278,12 @@ impl Answer<'_> {
         let words =
             [key.as_ref().map(ToString::to_string), Some(asked.to_string()).filter(|_| !asked.is_null())];
         let words: String = words.into_iter().flatten().map(|word| format!(" {word}")).collect();
-        let told = match outcome {
+        let result = match outcome {
             Outcome::Ok if told == asked => "ok".to_owned(),
             Outcome::Ok => told.to_string(),
             Outcome::Fail => "failed".to_owned(),
             Outcome::Unknown => "nobody knows".to_owned(),
         };
-        format!("{index}  process {process}: {f}{words}, {told}")
+        format!("{index}  process {process}: {f}{words}, {result}")
     }
 }

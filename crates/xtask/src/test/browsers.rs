@@ -68,7 +68,7 @@ pub(super) fn firefox_stage(
             tests.args(["--test", HASHES]);
             // Cargo runs tests in their package's folder.
             tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
-            counted(tools.tell(&mut tests))
+            counted(tools.configure(&mut tests))
         }
         Err(failure) => Outcome::of_step(Err(failure)),
     };
