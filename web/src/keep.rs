@@ -24,7 +24,7 @@ const MOST_BYTES: usize = 400_000;
 
 /// The tab's own store, unless it is forbidden. A page inside another keeps nothing.
 fn tab() -> Option<Storage> {
-    if embed::is_asked() {
+    if embed::is_requested() {
         return None;
     }
     window().session_storage().ok().flatten()
@@ -46,7 +46,7 @@ pub fn set(place: &str, text: &str) {
 
 /// The browser's store, for what outlives the tab, unless it is forbidden.
 pub fn browser() -> Option<Storage> {
-    if embed::is_asked() {
+    if embed::is_requested() {
         return None;
     }
     window().local_storage().ok().flatten()

@@ -94,8 +94,8 @@ pub fn still_moment(run: &Run) -> Option<Key> {
     Some(last.map_or(Key::START, |event| event.key))
 }
 
-/// A moment that tells something by itself: when a client has first been answered, or half-way.
-pub fn telling_moment(run: &Run, until: Ns) -> Key {
+/// A moment worth showing first: the first answer to a client, or half-way through the run.
+pub fn representative_moment(run: &Run, until: Ns) -> Key {
     let session = run.session();
     let trace = session.trace();
     let answers = trace.ops().filter_map(|op| {

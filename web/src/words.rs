@@ -75,11 +75,11 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
         }
         return format!("{at}: {}.", action(&entry.action, scenario, session));
     }
-    let told = session.explain(id).unwrap_or_default();
-    let why = told.notes.first().map(|note| format!(" {note}")).unwrap_or_default();
+    let explained = session.explain(id).unwrap_or_default();
+    let why = explained.notes.first().map(|note| format!(" {note}")).unwrap_or_default();
     // Lines of a log may have a full stop of their own.
-    let stop = if told.title.ends_with(['.', '!', '?']) { "" } else { "." };
-    format!("{at}: {}{stop}{why}", told.title)
+    let stop = if explained.title.ends_with(['.', '!', '?']) { "" } else { "." };
+    format!("{at}: {}{stop}{why}", explained.title)
 }
 
 /// What an entry does in the middle of a step, or when it is over: its own words tell how it begins.
@@ -91,7 +91,7 @@ fn in_a_step_or_over(
 ) -> Option<String> {
     match (&entry.action, session.trace().event(id)?.kind) {
         (Action::CrashInside { event, .. }, _) => {
-            let done = session.explain(*event).and_then(|told| told.effects.last().cloned());
+            let done = session.explain(*event).and_then(|explained| explained.effects.last().cloned());
             let done = done.map_or("That step had no effect".to_owned(), |done| {
                 format!("It {done}, and did nothing more")
             });
@@ -106,7 +106,7 @@ fn in_a_step_or_over(
 
 /// An event in a few words.
 pub fn event(session: &dyn Session, id: EventId) -> String {
-    session.explain(id).map(|told| told.title).unwrap_or_else(|| id.to_string())
+    session.explain(id).map(|explained| explained.title).unwrap_or_else(|| id.to_string())
 }
 
 /// An event's number, with the name of its node: `gateway:3`.
@@ -122,14 +122,14 @@ pub fn message_id(scenario: &Scenario, id: MsgId) -> String {
 
 /// Nodes one after another: `A, B and C`.
 pub fn list(nodes: &[NodeId], scenario: &Scenario) -> String {
-    let mut told = String::new();
+    let mut text = String::new();
     for (place, &node) in nodes.iter().enumerate() {
         if place > 0 {
-            told.push_str(if place + 1 == nodes.len() { " and " } else { ", " });
+            text.push_str(if place + 1 == nodes.len() { " and " } else { ", " });
         }
-        told.push_str(&name(scenario, node));
+        text.push_str(&name(scenario, node));
     }
-    told
+    text
 }
 
 /// Groups of a partition: `A B | C D E`.
@@ -142,7 +142,7 @@ pub fn groups(groups: &[Vec<NodeId>], scenario: &Scenario) -> String {
 /// A message: what it says, who sent it to whom, and its id.
 pub fn message(id: MsgId, scenario: &Scenario, session: &dyn Session) -> String {
     match (session.message(id), session.trace().message(id)) {
-        (Some(told), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), told.label),
+        (Some(view), Some(record)) => format!("{} {} ({id})", route(scenario, id, record.to), view.label),
         _ => id.to_string(),
     }
 }
@@ -232,14 +232,14 @@ pub const RECORDED: &str = "This was recorded: what has happened cannot be chang
 /// A number with a thin gap at the thousands.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
-    let mut told = String::with_capacity(digits.len() + 6);
+    let mut text = String::with_capacity(digits.len() + 6);
     for (place, digit) in digits.chars().enumerate() {
         if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            told.push('\u{202f}');
+            text.push('\u{202f}');
         }
-        told.push(digit);
+        text.push(digit);
     }
-    told
+    text
 }
 
 /// Who sends what to whom: `A → B`.

@@ -44,8 +44,8 @@ pub fn App() -> Html {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
                 html! { <Page {key} step={*step} {known} {progress} {open} {has_navigated} /> }
             }
-            (_, Some(told)) => {
-                html! { <Fetching key={id.clone()} {told} step={*step} {progress} {open} {has_navigated} /> }
+            (_, Some(summary)) => {
+                html! { <Fetching key={id.clone()} {summary} step={*step} {progress} {open} {has_navigated} /> }
             }
             _ => {
                 html! { <Home key="home" {progress} strange={id.clone()} {open} /> }
@@ -60,8 +60,8 @@ pub fn App() -> Html {
     }
 }
 
-/// In which line of what, or that there is no such lab; and why.
-pub fn told_of(refused: &Refused) -> (String, String) {
+/// The title (file and line, or "No lab") and the reason of a refusal.
+pub fn describe_refusal(refused: &Refused) -> (String, String) {
     match refused {
         Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
         Refused::Missing(why) => ("No lab".to_owned(), why.clone()),
@@ -70,7 +70,7 @@ pub fn told_of(refused: &Refused) -> (String, String) {
 
 /// What could not be opened, and why.
 fn alert(refused: &Refused, dismiss: Callback<MouseEvent>) -> Html {
-    let (title, text) = told_of(refused);
+    let (title, text) = describe_refusal(refused);
     html! {
         <div class="alert">
             <p><strong>{ title }</strong></p>

@@ -27,7 +27,7 @@ fn main() {
         });
     }
     style::begin();
-    if embed::is_asked() {
+    if embed::is_requested() {
         return embed::start();
     }
     if let Some(number) = notes::number() {

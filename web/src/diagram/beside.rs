@@ -93,10 +93,10 @@ fn Beside(props: &BesideProps) -> Html {
         })
     });
     use_effect_with(lit.clone(), {
-        let tell = props.onlit.clone();
+        let onlit = props.onlit.clone();
         move |lit| {
-            tell.emit(Some(lit[0].clone()));
-            move || tell.emit(None)
+            onlit.emit(Some(lit[0].clone()));
+            move || onlit.emit(None)
         }
     });
     let place = use_state_eq(|| None::<usize>);
@@ -131,7 +131,7 @@ fn Beside(props: &BesideProps) -> Html {
     let own =
         Actions { work: other.dispatcher(), pick: theirs.setter(), pop: pop.setter(), ..actions.clone() };
     let lanes = is_log.then(|| lanes(&props.look, work, differences));
-    let said = if work.hides() {
+    let summary = if work.hides() {
         String::new()
     } else {
         read(work, &other, &branch.name, |two| {
@@ -144,7 +144,7 @@ fn Beside(props: &BesideProps) -> Html {
         <div class="beside" role="region" aria-label={format!("Branch {}", branch.name)}>
             <div class="beside-head">
                 <h2>{ branch.name.clone() }</h2>
-                <p class="small beside-words" role="status" title={said.clone()}>{ said.clone() }</p>
+                <p class="small beside-words" role="status" title={summary.clone()}>{ summary.clone() }</p>
                 <span class="beside-steps" hidden={work.hides()}>
                     { steps(&onstep, *place, differences.list().len()) }
                     if is_log { { numbers.class("quiet").pressed(used == Texts::WithoutNumbers).html() } }

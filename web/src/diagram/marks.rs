@@ -150,8 +150,8 @@ lazy::chunk! {
     pub static MARKS: marks(MarksProps) = |props| html! { <Marks ..props.clone() /> };
 }
 
-/// Up to when all is told: a quiz tells nothing of what is to come.
-pub fn told_until(work: &Work) -> Key {
+/// The last moment that descriptions may mention. A quiz hides the future.
+pub fn described_until(work: &Work) -> Key {
     if work.hides() { work.now } else { Key::end_of(Ns::NEVER) }
 }
 
@@ -166,12 +166,12 @@ pub fn pick_of(mark: Selected) -> Pick {
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let actions = use_actions();
-    let until = told_until(&props.work);
+    let until = described_until(&props.work);
     let layout: &Layout = &props.plan.0;
     let (words, at) = {
         let session = props.work.run.session();
         let mark = props.pick.map(selected);
-        let words = mark.map(|mark| layout.tell(&*session, mark, until)).unwrap_or_default();
+        let words = mark.map(|mark| layout.describe(&*session, mark, until)).unwrap_or_default();
         (words, mark.and_then(|mark| layout.mark_at(session.trace(), mark)))
     };
     let onstep = {

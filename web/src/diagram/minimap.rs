@@ -90,7 +90,7 @@ fn Minimap(props: &MinimapProps) -> Html {
     };
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let middle = Ns(from.0 / 2 + to.0 / 2);
-    let said = [from, to].map(|at| words::moment(props.run.session().trace(), at)).join(" to ");
+    let range_text = [from, to].map(|at| words::moment(props.run.session().trace(), at)).join(" to ");
     let step = (to.since(from).0 / 4_000_000).max(1).to_string();
     html! {
         <div class="minimap lightcone" ref={node}>
@@ -99,7 +99,7 @@ fn Minimap(props: &MinimapProps) -> Html {
             <span class="minimap-now" ~style={format!("left: {:.3}%", share(props.now.at))}></span>
             <span class="minimap-frame" ~style={frame}></span>
             <input type="range" data-moves="" min="0" max={ms(props.until)} {step} value={ms(middle)} {oninput}
-                aria-label="Part of the run in sight" aria-valuetext={said.clone()} title={format!("In sight: {said}. Drag to look elsewhere; the playhead stays.")} />
+                aria-label="Part of the run in sight" aria-valuetext={range_text.clone()} title={format!("In sight: {range_text}. Drag to look elsewhere; the playhead stays.")} />
         </div>
     }
 }

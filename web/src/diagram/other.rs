@@ -138,7 +138,7 @@ pub fn use_theirs(
     name: &str,
     actions: &Actions,
     other: &UseReducerHandle<Work>,
-    tell: &Callback<Option<Elsewhere>>,
+    onchange: &Callback<Option<Elsewhere>>,
 ) -> UseStateHandle<Option<Pick>> {
     let theirs = use_state_eq(|| None::<Pick>);
     use_effect_with(pick, {
@@ -156,10 +156,10 @@ pub fn use_theirs(
         pick,
     });
     use_effect_with(elsewhere, {
-        let tell = tell.clone();
-        move |elsewhere| tell.emit(elsewhere.clone())
+        let onchange = onchange.clone();
+        move |elsewhere| onchange.emit(elsewhere.clone())
     });
-    let tell = tell.clone();
-    use_effect_with((), move |()| move || tell.emit(None));
+    let onchange = onchange.clone();
+    use_effect_with((), move |()| move || onchange.emit(None));
     theirs
 }

@@ -14,7 +14,7 @@ use crate::diagram::click::{Click, NEAR, click_on, clicked, place};
 use crate::diagram::drag::{Ground, use_drag};
 use crate::diagram::fit::fitting;
 use crate::diagram::layer::Layer;
-use crate::diagram::marks::{Spoken, Step, menu_of, pick_of, told_until};
+use crate::diagram::marks::{Spoken, Step, described_until, menu_of, pick_of};
 use crate::diagram::other::{Elsewhere, use_other, use_theirs, use_together};
 use crate::diagram::pane::{HOW, Plan, Shown, selected, space};
 use crate::diagram::scroll::{Playing, use_scroll};
@@ -151,16 +151,16 @@ fn Over(props: &OverProps) -> Html {
         cramped: fits && look.cramped,
         overview: false,
     };
-    let until = told_until(work);
+    let until = described_until(work);
     let drawn = both
         .as_ref()
         .map(|both| runs.read(|two| (stage(&both.0.scene(two, &frame, side)), legend(two, &both.0, until))));
     let scroller = node.clone();
-    let told = match &both {
+    let spoken = match &both {
         Some(both) => {
             let (words, at) = runs.read(|two| {
                 let mark = pick.map(selected);
-                let words = mark.map(|mark| both.0.tell(two, side, mark, until)).unwrap_or_default();
+                let words = mark.map(|mark| both.0.describe(two, side, mark, until)).unwrap_or_default();
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
             let onstep = steps(&actions, (&runs, both), (side, pick), work, theirs.setter());
@@ -176,7 +176,7 @@ fn Over(props: &OverProps) -> Html {
             <header class="over-head">{ legend }{ compared(&actions, Some(true), props.branch.id, &props.branch.name) }</header>
             <div ref={scroller} tabindex="0" role="application" aria-label="Marks of both branches" aria-description={HOW} class={classes!("scroll", if flow == Flow::LeftToRight { "across" } else { "down" })} {onclick} {onpointerdown}
                 onpointermove={drag.onpointermove.clone()} onpointerup={drag.onpointerup.clone()} onpointercancel={drag.oncancel.clone()}>
-                <div class="unseen">{ told }</div>
+                <div class="unseen">{ spoken }</div>
                 { stage }
             </div>
         </section>
@@ -192,7 +192,7 @@ fn steps(
     theirs: UseStateSetter<Option<Pick>>,
 ) -> Callback<Step> {
     let (actions, runs, both) = (actions.clone(), runs.clone(), both.clone());
-    let (now, until) = (work.now, told_until(work));
+    let (now, until) = (work.now, described_until(work));
     Callback::from(move |step: Step| {
         let went = runs.read(|two| {
             let trace = two.first.trace();

@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use lightcone_diagram::{
-    Flow, Frame, Layout, Selected, Space, Stamps, TimeScale, View, can_tell, tell_ghosts, with_ghosts,
+    Flow, Frame, Layout, Selected, Space, Stamps, TimeScale, View, can_format, format_logical_clock,
+    with_ghosts,
 };
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
@@ -162,8 +163,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let view = if tight { View { lane_gap_px: view.text_px * gap, ..view } } else { view };
     let stretch = use_stretch(work, &view, size, *natural);
     let view = View { stretch, ..view };
-    let told = use_ghosts(view.stamps, &actions);
-    let plan = use_plan(&work.run, view.clone(), space, told);
+    let has_formatter = use_ghosts(view.stamps, &actions);
+    let plan = use_plan(&work.run, view.clone(), space, has_formatter);
     props.shown.show(plan.clone(), *natural * props.look.zoom * stretch);
     let fits = props.look.fitted.is_some();
     let opens = (props.look.opens.from, props.look.replaced);
@@ -380,21 +381,21 @@ pub fn selected(pick: Pick) -> Selected {
 }
 
 lazy::chunk! {
-    /// Draws nothing, and lets dotted version vectors and interval tree clocks be told.
+    /// Draws nothing, and installs the formatter for dotted version vectors and interval tree clocks.
     static GHOSTS: ghosts(()) = |()| {
-        with_ghosts(tell_ghosts);
+        with_ghosts(format_logical_clock);
         Html::default()
     };
 }
 
-/// Whether the clocks that are to stand at events can be told. What is heavy for that is fetched.
+/// Whether the chosen stamps can be formatted. Loads the formatter if they need it.
 #[hook]
 fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
     let fetched = use_state_eq(|| false);
     use_effect_with(stamps, {
         let (fetched, work) = (fetched.setter(), actions.work.clone());
         move |&stamps| {
-            if can_tell(stamps) {
+            if can_format(stamps) {
                 return;
             }
             spawn_local(async move {
@@ -411,13 +412,13 @@ fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
             });
         }
     });
-    *fetched || can_tell(stamps)
+    *fetched || can_format(stamps)
 }
 
 #[hook]
-fn use_plan(run: &Run, view: View, space: Option<Space>, told: bool) -> Option<Plan> {
+fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool) -> Option<Plan> {
     let before = use_mut_ref(|| None::<(Run, Plan)>);
-    let plan = use_memo((run.clone(), view, space, told), |(run, view, space, _)| {
+    let plan = use_memo((run.clone(), view, space, has_formatter), |(run, view, space, _)| {
         let mut before = before.borrow_mut();
         let session = run.session();
         let layout = match (before.take(), (*space)?) {

@@ -30,11 +30,11 @@ pub enum Content {
 }
 
 impl Content {
-    /// What stands behind `?embed#`, or behind the `#` of a whole address, with the step that is asked for, from 0.
-    pub async fn fetch(asked: &str) -> Result<(Content, usize), String> {
-        // Behind the `#` another may stand, in the name of a message.
-        let whole = if asked.contains("://") { asked.split_once('#') } else { None };
-        let (page, fragment) = whole.unwrap_or(("", asked));
+    /// Loads the content that a fragment or a whole address names. Also returns the requested step, from 0.
+    pub async fn fetch(address: &str) -> Result<(Content, usize), String> {
+        // The fragment may contain another `#`, in the name of a message.
+        let whole = if address.contains("://") { address.split_once('#') } else { None };
+        let (page, fragment) = whole.unwrap_or(("", address));
         // The address of a lab on the page of the labs.
         let is_labs =
             page.split('?').next().is_some_and(|page| page.trim_end_matches("index.html").ends_with("labs/"));

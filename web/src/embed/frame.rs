@@ -62,17 +62,17 @@ enum Shown {
 /// The frame.
 #[component]
 pub fn Frame() -> Html {
-    let asked = use_memo((), |()| {
+    let options = use_memo((), |()| {
         let search = window().location().search().unwrap_or_default();
         let parameters = UrlSearchParams::new_with_str(&search).ok();
         Options::read(|name| parameters.as_ref()?.get(name))
     });
-    let (theme, keys) = (use_state_eq(|| asked.theme), use_state_eq(|| asked.keys));
-    let ground = use_state_eq(|| asked.ground.clone());
-    let wire = (*use_memo((), |()| Wire::new(asked.origins.clone()))).clone();
+    let (theme, keys) = (use_state_eq(|| options.theme), use_state_eq(|| options.keys));
+    let ground = use_state_eq(|| options.ground.clone());
+    let wire = (*use_memo((), |()| Wire::new(options.origins.clone()))).clone();
     let shown = use_state(|| Shown::Nothing);
     let ear = (*use_memo((), |()| Ear::default())).clone();
-    let open = use_opening(&shown, &wire, asked.clone());
+    let open = use_opening(&shown, &wire, options.clone());
     use_effect_with((), {
         let open = open.clone();
         move |()| {
@@ -87,27 +87,27 @@ pub fn Frame() -> Html {
         let (theme, ground, keys) = (theme.setter(), ground.setter(), keys.setter());
         let (wire, ear) = (wire.clone(), ear.clone());
         move |letter: Letter, ()| {
-            let Letter { id, of, asked } = letter;
+            let Letter { id, of, request } = letter;
             let fail = |text: String| wire.say(&Notice::Error { text, of: of.clone() }, id.as_ref());
-            // What comes to be shown has these from the beginning.
-            let is_kept = matches!(asked, Ok(Request::Theme(..) | Request::Keys(_)));
-            let ask = match asked {
+            // These settings also apply to content that is loaded later.
+            let is_kept = matches!(request, Ok(Request::Theme(..) | Request::Keys(_)));
+            let ask = match request {
                 Ok(Request::Load(src)) => return open.emit((src, id)),
                 Ok(Request::Theme(wanted, colour)) => {
                     theme.set(wanted);
                     ground.set(colour);
-                    Ask::Tell
+                    Ask::ReportState
                 }
                 Ok(Request::Keys(wanted)) => {
                     keys.set(wanted);
-                    Ask::Tell
+                    Ask::ReportState
                 }
                 Ok(Request::GoTo(step)) => Ask::GoTo(step),
                 Ok(Request::Next) => Ask::Next,
                 Ok(Request::Previous) => Ask::Previous,
                 Ok(Request::Play) => Ask::Play(Some(true)),
                 Ok(Request::Pause) => Ask::Play(Some(false)),
-                Ok(Request::State) => Ask::Tell,
+                Ok(Request::State) => Ask::ReportState,
                 Ok(Request::Figure) => Ask::Figure,
                 Err(why) => return fail(why),
             };
@@ -138,7 +138,7 @@ pub fn Frame() -> Html {
                 Shown::Nothing => html! { <div key="nothing" {class} role="status" aria-label="Loading…" /> },
                 Shown::Bad(why) => html! { <div key="bad" {class}><p class="embed-bad" role="alert">{ why }</p></div> },
                 Shown::Opened(opened) => html! {
-                    <Stage key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={asked.clone()} keys={*keys} {wire} {ear} />
+                    <Stage key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={options.clone()} keys={*keys} {wire} {ear} />
                 },
             } }
         </>
@@ -167,7 +167,7 @@ fn use_opening(
 ) -> Callback<(String, Option<Value>)> {
     let (set, wire) = (shown.setter(), wire.clone());
     let (last, is_here) = (Rc::new(Cell::new(0_u32)), Rc::new(Cell::new(false)));
-    use_callback((), move |(asked, id): (String, Option<Value>), ()| {
+    use_callback((), move |(address, id): (String, Option<Value>), ()| {
         let number = last.get() + 1;
         last.set(number);
         let (set, wire, options, last, is_here) =
@@ -185,7 +185,7 @@ fn use_opening(
             if superseded() {
                 return fail(SUPERSEDED.to_owned());
             }
-            let (content, step) = match Content::fetch(asked.trim_start_matches('#')).await {
+            let (content, step) = match Content::fetch(address.trim_start_matches('#')).await {
                 Ok(found) => found,
                 Err(why) => return fail(why),
             };

@@ -52,12 +52,12 @@ pub enum Request {
 /// A message that is, or claims to be, one of ours.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Letter {
-    /// What its sender calls it; whatever answers it bears the same.
+    /// The sender's id for it. Replies carry the same id.
     pub id: Option<Value>,
     /// Its type, if it has one.
     pub of: String,
-    /// What it asks for, or what is wrong with it.
-    pub asked: Result<Request, String>,
+    /// The request, or why it is invalid.
+    pub request: Result<Request, String>,
 }
 
 /// Reads a message by its fields. Returns `None` for foreign messages.
@@ -68,12 +68,12 @@ pub fn read(fields: &Map<String, Value>) -> Option<Letter> {
         Value::String(text) => text.chars().count() <= LONGEST_ID,
         other => other.is_number(),
     });
-    let asked = if version.as_f64() == Some(f64::from(VERSION)) {
+    let request = if version.as_f64() == Some(f64::from(VERSION)) {
         request(fields)
     } else {
         Err(format!("This frame uses message version {VERSION}: `{MARK}` must be {VERSION}."))
     };
-    Some(Letter { id: id.cloned(), of, asked })
+    Some(Letter { id: id.cloned(), of, request })
 }
 
 fn request(fields: &Map<String, Value>) -> Result<Request, String> {
@@ -166,7 +166,7 @@ mod tests {
 
     fn request_of(mut message: Value) -> Result<Request, String> {
         message[MARK] = Value::from(VERSION);
-        letter(message).unwrap().asked
+        letter(message).unwrap().request
     }
 
     #[wasm_bindgen_test(unsupported = test)]
@@ -210,16 +210,16 @@ mod tests {
         );
         assert!(request_of(json!({ "type": "load", "src": "x".repeat(LONGEST + 1) })).is_err());
         let later = letter(json!({ "lightcone": 2, "type": "next", "id": "a" })).unwrap();
-        assert!(later.asked.unwrap_err().contains("version 1"));
+        assert!(later.request.unwrap_err().contains("version 1"));
         assert_eq!(later.id, Some(json!("a")));
     }
 
     #[wasm_bindgen_test(unsupported = test)]
     fn an_answer_bears_the_id_of_its_question() {
-        let said = Notice::StepChanged { step: 2, steps: 5 };
+        let notice = Notice::StepChanged { step: 2, steps: 5 };
         let message = json!({ "lightcone": 1, "type": "stepchanged", "step": 2, "steps": 5 });
-        assert_eq!(said.message(None), message);
-        assert_eq!(said.message(Some(&json!(7)))["id"], 7);
+        assert_eq!(notice.message(None), message);
+        assert_eq!(notice.message(Some(&json!(7)))["id"], 7);
         let endless = letter(json!({ "lightcone": 1, "type": "next", "id": "x".repeat(101) })).unwrap();
         assert_eq!(endless.id, None);
     }
@@ -284,7 +284,7 @@ mod tests {
             };
             ours += 1;
             assert!(letter.of.chars().count() <= QUOTED);
-            match letter.asked {
+            match letter.request {
                 Ok(Request::GoTo(step)) => assert!(step >= 1 && step as f64 <= STEPS),
                 Ok(_) => {}
                 Err(why) => {

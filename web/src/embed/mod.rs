@@ -28,8 +28,8 @@ lazy::chunk! {
     static EMBED: embed(()) = |()| html! { <frame::Frame /> };
 }
 
-/// Whether the address asks for the page inside another.
-pub fn is_asked() -> bool {
+/// Whether the address requests the embedded page.
+pub fn is_requested() -> bool {
     let is_it = |word: &str| word.trim_start_matches('?').starts_with("embed");
     window().location().search().is_ok_and(|search| search.split('&').any(is_it))
 }

@@ -146,10 +146,10 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn what_is_asked_for_is_had() {
-        let asked =
+        let options =
             read(&[("theme", "transparent"), ("view", "cluster"), ("keys", "none"), ("controls", "0")]);
-        assert_eq!((asked.theme, asked.view), (Theme::Transparent, Some(ViewKind::Cluster)));
-        assert_eq!((asked.keys, asked.controls, asked.caption), (Keys::None, false, true));
+        assert_eq!((options.theme, options.view), (Theme::Transparent, Some(ViewKind::Cluster)));
+        assert_eq!((options.keys, options.controls, options.caption), (Keys::None, false, true));
     }
 
     #[wasm_bindgen_test(unsupported = test)]
@@ -164,15 +164,15 @@ mod tests {
 
     #[wasm_bindgen_test(unsupported = test)]
     fn a_list_of_origins_holds_origins_alone() {
-        let heard = |list: &str| read(&[("origins", list)]).origins.unwrap();
+        let origins = |list: &str| read(&[("origins", list)]).origins.unwrap();
         assert_eq!(
-            heard("https://A.example/, http://b.example:8080"),
+            origins("https://A.example/, http://b.example:8080"),
             ["https://a.example", "http://b.example:8080"]
         );
         for nobody in
             ["", "*", "https://*", "null", "javascript:alert(1)", "https://a.example/path", "https://"]
         {
-            assert!(heard(nobody).is_empty(), "{nobody}");
+            assert!(origins(nobody).is_empty(), "{nobody}");
         }
     }
 }

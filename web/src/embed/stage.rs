@@ -58,8 +58,8 @@ pub enum Ask {
     Redo,
     /// To fill the screen, or to stop doing so.
     FillScreen,
-    /// To tell how things stand.
-    Tell,
+    /// To report the current state.
+    ReportState,
     /// For a picture of what is shown.
     Figure,
 }
@@ -120,7 +120,7 @@ pub fn Stage(props: &Props) -> Html {
         open,
     };
     // A lab's step; a run's follows from its playhead.
-    let told = use_state_eq(|| opened.step);
+    let lab_step = use_state_eq(|| opened.step);
     let shown = (*use_memo((), |()| Shown::default())).clone();
     use_player(&work, preferences.speed, shown.clone());
     use_computing(&work);
@@ -129,12 +129,12 @@ pub fn Stage(props: &Props) -> Html {
     let page = use_node_ref();
     let measured = use_size(&page);
     let size = measured.unwrap_or_else(window_size);
-    use_resized(opened, *told, measured, &actions, options.view);
+    use_resized(opened, *lab_step, measured, &actions, options.view);
 
     let first = opened.first.0.now;
     let until = work.origin.until.max(first.at);
     let end = match content {
-        Content::Lab(_, lesson) => lesson.end(*told).map_or(until, |end| end.min(until)),
+        Content::Lab(_, lesson) => lesson.end(*lab_step).map_or(until, |end| end.min(until)),
         Content::Run(_) => until,
     };
     let steps = use_memo((work.run.clone(), matches!(content, Content::Run(_))), |(run, is_run)| {
@@ -142,19 +142,19 @@ pub fn Stage(props: &Props) -> Html {
     });
     let (step, count) = match (&*steps, content) {
         (Some(steps), _) => (steps.at(work.now), steps.count()),
-        (None, Content::Lab(_, lesson)) => (*told + 1, lesson.steps()),
+        (None, Content::Lab(_, lesson)) => (*lab_step + 1, lesson.steps()),
         (None, Content::Run(_)) => (1, 1),
     };
     use_end(&work, end, until);
 
     let answers = use_mut_ref(Vec::<Answer>::new);
-    let asked = use_state_eq(|| 0_u32);
-    let obey = use_obeying(&actions, opened, (step, &steps), told.setter(), options.view);
+    let request_count = use_state_eq(|| 0_u32);
+    let obey = use_obeying(&actions, opened, (step, &steps), lab_step.setter(), options.view);
     {
-        let (obey, answers, count) = (obey.clone(), answers.clone(), asked.setter());
-        let heard = Rc::new(std::cell::Cell::new(*asked));
+        let (obey, answers, count) = (obey.clone(), answers.clone(), request_count.setter());
+        let counter = Rc::new(std::cell::Cell::new(*request_count));
         let (work, look, wire, words) =
-            (work.clone(), look.clone(), wire.clone(), caption_of(content, *told, &work));
+            (work.clone(), look.clone(), wire.clone(), caption_of(content, *lab_step, &work));
         *props.ear.0.borrow_mut() = Some(Callback::from(move |(ask, id): Answer| {
             if ask == Ask::Figure {
                 let caption = Caption { heading: &words.0, text: &words.1 };
@@ -164,12 +164,12 @@ pub fn Stage(props: &Props) -> Html {
             }
             obey.emit(ask);
             answers.borrow_mut().push((ask, id));
-            heard.set(heard.get().wrapping_add(1));
-            count.set(heard.get());
+            counter.set(counter.get().wrapping_add(1));
+            count.set(counter.get());
         }));
     }
     let now = Now { step, steps: count, playing: work.playing, at: work.now.at };
-    use_telling(wire, opened, now, (*asked, answers), measured.is_some());
+    use_reporting(wire, opened, now, (*request_count, answers), measured.is_some());
 
     let picked = *pick;
     let is_open = pop.is_some() || picked.is_some();
@@ -211,12 +211,12 @@ pub fn Stage(props: &Props) -> Html {
         place: (step, count),
         playing: work.playing,
         can_undo: work.can_undo(),
-        words: caption_of(content, *told, &work),
+        words: caption_of(content, *lab_step, &work),
         trouble: work.trouble.as_ref().map(|trouble| trouble.text.clone()),
         options,
     };
     let whole = {
-        let (opened, work, step) = (opened.clone(), work.clone(), *told);
+        let (opened, work, step) = (opened.clone(), work.clone(), *lab_step);
         Callback::from(move |()| whole(&opened.content, step, &work))
     };
     let class = classes!(props.class.clone(), narrow.then_some("narrow"), held.then_some("held"));
@@ -308,7 +308,7 @@ fn use_obeying(
     actions: &Actions,
     opened: &Rc<Opened>,
     stands: (usize, &Rc<Option<Steps>>),
-    told: UseStateSetter<usize>,
+    set_lab_step: UseStateSetter<usize>,
     view: Option<ViewKind>,
 ) -> Callback<Ask> {
     let (step, steps) = stands;
@@ -322,7 +322,7 @@ fn use_obeying(
         (actions.clone(), opened.clone()),
         move |ask: Ask, (actions, opened): &(Actions, Rc<Opened>)| {
             let here = *heading.borrow();
-            if !matches!(ask, Ask::Tell | Ask::Figure) {
+            if !matches!(ask, Ask::ReportState | Ask::Figure) {
                 actions.work.dispatch(WorkAction::Dismiss);
             }
             let to = match ask {
@@ -343,7 +343,7 @@ fn use_obeying(
                     }
                     return;
                 }
-                Ask::Tell | Ask::Figure => return,
+                Ask::ReportState | Ask::Figure => return,
             };
             actions.pop.set(None);
             actions.pick.set(None);
@@ -368,7 +368,7 @@ fn use_obeying(
                             actions.pick.set(picked(&work, &look));
                             actions.look.dispatch(LookAction::Replace(Box::new(look)));
                             actions.work.dispatch(WorkAction::Replace(Box::new(work)));
-                            told.set(to - 1);
+                            set_lab_step.set(to - 1);
                         }
                         Err(why) => actions.work.dispatch(WorkAction::Complain(why)),
                     }
@@ -379,16 +379,16 @@ fn use_obeying(
     )
 }
 
-/// Tells the embedding window that the first picture stands, each change of the step, and what it asked for.
+/// Notifies the embedding window of the first picture and of each step change, and answers its requests.
 #[hook]
-fn use_telling(
+fn use_reporting(
     wire: &Wire,
     opened: &Rc<Opened>,
     now: Now,
-    asked: (u32, Rc<RefCell<Vec<Answer>>>),
+    requests: (u32, Rc<RefCell<Vec<Answer>>>),
     stands: bool,
 ) {
-    let (asked, answers) = asked;
+    let (request_count, answers) = requests;
     // A frame that is hidden is not measured, and is ready all the same.
     const HIDDEN_MS: u32 = 300;
     let latest = use_mut_ref(|| now);
@@ -396,14 +396,14 @@ fn use_telling(
     let is_ready = use_mut_ref(|| false);
     let before = use_mut_ref(|| (now.step, now.steps));
     let title = opened.content.title();
-    use_effect_with((now.step, now.steps, asked), {
+    use_effect_with((now.step, now.steps, request_count), {
         let (wire, is_ready, title) = (wire.clone(), is_ready.clone(), title.clone());
         move |&(step, steps, _)| {
-            let mut is_told = !*is_ready.borrow();
+            let mut is_reported = !*is_ready.borrow();
             for (ask, id) in answers.take() {
                 match ask {
                     Ask::GoTo(_) | Ask::Next | Ask::Previous => {
-                        is_told = true;
+                        is_reported = true;
                         wire.say(&Notice::StepChanged { step, steps }, id.as_ref());
                     }
                     _ => {
@@ -413,7 +413,7 @@ fn use_telling(
                     }
                 }
             }
-            if before.replace((step, steps)) != (step, steps) && !is_told {
+            if before.replace((step, steps)) != (step, steps) && !is_reported {
                 wire.say(&Notice::StepChanged { step, steps }, None);
             }
         }

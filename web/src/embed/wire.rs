@@ -48,19 +48,19 @@ impl Wire {
         Wire(Rc::new(Ends { around, origins, to: RefCell::new(to) }))
     }
 
-    /// Tells the embedding window something, in answer to the message of this id.
-    pub fn say(&self, said: &Notice, id: Option<&Value>) {
+    /// Sends a notice to the embedding window, in reply to the message with this id.
+    pub fn say(&self, notice: &Notice, id: Option<&Value>) {
         let to = self.0.to.borrow();
         if let Some(around) = self.0.around.as_ref().filter(|_| !to.is_empty())
-            && let Ok(message) = JSON::parse(&said.message(id).to_string())
+            && let Ok(message) = JSON::parse(&notice.message(id).to_string())
         {
             // A window that has gone hears nothing, and need not.
             let _ = around.post_message(&message, &to);
         }
     }
 
-    /// A message that the embedding window may send; nothing, if another sent it.
-    fn hear(&self, event: &MessageEvent) -> Option<Letter> {
+    /// Reads a message from the embedding window. Returns `None` for other senders.
+    fn receive(&self, event: &MessageEvent) -> Option<Letter> {
         let around: &JsValue = self.0.around.as_ref()?.as_ref();
         if event.source().is_none_or(|source| JsValue::from(source) != *around) {
             return None;
@@ -99,7 +99,7 @@ pub fn use_wire(wire: &Wire, obey: Callback<Letter>) {
     use_effect_with((wire.clone(), obey), |(wire, obey)| {
         let (wire, obey) = (wire.clone(), obey.clone());
         let listener = EventListener::new(&window(), "message", move |event| {
-            if let Some(letter) = event.dyn_ref::<MessageEvent>().and_then(|event| wire.hear(event)) {
+            if let Some(letter) = event.dyn_ref::<MessageEvent>().and_then(|event| wire.receive(event)) {
                 obey.emit(letter);
             }
         });

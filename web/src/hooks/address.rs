@@ -54,8 +54,8 @@ pub struct Books {
     kept: Map<u32, (Work, Look)>,
     present: Option<u32>,
     last: u32,
-    /// How often something was asked for. What takes its time is shown only if nothing else was asked for meanwhile.
-    asked: u32,
+    /// Counts requests to open a document. A slow request is dropped if a newer one was made meanwhile.
+    request_count: u32,
     /// The history as it was last kept, and whose it is.
     history: Option<(u32, History)>,
     /// The branches as they were last kept.
@@ -76,9 +76,9 @@ impl Books {
         Books { last, ..Books::default() }
     }
 
-    fn ask(&mut self) -> u32 {
-        self.asked += 1;
-        self.asked
+    fn next_request(&mut self) -> u32 {
+        self.request_count += 1;
+        self.request_count
     }
 
     fn next_number(&mut self) -> u32 {
@@ -121,7 +121,7 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
         if let Some(still) = link::still_moment(&work.run) {
             work.now = still;
         } else if matches(STILL) {
-            work.now = link::telling_moment(&work.run, work.scenario.until);
+            work.now = link::representative_moment(&work.run, work.scenario.until);
         } else {
             work.now = link::first_moment(&work.run);
             work.playing = true;
@@ -169,21 +169,21 @@ fn fetch_ahead(work: &Work) {
 /// The scenario that the address asks for when the page starts. As long as the code that runs it is not here, only what
 /// code that is, is sure to be right.
 pub fn scenario_at_start() -> Option<Scenario> {
-    let asked = dom::fragment();
-    let kept = number_at_start().and_then(|number| recall(number, &asked));
-    let document = kept.or_else(|| (asked.len() > 1).then(|| link::from_link(&asked).ok())?)?;
+    let fragment = dom::fragment();
+    let kept = number_at_start().and_then(|number| recall(number, &fragment));
+    let document = kept.or_else(|| (fragment.len() > 1).then(|| link::from_link(&fragment).ok())?)?;
     Some(document.scenario)
 }
 
 /// What the address asks for when the page starts; the code that runs it is here. Unreadable input is reported, and the
 /// default document opens.
 pub fn at_start(shelf: &Shelf) -> Option<(Work, Look)> {
-    let asked = dom::fragment();
+    let fragment = dom::fragment();
     let mut shelf = shelf.borrow_mut();
-    let kept = number_at_start().and_then(|number| Some((number, recall(number, &asked)?)));
+    let kept = number_at_start().and_then(|number| Some((number, recall(number, &fragment)?)));
     let (number, found) = match kept.clone() {
         Some((number, document)) => (number, Ok(document)),
-        None if asked.len() > 1 => (shelf.next_number(), link::from_link(&asked)),
+        None if fragment.len() > 1 => (shelf.next_number(), link::from_link(&fragment)),
         None => (shelf.next_number(), link::first().ok_or_else(|| "There is no protocol here.".to_owned())),
     };
     let is_kept = kept.is_some();
@@ -197,7 +197,7 @@ pub fn at_start(shelf: &Shelf) -> Option<(Work, Look)> {
             Ok::<_, String>((work, look))
         })
         .ok()?;
-    let _ = history_replace(number, &asked);
+    let _ = history_replace(number, &fragment);
     shelf.put(&work, &look);
     Some((work, look))
 }
@@ -220,10 +220,10 @@ fn number_at_start() -> Option<u32> {
     state_number().or_else(|| keep::get(REPLACED).filter(|_| dom::is_reloaded())?.parse().ok())
 }
 
-/// The document of this number, if it is what the address asks for.
-fn recall(number: u32, asked: &str) -> Option<Document> {
+/// The stored document with this number, if it matches the fragment.
+fn recall(number: u32, fragment: &str) -> Option<Document> {
     let kept = keep::document(number)?;
-    kept.is_at(asked.trim_start_matches('#')).then(|| from_json(kept.file()).ok()).flatten()
+    kept.is_at(fragment.trim_start_matches('#')).then(|| from_json(kept.file()).ok()).flatten()
 }
 
 fn history_replace(number: u32, fragment: &str) -> Result<(), JsValue> {
@@ -279,7 +279,7 @@ fn when_here(
     (wanted, opening): (Scenario, Opening),
     then: impl FnOnce(Opening) + 'static,
 ) {
-    let asked = shelf.borrow_mut().ask();
+    let request = shelf.borrow_mut().next_request();
     if chunk::is_here(&wanted) {
         return then(opening);
     }
@@ -290,7 +290,7 @@ fn when_here(
         let slow = Timeout::new(SLOW, move || waiting.dispatch(WorkAction::Await(title)));
         let fetched = chunk::fetch(&wanted).await;
         drop(slow);
-        if shelf.borrow().asked != asked {
+        if shelf.borrow().request_count != request {
             return;
         }
         match fetched {
@@ -377,13 +377,13 @@ fn use_leaving(shelf: Shelf) {
     });
 }
 
-/// The document on the page at another moment, if that is all that is asked for: then undo leads where it led before.
-fn moved(books: &Books, asked: &Document) -> Option<(Work, Look)> {
+/// Moves the playhead of the open document, if `target` has the same scenario. This keeps the undo history.
+fn moved(books: &Books, target: &Document) -> Option<(Work, Look)> {
     let (work, _) = books.kept.get(&books.present?)?;
-    let now = asked.playhead.filter(|_| *work.scenario == asked.scenario)?;
+    let now = target.playhead.filter(|_| *work.scenario == target.scenario)?;
     let mut work = work.clone();
-    let look = Look::from_map(&asked.view);
-    (work.now, work.quiz, work.playing) = (now, asked.quiz, look.opens.plays);
+    let look = Look::from_map(&target.view);
+    (work.now, work.quiz, work.playing) = (now, target.quiz, look.opens.plays);
     Some((work, look))
 }
 
@@ -392,22 +392,22 @@ fn moved(books: &Books, asked: &Document) -> Option<(Work, Look)> {
 fn use_going_back(shelf: Shelf, show: Callback<(Work, Look)>, work: UseReducerDispatcher<Work>) {
     use_effect_with((), move |()| {
         let listener = EventListener::new(&window(), "popstate", move |_| {
-            let asked = dom::fragment();
+            let fragment = dom::fragment();
             let number = state_number();
             let kept = number.and_then(|number| shelf.borrow().kept.get(&number).cloned());
             if let Some((mut kept, look)) = kept {
-                shelf.borrow_mut().ask();
+                shelf.borrow_mut().next_request();
                 kept.playing = false;
                 kept.awaited = None;
                 return show.emit((kept, look));
             }
-            let recalled = number.and_then(|number| recall(number, &asked));
+            let recalled = number.and_then(|number| recall(number, &fragment));
             let is_kept = recalled.is_some();
-            let found = recalled.map_or_else(|| link::from_link(&asked), Ok);
+            let found = recalled.map_or_else(|| link::from_link(&fragment), Ok);
             let moved = found.as_ref().ok().and_then(|document| moved(&shelf.borrow(), document));
             if let Some((work, look)) = moved {
-                shelf.borrow_mut().ask();
-                let _ = history_replace(work.number, &asked);
+                shelf.borrow_mut().next_request();
+                let _ = history_replace(work.number, &fragment);
                 return show.emit((work, look));
             }
             let document = match found {
@@ -416,13 +416,13 @@ fn use_going_back(shelf: Shelf, show: Callback<(Work, Look)>, work: UseReducerDi
             };
             let wanted = document.scenario.clone();
             let opening =
-                if is_kept { Opening::Document(Box::new(document)) } else { Opening::Link(asked.clone()) };
+                if is_kept { Opening::Document(Box::new(document)) } else { Opening::Link(fragment.clone()) };
             let (books, show, complaints) = (shelf.clone(), show.clone(), work.clone());
             when_here(&shelf, &work, (wanted, opening), move |opening| {
                 let number = number.unwrap_or_else(|| books.borrow_mut().next_number());
                 match opening.document().and_then(|document| ready(number, &document)) {
                     Ok(opened) => {
-                        let _ = history_replace(number, &asked);
+                        let _ = history_replace(number, &fragment);
                         show.emit(remembering(opened, is_kept));
                     }
                     Err(bad) => complaints.dispatch(WorkAction::Complain(not_opened("This link", &bad))),

@@ -16,8 +16,8 @@ use crate::import::pieces::Pieces;
 const SLICE: f64 = 16.0;
 /// So many bytes are read before the page can answer.
 const PORTION: usize = 1 << 16;
-/// How often the reader is told how far it is, in ms.
-const TELL: f64 = 150.0;
+/// The time between progress reports.
+const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
 /// Work that goes on until it is done or this is dropped.
 pub struct Job(AbortHandle);
@@ -59,21 +59,21 @@ pub enum How {
 
 /// Updates from files that are being read.
 #[derive(Clone, Debug)]
-pub enum Heard {
-    /// So much is read, in percent.
-    Under(u32),
+pub enum ReadStatus {
+    /// The share read so far, in percent.
+    Reading(u32),
     /// They cannot be read.
     Refused(BadTrace),
     /// All is read.
     Read(Rc<Vec<Recorded>>),
 }
 
-impl PartialEq for Heard {
-    fn eq(&self, other: &Heard) -> bool {
+impl PartialEq for ReadStatus {
+    fn eq(&self, other: &ReadStatus) -> bool {
         match (self, other) {
-            (Heard::Under(one), Heard::Under(other)) => one == other,
-            (Heard::Refused(one), Heard::Refused(other)) => one == other,
-            (Heard::Read(one), Heard::Read(other)) => Rc::ptr_eq(one, other),
+            (ReadStatus::Reading(one), ReadStatus::Reading(other)) => one == other,
+            (ReadStatus::Refused(one), ReadStatus::Refused(other)) => one == other,
+            (ReadStatus::Read(one), ReadStatus::Read(other)) => Rc::ptr_eq(one, other),
             _ => false,
         }
     }
@@ -82,26 +82,30 @@ impl PartialEq for Heard {
 /// Reads files, and again whenever that is to be done otherwise: once nobody has changed his mind for so many ms. It ends with
 /// the component.
 #[hook]
-pub fn use_reading(files: &[web_sys::File], how: &How, rest_ms: u32) -> Rc<Heard> {
-    let heard = use_state_eq(|| Rc::new(Heard::Under(0)));
+pub fn use_reading(files: &[web_sys::File], how: &How, rest_ms: u32) -> Rc<ReadStatus> {
+    let status = use_state_eq(|| Rc::new(ReadStatus::Reading(0)));
     use_effect_with((files.to_vec(), how.clone()), {
-        let set = heard.setter();
+        let set = status.setter();
         move |(files, how)| {
-            set.set(Rc::new(Heard::Under(0)));
+            set.set(Rc::new(ReadStatus::Reading(0)));
             let (files, how) = (files.clone(), how.clone());
             let job = Job::begin(async move {
                 TimeoutFuture::new(rest_ms).await;
-                let tell = |heard: Heard| set.set(Rc::new(heard));
-                let read = read(&files, &how, &tell).await;
-                tell(read.map_or_else(Heard::Refused, |read| Heard::Read(Rc::new(read))));
+                let report = |status: ReadStatus| set.set(Rc::new(status));
+                let read = read(&files, &how, &report).await;
+                report(read.map_or_else(ReadStatus::Refused, |read| ReadStatus::Read(Rc::new(read))));
             });
             move || drop(job)
         }
     });
-    (*heard).clone()
+    (*status).clone()
 }
 
-async fn read(files: &[web_sys::File], how: &How, tell: &dyn Fn(Heard)) -> Result<Vec<Recorded>, BadTrace> {
+async fn read(
+    files: &[web_sys::File],
+    how: &How,
+    report: &dyn Fn(ReadStatus),
+) -> Result<Vec<Recorded>, BadTrace> {
     let mut reading = match how {
         How::Trace(kind) => Reading::new(*kind, None),
         How::Log(event, delimiter) => {
@@ -111,7 +115,7 @@ async fn read(files: &[web_sys::File], how: &How, tell: &dyn Fn(Heard)) -> Resul
     let since = Cell::new(dom::ms());
     let pause = async || breathe(&since).await;
     let mut pieces = Pieces::new(files);
-    let mut told = dom::ms();
+    let mut last_report = dom::ms();
     while let Some(piece) = pieces.next().await.map_err(|text| BadTrace { line: None, other: None, text })? {
         let mut rest = &piece[..];
         while !rest.is_empty() {
@@ -121,12 +125,12 @@ async fn read(files: &[web_sys::File], how: &How, tell: &dyn Fn(Heard)) -> Resul
             rest = later;
             pause().await;
         }
-        if dom::ms() - told > TELL {
-            told = dom::ms();
-            tell(Heard::Under((pieces.share() * 100.0) as u32));
+        if dom::ms() - last_report > PROGRESS_INTERVAL_MS {
+            last_report = dom::ms();
+            report(ReadStatus::Reading((pieces.share() * 100.0) as u32));
         }
     }
-    tell(Heard::Under(100));
+    report(ReadStatus::Reading(100));
     let mut read = reading.finish(&pause).await?;
     for recorded in &mut read {
         pieces.notes().iter().for_each(|note| recorded.trace.note(note.clone()));

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::actions::{Goes, use_actions};
 use crate::dom;
 use crate::icons::Sign;
-use crate::import::job::{Heard, How, use_reading};
+use crate::import::job::{How, ReadStatus, use_reading};
 use crate::import::lines::{legend, lines};
 use crate::import::open::{Wanted, extent, name_of, use_open};
 use crate::import::pieces::{Excerpt, excerpt};
@@ -59,7 +59,7 @@ pub fn Log(props: &LogProps) -> Html {
         }
     });
     let parting = Some((*delimiter).clone()).filter(|delimiter| !delimiter.is_empty());
-    let heard = use_reading(&props.files, &How::Log((*event).clone(), parting.clone()), REST);
+    let status = use_reading(&props.files, &How::Log((*event).clone(), parting.clone()), REST);
     let read = use_memo((shown.0.clone(), (*event).clone(), parting), |(shown, event, parting)| {
         preview::preview(&shown.text, shown.first, event, parting.as_deref())
     });
@@ -76,8 +76,8 @@ pub fn Log(props: &LogProps) -> Html {
     };
     let written =
         |set: UseStateSetter<String>| Callback::from(move |event: InputEvent| set.set(dom::written(&event)));
-    let executions = match &*heard {
-        Heard::Read(read) => read.clone(),
+    let executions = match &*status {
+        ReadStatus::Read(read) => read.clone(),
         _ => Rc::default(),
     };
     let name = name(&props.files);
@@ -108,7 +108,7 @@ pub fn Log(props: &LogProps) -> Html {
                 { choice(&executions, &chosen) }
                 if props.goes == Goes::Here { { compared(&executions, *chosen, &second) } }
             </div>
-            <div class="log-told" role="status">{ if is_opening { ordering() } else { outcome(&heard, *chosen, &onshow) } }</div>
+            <div class="log-told" role="status">{ if is_opening { ordering() } else { outcome(&status, *chosen, &onshow) } }</div>
             { match &*read {
                 Ok(read) => html! { <Shown key="lines" read={read.clone()} sought={shown.1} {onshow} /> },
                 Err(bad) => html! { <p key="wrong" class="wrong log-wrong" role="alert">{ bad.to_string() }</p> },
@@ -178,15 +178,15 @@ fn ordering() -> Html {
     html! { <p key="ordering" class="row"><progress aria-label="Putting it in order" />{ "Putting it in order…" }</p> }
 }
 
-/// What came of the whole log so far.
-fn outcome(heard: &Heard, chosen: usize, onshow: &Callback<u32>) -> Html {
-    match heard {
-        Heard::Under(100) => ordering(),
-        Heard::Under(percent) => html! {
+/// Shows the progress or result of reading the whole log.
+fn outcome(status: &ReadStatus, chosen: usize, onshow: &Callback<u32>) -> Html {
+    match status {
+        ReadStatus::Reading(100) => ordering(),
+        ReadStatus::Reading(percent) => html! {
             <p key="under" class="row"><progress max="100" value={percent.to_string()} aria-label="Reading" />{ format!("Reading the whole log: {percent} %") }</p>
         },
-        Heard::Refused(bad) => refused(bad, onshow),
-        Heard::Read(executions) => {
+        ReadStatus::Refused(bad) => refused(bad, onshow),
+        ReadStatus::Read(executions) => {
             let Some(execution) = executions.get(chosen).or(executions.first()) else {
                 return Html::default();
             };

@@ -42,20 +42,20 @@ pub fn name_of(execution: &Recorded, place: usize) -> String {
 #[hook]
 pub fn use_open(name: &str, goes: Goes) -> (bool, Callback<Wanted>) {
     let actions = use_actions();
-    let asked = use_state(|| None::<Wanted>);
-    let is_opening = asked.is_some();
+    let request = use_state(|| None::<Wanted>);
+    let is_opening = request.is_some();
     use_effect_with(is_opening, {
-        let (asked, name) = (asked.clone(), name.to_owned());
+        let (request, name) = (request.clone(), name.to_owned());
         move |_| {
-            let job = (*asked)
+            let job = (*request)
                 .clone()
                 .map(|wanted| Job::begin(async move { open(&actions, &wanted, &name, goes).await }));
             move || drop(job)
         }
     });
     let onopen = {
-        let asked = asked.setter();
-        Callback::from(move |what| asked.set(Some(what)))
+        let request = request.setter();
+        Callback::from(move |what| request.set(Some(what)))
     };
     (is_opening, onopen)
 }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::actions::{Goes, use_actions};
 use crate::icons::Sign;
-use crate::import::job::{Heard, How, use_reading};
+use crate::import::job::{How, ReadStatus, use_reading};
 use crate::import::log::name;
 use crate::import::open::{Wanted, use_open};
 use crate::parts::button::Button;
@@ -26,15 +26,17 @@ pub struct TraceProps {
 #[component]
 pub fn Trace(props: &TraceProps) -> Html {
     let actions = use_actions();
-    let heard = use_reading(&props.files, &How::Trace(props.kind), 0);
+    let status = use_reading(&props.files, &How::Trace(props.kind), 0);
     let name = name(&props.files);
     let (_, onopen) = use_open(&name, props.goes);
-    use_effect_with(heard.clone(), {
+    use_effect_with(status.clone(), {
         let (actions, name) = (actions.clone(), name.clone());
-        move |heard| match &**heard {
-            Heard::Under(_) => {}
-            Heard::Read(read) => onopen.emit(Wanted { executions: read.clone(), chosen: 0, second: None }),
-            Heard::Refused(bad) => {
+        move |status| match &**status {
+            ReadStatus::Reading(_) => {}
+            ReadStatus::Read(read) => {
+                onopen.emit(Wanted { executions: read.clone(), chosen: 0, second: None })
+            }
+            ReadStatus::Refused(bad) => {
                 let bad = bad.to_string();
                 let text = format!(
                     "{name} could not be opened: {}. Nothing else has changed.",
@@ -45,8 +47,8 @@ pub fn Trace(props: &TraceProps) -> Html {
             }
         }
     });
-    let percent = match &*heard {
-        Heard::Under(percent) => *percent,
+    let percent = match &*status {
+        ReadStatus::Reading(percent) => *percent,
         _ => 100,
     };
     html! {

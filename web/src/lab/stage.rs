@@ -81,8 +81,8 @@ pub fn before_audience(lab: &Lab, step: usize, beat: Beat, window: Option<Window
 /// The lab's own run at one beat of a step. It hides the future only where that would answer a question.
 fn at_beat(lab: &Lab, step: usize, beat: Beat, window: Option<Window>) -> Document {
     let Some(of) = lab.steps.get(step) else { return document(lab, step, None, false, window) };
-    let tells = matches!(beat, Beat::Tell | Beat::Ask);
-    let hides = tells && (of.prediction.is_some() || is_asked_later(lab, step));
+    let is_before_answer = matches!(beat, Beat::Tell | Beat::Ask);
+    let hides = is_before_answer && (of.prediction.is_some() || is_asked_later(lab, step));
     let mut document = document(lab, step, None, hides, window);
     let more = match (beat, &of.prediction, &of.task) {
         (Beat::Answer, Some(question), _) => {
@@ -279,8 +279,8 @@ mod tests {
     #[wasm_bindgen_test(unsupported = test)]
     fn before_an_audience_the_answer_is_shown_where_the_step_ends() {
         let lab = election();
-        let asked = before_audience(&lab, 0, Beat::Ask, None);
-        assert!(asked.quiz);
+        let at_question = before_audience(&lab, 0, Beat::Ask, None);
+        assert!(at_question.quiz);
         let answered = before_audience(&lab, 0, Beat::Answer, None);
         assert_eq!(answered.playhead, Some(Key::end_of(Ns::ms(450))));
         assert_eq!(answers(&lab, 0), Some(vec![false, true, false]));

@@ -41,8 +41,9 @@ pub struct Slip {
 /// What the window with notes asks of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
-    /// To tell how things stand.
-    Tell,
+    /// To report the current state.
+    #[serde(rename = "Tell")]
+    ReportState,
     /// A step.
     Step,
     /// A step back.
@@ -57,29 +58,29 @@ pub enum Order {
     Black,
 }
 
-/// One end of the way between the two windows. Foreign messages are ignored.
+/// One end of the channel between the two windows. Foreign messages are ignored.
 pub struct Channel {
     channel: Option<BroadcastChannel>,
     listener: Option<EventListener>,
 }
 
 impl Channel {
-    /// Opens the way of this number, and hears what comes.
-    pub fn open<T: DeserializeOwned>(number: u64, heard: impl Fn(T) + 'static) -> Channel {
+    /// Opens the channel with this number and calls `on_message` for each message.
+    pub fn open<T: DeserializeOwned>(number: u64, on_message: impl Fn(T) + 'static) -> Channel {
         let channel = BroadcastChannel::new(&format!("lightcone.notes.{number}")).ok();
         let listener = channel.as_ref().map(|channel| {
             EventListener::new(channel, "message", move |event| {
                 let text = event.dyn_ref::<MessageEvent>().and_then(|event| event.data().as_string());
-                if let Some(told) = text.and_then(|text| serde_json::from_str(&text).ok()) {
-                    heard(told);
+                if let Some(message) = text.and_then(|text| serde_json::from_str(&text).ok()) {
+                    on_message(message);
                 }
             })
         });
         Channel { channel, listener }
     }
 
-    /// Tells the other window.
-    pub fn tell(&self, what: &impl Serialize) {
+    /// Sends a message to the other window.
+    pub fn send(&self, what: &impl Serialize) {
         if let (Some(channel), Ok(text)) = (&self.channel, serde_json::to_string(what)) {
             let _ = channel.post_message(&text.into());
         }
@@ -95,29 +96,29 @@ impl Drop for Channel {
     }
 }
 
-/// Tells the window with notes how things stand, if there is one, and has what it asks obeyed. `number` is theirs alone.
+/// Sends the state to the notes window, if there is one, and passes its orders to `obey`. `number` names their channel.
 #[hook]
 pub fn use_channel(number: u64, slip: Option<Slip>, obey: Callback<Order>) {
     let channel = use_mut_ref(|| None::<Channel>);
     let is_open = slip.is_some();
-    let told = use_mut_ref(Slip::default);
+    let last_sent = use_mut_ref(Slip::default);
     let obeys = use_mut_ref(|| obey.clone());
     *obeys.borrow_mut() = obey;
-    if let Some(now) = slip.filter(|now| *told.borrow() != *now) {
-        channel.borrow().iter().for_each(|channel| channel.tell(&now));
-        *told.borrow_mut() = now;
+    if let Some(now) = slip.filter(|now| *last_sent.borrow() != *now) {
+        channel.borrow().iter().for_each(|channel| channel.send(&now));
+        *last_sent.borrow_mut() = now;
     }
     use_effect_with(is_open, move |&is_open| {
         let way: Rc<RefCell<Option<Channel>>> = channel.clone();
-        let heard = move |order| match order {
-            Order::Tell => way.borrow().iter().for_each(|channel| channel.tell(&*told.borrow())),
+        let on_message = move |order| match order {
+            Order::ReportState => way.borrow().iter().for_each(|channel| channel.send(&*last_sent.borrow())),
             order => {
                 let obey = obeys.borrow().clone();
                 obey.emit(order);
             }
         };
         if is_open {
-            *channel.borrow_mut() = Some(Channel::open(number, heard));
+            *channel.borrow_mut() = Some(Channel::open(number, on_message));
         }
         move || drop(channel.borrow_mut().take())
     });

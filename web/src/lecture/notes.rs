@@ -46,13 +46,13 @@ fn Notes(props: &NotesProps) -> Html {
     let seconds = use_state_eq(|| 0_u32);
     let order = {
         let channel = channel.clone();
-        Callback::from(move |order: Order| channel.borrow().iter().for_each(|channel| channel.tell(&order)))
+        Callback::from(move |order: Order| channel.borrow().iter().for_each(|channel| channel.send(&order)))
     };
     use_effect_with(props.number, {
         let set = slip.setter();
         move |&number| {
-            let opened = Channel::open(number, move |told| set.set(Some(told)));
-            opened.tell(&Order::Tell);
+            let opened = Channel::open(number, move |received| set.set(Some(received)));
+            opened.send(&Order::ReportState);
             *channel.borrow_mut() = Some(opened);
             move || drop(channel.borrow_mut().take())
         }
@@ -116,7 +116,7 @@ fn use_ticking(seconds: &UseStateHandle<u32>, order: &Callback<Order>, silent: b
             let next = *now.borrow() + 1;
             set.set(next);
             if silent {
-                order.emit(Order::Tell);
+                order.emit(Order::ReportState);
             }
         });
         move || drop(interval)
@@ -138,7 +138,7 @@ fn use_orders(order: &Callback<Order>) {
                 shift: event.shift_key(),
                 alt: event.alt_key(),
             };
-            let asked = match command(pressed) {
+            let key_order = match command(pressed) {
                 Some(Command::Step | Command::Space) => Order::Step,
                 Some(Command::StepBack) => Order::StepBack,
                 Some(Command::Click(on) | Command::Highlight(on)) => Order::Highlight(on),
@@ -148,7 +148,7 @@ fn use_orders(order: &Callback<Order>) {
                 _ => return,
             };
             event.prevent_default();
-            order.emit(asked);
+            order.emit(key_order);
         });
         move || drop(listener)
     });

@@ -193,7 +193,7 @@ fn slip(work: &Work, lecture: Lecture, prose: &[String]) -> Slip {
 #[hook]
 fn use_notes(actions: &Actions, work: &Work, lecture: Lecture, number: u64, prose: &[String]) {
     let obey = use_callback(actions.clone(), |order, actions: &Actions| match order {
-        Order::Tell => {}
+        Order::ReportState => {}
         Order::Step => actions.work.dispatch(WorkAction::Step),
         Order::StepBack => actions.work.dispatch(WorkAction::StepBack),
         Order::Highlight(on) => actions.work.dispatch(WorkAction::Highlight(on)),

@@ -51,12 +51,12 @@ fn look(actions: &Actions, work: &Work, pick: Pick) -> Html {
     if !pick.exists(work.run.session().trace()) {
         return html! { <div class="look">{ gone }</div> };
     }
-    // A quiz does not tell what is to come.
-    let told = if work.hides() { work.now } else { Key::end_of(Ns::NEVER) };
+    // A quiz hides the future.
+    let known_until = if work.hides() { work.now } else { Key::end_of(Ns::NEVER) };
     html! {
         <div class="look" data-pick={match pick { Pick::Event(id) => id.to_string(), Pick::Message(id) => id.to_string() }}>
             { match pick {
-                Pick::Event(id) => html! { <Event key="event" {id} run={work.run.clone()} scenario={work.scenario.clone()} {told} /> },
+                Pick::Event(id) => html! { <Event key="event" {id} run={work.run.clone()} scenario={work.scenario.clone()} {known_until} /> },
                 Pick::Message(id) => message(actions, work, id),
             } }
         </div>
@@ -70,7 +70,7 @@ struct EventProps {
     run: Run,
     scenario: Rc<Scenario>,
     /// Later events are not shown.
-    told: Key,
+    known_until: Key,
 }
 
 #[component]
@@ -82,28 +82,28 @@ fn Event(props: &EventProps) -> Html {
     let session = props.run.session();
     let trace = session.trace();
     let Some(event) = trace.event(id).copied() else { return html! { <div /> } };
-    let told = session.explain(id).unwrap_or_default();
+    let explained = session.explain(id).unwrap_or_default();
     let note = |note: &String| html! { <li key={note.clone()}>{ note }</li> };
-    let broke = |broken: &&Violation| broken.event == id && event.key <= props.told;
+    let broke = |broken: &&Violation| broken.event == id && event.key <= props.known_until;
     let broken = trace.violations().iter().filter(broke);
     let broken = broken.map(|broken| html! { <li key={broken.monitor}>{ format!("Violated, {}: {}", broken.monitor, broken.text) }</li> });
     html! {
         <div class="look-event">
             <ul class="broken violated">{ for broken }</ul>
-            { title(&told.title) }
+            { title(&explained.title) }
             <p class="clocks">{ clocks(trace, &props.scenario, id, &event) }</p>
-            <p hidden={told.sentence.is_empty()}>{ &told.sentence }</p>
-            <ul class="why" hidden={told.notes.is_empty()} aria-label="Why">{ for told.notes.iter().map(note) }</ul>
+            <p hidden={explained.sentence.is_empty()}>{ &explained.sentence }</p>
+            <ul class="why" hidden={explained.notes.is_empty()} aria-label="Why">{ for explained.notes.iter().map(note) }</ul>
             { span(&actions, &props.run, id) }
             if session.words(id).is_none() {
-                { effects(&actions, id, &event, &told, &crashing) }
+                { effects(&actions, id, &event, &explained, &crashing) }
             }
             <div class="row">
                 { Button::new(Sign::Go, "Go here", going(&actions, event.key)).worded().hint("g").html() }
                 { cause(&actions, &*session, id, &event) }
             </div>
             { chain(&actions, &*session, &props.scenario, id) }
-            { consequences(&actions, &*session, &props.scenario, id, props.told) }
+            { consequences(&actions, &*session, &props.scenario, id, props.known_until) }
             { notes }
         </div>
     }
@@ -213,7 +213,7 @@ fn consequences(
     session: &dyn Session,
     scenario: &Scenario,
     id: EventId,
-    told: Key,
+    known_until: Key,
 ) -> Html {
     let trace = session.trace();
     let copies = trace.lane(id.node).map(|lane| &lane.copies);
@@ -226,8 +226,8 @@ fn consequences(
     let messages = trace.sends(id).flat_map(message).filter_map(|message| {
         let record = trace.message(message)?;
         let to = words::name(scenario, record.to);
-        let what = session.message(message).map(|told| told.label).unwrap_or_default();
-        let fate = match record.fate_at(told.instant()) {
+        let what = session.message(message).map(|view| view.label).unwrap_or_default();
+        let fate = match record.fate_at(known_until.instant()) {
             FateKind::Delivered => format!("handled as {to}:{}", record.fate.event),
             FateKind::Dropped => "lost".to_owned(),
             FateKind::Cut => "cut".to_owned(),
@@ -240,7 +240,8 @@ fn consequences(
         let timer = TimerId { node: id.node, seq };
         let record = trace.timer(timer)?;
         let event = EventId { node: id.node, index: record.over };
-        let over = if trace.event(event).is_some_and(|event| event.key <= told) { record.over } else { 0 };
+        let over =
+            if trace.event(event).is_some_and(|event| event.key <= known_until) { record.over } else { 0 };
         let fate = match (over, record.fired) {
             (0, _) => "still set".to_owned(),
             (_, true) => format!("fired as {event}"),
@@ -268,7 +269,7 @@ fn effects(
     actions: &Actions,
     id: EventId,
     event: &EventRecord,
-    told: &Explained,
+    explained: &Explained,
     choosing: &UseStateHandle<bool>,
 ) -> Html {
     let toggle = {
@@ -291,23 +292,23 @@ fn effects(
         html! { <li key={format!("crash{after}")} class="crash-here">{ button.html() }</li> }
     };
     let mut rows: Vec<Html> = Vec::new();
-    for (place, effect) in told.effects.iter().enumerate() {
+    for (place, effect) in explained.effects.iter().enumerate() {
         if **choosing {
             rows.push(crash(place));
         }
         rows.push(html! { <li key={format!("effect{place}")} class="effect">{ effect }</li> });
     }
     if **choosing {
-        rows.push(crash(told.effects.len()));
+        rows.push(crash(explained.effects.len()));
     }
     let offer = if **choosing { "Do not crash" } else { "Crash inside this event…" };
     let offer = Button::new(Sign::Cross, "Crash inside this event", toggle).text(offer).expanded(**choosing);
     html! {
         <div class="effects">
-            <h4>{ if told.cut_short { "What it did before it crashed" } else { "What it did, in order" } }</h4>
+            <h4>{ if explained.cut_short { "What it did before it crashed" } else { "What it did, in order" } }</h4>
             <ol class="effect-list">{ for rows }</ol>
-            <p class="small" hidden={!told.effects.is_empty()}>{ "Nothing that others could see." }</p>
-            <span hidden={!event.kind.is_activation() || told.cut_short}>{ offer.html() }</span>
+            <p class="small" hidden={!explained.effects.is_empty()}>{ "Nothing that others could see." }</p>
+            <span hidden={!event.kind.is_activation() || explained.cut_short}>{ offer.html() }</span>
         </div>
     }
 }

@@ -22,8 +22,8 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     let session = work.run.session();
     let trace = session.trace();
     let Some(record) = trace.message(id).copied() else { return html! { <div /> } };
-    let told = session.message(id);
-    let kind = told.as_ref().map(|told| told.kind).unwrap_or_default();
+    let view = session.message(id);
+    let kind = view.as_ref().map(|view| view.kind).unwrap_or_default();
     let sender = EventId { node: id.node, index: record.event };
     let handler = (record.fate.event > 0 && record.fate_at(now.instant()) != FateKind::InFlight)
         .then_some(EventId { node: record.to, index: record.fate.event });
@@ -47,9 +47,9 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
     });
     html! {
         <div key="message" class="look-message">
-            <h3>{ format!("{}  {}", words::route(scenario, id, record.to), told.as_ref().map(|told| told.label.clone()).unwrap_or_default()) }</h3>
+            <h3>{ format!("{}  {}", words::route(scenario, id, record.to), view.as_ref().map(|view| view.label.clone()).unwrap_or_default()) }</h3>
             <p class="clocks">{ format!("{} · {kind} · sent at {}", words::message_id(&work.scenario, id), words::moment(trace, record.sent.0)) }</p>
-            <p>{ told.map(|told| told.sentence).unwrap_or_default() }</p>
+            <p>{ view.map(|view| view.sentence).unwrap_or_default() }</p>
             <p class="fate-line" data-fate={record.fate_at(now.instant()).name()}>{ fate(trace, &record, trace.replaced_by(id).is_some(), scenario, now) }</p>
             <div class="row">
                 { Button::new(Sign::StepBack, "The event that sent it", actions.picking(Some(Pick::Event(sender)))).text(format!("sent by {sender}")).html() }

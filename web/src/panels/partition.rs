@@ -151,19 +151,19 @@ fn in_force(links: &[Link], scenario: &Scenario) -> String {
     if let Some(groups) = parted(links) {
         return format!("Cut now: {}. No group hears another.", words::groups(&groups, scenario));
     }
-    let mut told = String::from("Messages are now lost on these links:");
+    let mut sentence = String::from("Messages are now lost on these links:");
     for (place, &(from, to)) in links.iter().enumerate() {
         let is_same = place > 0 && links[place - 1].0 == from;
         if !is_same {
-            told.push_str(if place > 0 { "; " } else { " " });
-            told.push_str(&words::name(scenario, from));
-            told.push_str(" →");
+            sentence.push_str(if place > 0 { "; " } else { " " });
+            sentence.push_str(&words::name(scenario, from));
+            sentence.push_str(" →");
         }
-        told.push(' ');
-        told.push_str(&words::name(scenario, to));
+        sentence.push(' ');
+        sentence.push_str(&words::name(scenario, to));
     }
-    told.push('.');
-    told
+    sentence.push('.');
+    sentence
 }
 
 /// What a cut would bring, in a sentence, and whether it would bring anything.
@@ -175,14 +175,14 @@ fn outlook(groups: &[Vec<NodeId>], one_way: bool, links: &[Link], scenario: &Sce
         return ("That is cut already. Put nodes into other groups to cut more.".to_owned(), false);
     }
     let (apart, rest) = (words::list(&groups[0], scenario), words::list(&groups[1..].concat(), scenario));
-    let told = if one_way {
+    let sentence = if one_way {
         format!("After “Cut”, {rest} will not hear {apart}.")
     } else if groups.len() > 2 {
         format!("After “Cut”, no group will hear another: {}.", words::groups(groups, scenario))
     } else {
         format!("After “Cut”, {apart} will not hear {rest}, nor the other way round.")
     };
-    (told, true)
+    (sentence, true)
 }
 
 /// The groups that have members.
@@ -382,21 +382,21 @@ mod tests {
     fn what_is_cut_is_told_as_groups_or_link_by_link() {
         let scenario = Scenario::new("raft", 5);
         let [a, b, c, d] = [0, 1, 2, 3].map(NodeId::server);
-        let told = |mut links: Vec<Link>| {
+        let describe = |mut links: Vec<Link>| {
             links.sort_unstable();
             in_force(&links, &scenario)
         };
-        assert_eq!(told(vec![]), "Now every link works.");
+        assert_eq!(describe(vec![]), "Now every link works.");
         let three = [vec![a, c], vec![b], vec![d]];
-        assert_eq!(told(links_between(&three, false)), "Cut now: A C | B | D. No group hears another.");
+        assert_eq!(describe(links_between(&three, false)), "Cut now: A C | B | D. No group hears another.");
         let shown = present(&links_between(&three, false), &scenario).expect("a partition");
         assert_eq!(groups(&shown), [vec![b], vec![d], vec![a, c]]);
         assert_eq!(
-            told(links_between(&three, true)),
+            describe(links_between(&three, true)),
             "Messages are now lost on these links: A → B D; C → B D."
         );
         assert_eq!(
-            told(vec![(a, b), (a, c), (b, a)]),
+            describe(vec![(a, b), (a, c), (b, a)]),
             "Messages are now lost on these links: A → B C; B → A."
         );
     }

@@ -126,11 +126,11 @@ fn Roles(props: &RolesProps) -> Html {
         actions.go(Key::end_of(Ns((until.0 as f64 * part) as u64)));
     });
     let x = format!("{:.2}", part(props.now.at) * MOMENTS as f64);
-    let said: Vec<String> = all.iter().map(|held| format!("{}: {}", held.role, held.counts[now])).collect();
+    let counts: Vec<String> = all.iter().map(|held| format!("{}: {}", held.role, held.counts[now])).collect();
     html! {
         <figure class="roles">
             <svg viewBox={format!("0 0 {MOMENTS} {servers}")} preserveAspectRatio="none" role="img" {onclick}
-                aria-label={format!("Roles of {servers} servers up to {}. At the playhead: {}", words::span(until), said.join(", "))}>
+                aria-label={format!("Roles of {servers} servers up to {}. At the playhead: {}", words::span(until), counts.join(", "))}>
                 { areas }
                 <line x1={x.clone()} x2={x} y1="0" y2={servers.to_string()} vector-effect="non-scaling-stroke" />
             </svg>

@@ -231,8 +231,8 @@ impl Look {
         let zoom = map.get("zoom").and_then(Value::as_f64).filter(|zoom| *zoom > 0.0).unwrap_or(1.0);
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
-        let asked = text(SIGHT);
-        let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == asked);
+        let view_name = text(SIGHT);
+        let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
         Look {
             sight: sight.unwrap_or_default(),
             view,

@@ -208,7 +208,7 @@ fn kinds(work: &Work) -> Vec<&'static str> {
     let session = work.run.session();
     let messages = session.trace().messages().take(5_000);
     let mut kinds: Vec<&'static str> =
-        messages.filter_map(|(id, _)| session.message(id)).map(|told| told.kind).collect();
+        messages.filter_map(|(id, _)| session.message(id)).map(|view| view.kind).collect();
     sort(&mut kinds);
     kinds.dedup();
     kinds

@@ -117,7 +117,7 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
                 spawn_local(async move {
                     let lesson = fetched(name).await.ok().flatten();
                     if let Some(story) = lesson.as_ref().and_then(|lesson| lesson.story()) {
-                        work.dispatch(WorkAction::Tell(Rc::new(story)));
+                        work.dispatch(WorkAction::SetStory(Rc::new(story)));
                     }
                     set.set(lesson);
                 });

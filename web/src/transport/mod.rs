@@ -119,7 +119,7 @@ fn pace(actions: &Actions, speed: f64) -> Html {
 }
 
 /// A line over the whole run, with the playhead on it.
-fn scrubber(actions: &Actions, now: Key, until: Ns, said: String) -> Html {
+fn scrubber(actions: &Actions, now: Key, until: Ns, value_text: String) -> Html {
     let actions = actions.clone();
     let ms = |at: Ns| (at.0 / 1_000_000).to_string();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -131,7 +131,7 @@ fn scrubber(actions: &Actions, now: Key, until: Ns, said: String) -> Html {
     let share = now.at.as_secs_f64() / until.as_secs_f64().max(1e-9) * 100.0;
     html! {
         <input type="range" class="scrubber" min="0" max={ms(until)} step="1" value={ms(now.at)} {oninput}
-            ~style={format!("--share: {share:.2}%")} aria-label="Moment of the run" aria-valuetext={said} />
+            ~style={format!("--share: {share:.2}%")} aria-label="Moment of the run" aria-valuetext={value_text} />
     }
 }
 

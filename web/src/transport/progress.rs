@@ -12,7 +12,7 @@ use crate::store::work::computing::Computing;
 pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
     let Computing { percent, is_edit, is_stopped, .. } = computing.unwrap_or_default();
     let words = if is_stopped { "Computed" } else { "Computing" };
-    let told = match (computing.is_some(), is_stopped, is_edit) {
+    let status = match (computing.is_some(), is_stopped, is_edit) {
         (false, ..) | (_, true, _) => "",
         (true, false, true) => "The run is being recomputed. Escape undoes the edit.",
         (true, false, false) => "The run is being computed. Escape stops that.",
@@ -29,7 +29,7 @@ pub fn progress(actions: &Actions, computing: Option<Computing>) -> Html {
                 <progress max="100" value={percent.to_string()} aria-label={words}></progress>
                 { way.worded().html() }
             </div>
-            <span class="unseen" role="status">{ told }</span>
+            <span class="unseen" role="status">{ status }</span>
         </div>
     }
 }

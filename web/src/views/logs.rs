@@ -210,7 +210,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
     let epoch_name = item.epoch.map(|epoch| session.epoch_name(epoch)).unwrap_or_default();
     let known = if item.committed { "committed" } else { "not known to be committed" };
     let odd = if entry.conflicts { ", conflicts with the leader's log" } else { "" };
-    let told = format!(
+    let tooltip = format!(
         "Entry {} of {}: {}, {epoch_name}, {known}{odd}",
         item.index,
         words::name(&work.scenario, row.node),
@@ -236,7 +236,7 @@ fn cell(actions: &Actions, work: &Work, row: &LogRow, entry: &LogEntry, is_new: 
     };
     html! {
         <td key={item.index} class={classes!("log-cell", is_last.then_some("commit-line"))} data-entry-at={item.index.to_string()}>
-            <button type="button" {class} title={told} {onclick}>
+            <button type="button" {class} title={tooltip} {onclick}>
                 <span class="log-epoch"><span class="odd" hidden={!entry.conflicts}>{ "≠ " }</span>{ epoch_name }</span>
                 <span class="log-text">{ item.text.clone() }</span>
                 <span class="unseen">{ format!(", {known}{odd}") }</span>

@@ -7,9 +7,9 @@ use yew::prelude::*;
 use crate::actions::Actions;
 use crate::store::look::{LookAction, ViewKind};
 
-/// What is asked for, if this run has it to show; else the space-time diagram.
-pub fn offered(asked: ViewKind, session: &dyn Session) -> ViewKind {
-    if asked == ViewKind::Logs && !has_logs(session) { ViewKind::SpaceTime } else { asked }
+/// The requested view if this run supports it, else the space-time diagram.
+pub fn offered(requested: ViewKind, session: &dyn Session) -> ViewKind {
+    if requested == ViewKind::Logs && !has_logs(session) { ViewKind::SpaceTime } else { requested }
 }
 
 /// The buttons.

@@ -176,13 +176,13 @@ fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows
     let found = search.found.clone();
     let rows = use_memo(
         (work.run.clone(), filter.clone(), until, known_until(work), found, order),
-        |(run, filter, until, told, found, order)| {
+        |(run, filter, until, known, found, order)| {
             let session = run.session();
             let mut rows: Vec<EventId> = match found {
                 Some(found) => {
                     found.0.iter().copied().filter(|&id| filter.takes(session.trace(), id)).collect()
                 }
-                None => events(&*session, filter, *until, *told),
+                None => events(&*session, filter, *until, *known),
             };
             if *order == Order::Length {
                 sort_by_key(&mut rows, |&id| Reverse(session.lasted(id)));
@@ -284,9 +284,9 @@ fn filters(work: &Work, filter: &UseStateHandle<Filter>, lanes: &[NodeId]) -> Ht
     let change = |change: fn(&mut Filter, String)| {
         let filter = filter.clone();
         move |value: String| {
-            let mut asked = (*filter).clone();
-            change(&mut asked, value);
-            filter.set(asked);
+            let mut changed = (*filter).clone();
+            change(&mut changed, value);
+            filter.set(changed);
         }
     };
     let onnode = Callback::from(change(|filter, node| filter.node = node.parse().ok()));
@@ -320,7 +320,7 @@ impl Row {
         let Some(event) = trace.event(id).copied() else { return html! { <tr {key} /> } };
         let (is_now, is_picked) = (self.now == Some(self.place), self.picked == Some(self.place));
         let is_ahead = event.key > work.now;
-        let said = sentence(&*session, id, known_until(work));
+        let description = sentence(&*session, id, known_until(work));
         let span = session.span(id).unwrap_or_default();
         let last = match (span.lasted, event.lamport) {
             (Some(lasted), _) => brief(lasted),
@@ -339,7 +339,7 @@ impl Row {
         );
         let moved =
             if is_recorded(&work.scenario) { clock_words(trace, id.node, event.key) } else { String::new() };
-        let title = format!("{} · {said}", words::id(&work.scenario, id));
+        let title = format!("{} · {description}", words::id(&work.scenario, id));
         let ondblclick = {
             let actions = actions.clone();
             Callback::from(move |_| actions.go(event.key))
@@ -350,7 +350,7 @@ impl Row {
                 <td class="at">{ words::moment(session.trace(), event.at()) }<span class="unseen">{ if is_now { "the playhead is here" } else if is_ahead { "to come" } else { "" } }</span></td>
                 <td class="who">{ words::name(&work.scenario, id.node) }</td>
                 <td class="sort">{ sort_of(event.kind) }</td>
-                <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ said }</div></td>
+                <td class="what"><div><span class="moved-clock" hidden={moved.is_empty()} title="The host's clock was behind. The time in this row is corrected.">{ moved.clone() }</span><span class="violated" hidden={!is_error(&*session, id)}>{ if span.failed { "failed " } else { "▲ " } }</span><span class="violated" hidden={broken.is_none()}>{ broken.clone().map(|broken| broken + " ").unwrap_or_default() }</span>{ description }</div></td>
                 <td class="lamport">{ last }</td>
             </tr>
         }

@@ -180,7 +180,7 @@ fn where_nothing_more_happens_no_clock_runs() {
     assert!(!over.playing);
     let again = after(&over, [WorkAction::TogglePlay]);
     assert_eq!((again.playing, again.now, &again.scenario), (false, over.now, &over.scenario));
-    assert_eq!(again.said.text, "Nothing more happens by itself.");
+    assert_eq!(again.announcement.text, "Nothing more happens by itself.");
 }
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -221,10 +221,10 @@ fn playing_halts_where_an_invariant_breaks() {
         session.trace().event(violation.event).expect("it exists").at()
     };
     assert!(
-        work.now.at.since(at) <= Ns::ms(1) && work.said.text.contains("term"),
+        work.now.at.since(at) <= Ns::ms(1) && work.announcement.text.contains("term"),
         "{} {:?}",
         work.now.at,
-        work.said
+        work.announcement
     );
 }
 
@@ -233,14 +233,15 @@ fn a_crash_inside_an_event_falls_between_its_effects() {
     let work = raft(Ns::s(2));
     let event = {
         let session = work.run.session();
-        let many =
-            |&&id: &&EventId| session.explain(id).is_some_and(|told| told.effects.len() > 2) && id.node == C;
+        let many = |&&id: &&EventId| {
+            session.explain(id).is_some_and(|explained| explained.effects.len() > 2) && id.node == C
+        };
         *session.trace().order().iter().find(many).expect("C does several things at once")
     };
     let at = work.run.session().trace().event(event).expect("it exists").at();
     let crashed = done(&work, Intervention::At(at, Action::CrashInside { event, after: 1 }));
-    let told = crashed.run.session().explain(event).expect("it still happens");
-    assert!(told.cut_short && told.effects.len() == 1, "{told:?}");
+    let explained = crashed.run.session().explain(event).expect("it still happens");
+    assert!(explained.cut_short && explained.effects.len() == 1, "{explained:?}");
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -4,7 +4,7 @@ use lightcone_labs::Summary;
 use lightcone_web::icons::{Sign, icon};
 use yew::prelude::*;
 
-use crate::app::told_of;
+use crate::app::describe_refusal;
 use crate::course::{Fetched, use_lab};
 use crate::lab::page::Page;
 use crate::progress::Progress;
@@ -14,7 +14,7 @@ use crate::source::{Opening, Refused};
 #[derive(Properties, PartialEq)]
 pub struct Props {
     /// The lab.
-    pub told: &'static Summary,
+    pub summary: &'static Summary,
     /// The step, from 0.
     pub step: usize,
     /// What the reader has done.
@@ -29,28 +29,28 @@ pub struct Props {
 /// again.
 #[component]
 pub fn Fetching(props: &Props) -> Html {
-    let Props { told, step, progress, open, has_navigated } = props;
-    let (fetched, again) = use_lab(&told.id, true);
+    let Props { summary, step, progress, open, has_navigated } = props;
+    let (fetched, again) = use_lab(&summary.id, true);
     match fetched {
         Fetched::Here(known) => html! {
             <Page {known} step={*step} progress={progress.clone()} open={open.clone()} has_navigated={*has_navigated} />
         },
         Fetched::Coming => html! {
-            <main class="waiting"><p role="status">{ format!("Loading “{}”…", told.title) }</p></main>
+            <main class="waiting"><p role="status">{ format!("Loading “{}”…", summary.title) }</p></main>
         },
-        Fetched::Failed(why) => failed(told, &why, &again),
+        Fetched::Failed(why) => failed(summary, &why, &again),
     }
 }
 
-fn failed(told: &Summary, why: &Refused, again: &Callback<()>) -> Html {
+fn failed(summary: &Summary, why: &Refused, again: &Callback<()>) -> Html {
     let (place, why) = match why {
         Refused::Missing(why) => (String::new(), format!("{why}.")),
-        bad => told_of(bad),
+        bad => describe_refusal(bad),
     };
     html! {
         <main class="waiting">
             <div class="alert" role="alert">
-                <p><strong>{ format!("The lab “{}” could not be loaded", told.title) }</strong></p>
+                <p><strong>{ format!("The lab “{}” could not be loaded", summary.title) }</strong></p>
                 <p class="alert-text">{ place }{ " " }{ why }</p>
                 <p class="small">{ "Your progress is saved." }</p>
                 <div class="row">

@@ -28,8 +28,8 @@ pub struct Frame {
     bare: bool,
 }
 
-/// What the frame's element keeps of the address that it was last given or told.
-const TOLD: &str = "data-told";
+/// The frame's attribute that holds the last address set on it or reported by the sandbox.
+const ADDRESS_ATTRIBUTE: &str = "data-told";
 
 /// The sandbox's name for the diagram alone.
 const BARE: &str = "bare";
@@ -70,7 +70,7 @@ impl Frame {
         let address = format!("../{}#{fragment}", of_this_build());
         let Some(element) = self.element() else { return };
         // The name of an attribute is never refused.
-        let _ = element.set_attribute(TOLD, &fragment);
+        let _ = element.set_attribute(ADDRESS_ATTRIBUTE, &fragment);
         match self.window().filter(|_| element.has_attribute("src")) {
             Some(window) => {
                 // The frame holds our own page; if ever it is not, there is nothing to do for the lab.
@@ -85,20 +85,23 @@ impl Frame {
         let Some(window) = self.window() else { return String::new() };
         match window.location().hash() {
             Ok(hash) => bare(&hash),
-            Err(_) => self.element().and_then(|element| element.get_attribute(TOLD)).unwrap_or_default(),
+            Err(_) => self
+                .element()
+                .and_then(|element| element.get_attribute(ADDRESS_ATTRIBUTE))
+                .unwrap_or_default(),
         }
     }
 
-    /// Notes what the sandbox tells of its address; what other windows say does nothing.
-    fn hear(&self, event: &MessageEvent) {
+    /// Records the address that the sandbox reports. Ignores messages from other windows.
+    fn receive(&self, event: &MessageEvent) {
         let (Some(element), Some(window)) = (self.element(), self.window()) else { return };
         let sandbox: &JsValue = window.as_ref();
         if event.source().is_none_or(|source| JsValue::from(source) != *sandbox) {
             return;
         }
-        let said = |name: &str| Reflect::get(&event.data(), &name.into()).ok()?.as_string();
-        if let Some(hash) = said("hash").filter(|_| said("type").as_deref() == Some("address")) {
-            let _ = element.set_attribute(TOLD, &bare(&hash));
+        let field = |name: &str| Reflect::get(&event.data(), &name.into()).ok()?.as_string();
+        if let Some(hash) = field("hash").filter(|_| field("type").as_deref() == Some("address")) {
+            let _ = element.set_attribute(ADDRESS_ATTRIBUTE, &bare(&hash));
         }
     }
 
@@ -137,20 +140,20 @@ fn read(fragment: &str) -> Option<Document> {
 /// else there, whose number is then another, no longer counts.
 #[hook]
 pub fn use_document(frame: &Frame, number: (usize, u32, bool)) -> Option<Rc<Document>> {
-    let heard = use_state_eq(|| (number, String::new()));
+    let latest = use_state_eq(|| (number, String::new()));
     use_effect_with((frame.clone(), number), {
-        let heard = heard.setter();
+        let latest = latest.setter();
         move |(frame, number)| {
             let (frame, number) = (frame.clone(), *number);
-            let told = EventListener::new(&window(), "message", {
+            let listener = EventListener::new(&window(), "message", {
                 let frame = frame.clone();
-                move |event| frame.hear(event.unchecked_ref())
+                move |event| frame.receive(event.unchecked_ref())
             });
-            let timer = Interval::new(EVERY, move || heard.set((number, frame.fragment())));
-            move || drop((timer, told))
+            let timer = Interval::new(EVERY, move || latest.set((number, frame.fragment())));
+            move || drop((timer, listener))
         }
     });
-    let document = use_memo((heard.0 == number, heard.1.clone()), |(counts, fragment)| {
+    let document = use_memo((latest.0 == number, latest.1.clone()), |(counts, fragment)| {
         if *counts { read(fragment).map(Rc::new) } else { None }
     });
     (*document).clone()

@@ -14,23 +14,23 @@ use crate::source::{self, Opening};
 /// Listens in the frame for as long as this is kept.
 pub struct Inside {
     _loading: Option<EventListener>,
-    _heard: Rc<RefCell<Option<EventListener>>>,
+    _listener: Rc<RefCell<Option<EventListener>>>,
 }
 
 /// Listens in the frame's document, whichever is loaded.
 pub fn inside(frame: &Frame, listen: impl Fn(&Document) -> EventListener + 'static) -> Inside {
-    let heard = Rc::new(RefCell::new(None));
-    let hear = {
-        let (heard, frame) = (heard.clone(), frame.clone());
+    let listener = Rc::new(RefCell::new(None));
+    let attach = {
+        let (listener, frame) = (listener.clone(), frame.clone());
         move || {
             let document = frame.element().and_then(|element| element.content_document());
-            *heard.borrow_mut() = document.map(|document| listen(&document));
+            *listener.borrow_mut() = document.map(|document| listen(&document));
         }
     };
     // It may have been loaded before.
-    hear();
-    let loading = frame.element().map(|element| EventListener::new(&element, "load", move |_| hear()));
-    Inside { _loading: loading, _heard: heard }
+    attach();
+    let loading = frame.element().map(|element| EventListener::new(&element, "load", move |_| attach()));
+    Inside { _loading: loading, _listener: listener }
 }
 
 /// A lab that is dropped on the sandbox is opened as if it were dropped beside it; other files are the sandbox's.

@@ -72,11 +72,11 @@ fn closes(event: &KeyboardEvent, sandbox: &Document) -> bool {
 fn listener(
     document: &Document,
     phase: EventListenerPhase,
-    mut heard: impl FnMut(&KeyboardEvent) + 'static,
+    mut on_key: impl FnMut(&KeyboardEvent) + 'static,
 ) -> EventListener {
     let options = EventListenerOptions { phase, passive: false };
     // An event of the frame is of the frame's own kind of events, so it cannot be tested for its kind here.
-    EventListener::new_with_options(document, "keydown", options, move |event| heard(event.unchecked_ref()))
+    EventListener::new_with_options(document, "keydown", options, move |event| on_key(event.unchecked_ref()))
 }
 
 /// Whether a key is the lab's; then it is obeyed.
@@ -85,9 +85,9 @@ fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Command>) -> bo
     if event.default_prevented() || with_more || writes(event) {
         return false;
     }
-    let Some(asked) = meaning(&event.key(), presenting) else { return false };
+    let Some(command) = meaning(&event.key(), presenting) else { return false };
     event.prevent_default();
-    obey.emit(asked);
+    obey.emit(command);
     true
 }
 

@@ -18,7 +18,7 @@ use crate::lab::keys::use_keys;
 use crate::lab::mine::{recall, remember};
 use crate::lab::parts::{Parts, choose_parts};
 use crate::lab::prediction::Prediction;
-use crate::lab::prose::{Spot, Telling, marked};
+use crate::lab::prose::{ProseRenderer, Spot, marked};
 use crate::lab::share::Share;
 use crate::lab::steps::steps;
 use crate::lab::table::Table;
@@ -80,10 +80,10 @@ pub fn Page(props: &Props) -> Html {
     });
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     let Some(of) = lab.steps.get(step) else { return html! { <main></main> } };
-    // What follows a question would answer it, and what follows a task speaks of what came of it.
-    let tells_answer = of.prediction.is_none() || done.knows(step, today());
+    // The text after a question gives its answer away, and the text after a task describes its result.
+    let shows_answer = of.prediction.is_none() || done.knows(step, today());
     let is_over = of.task.is_none() || verdict == Verdict::Done || done.solved.contains(&step);
-    let tell = |prose, terms| Telling::new(&acts.onspot, terms).blocks(prose);
+    let render = |prose, terms| ProseRenderer::new(&acts.onspot, terms).blocks(prose);
     html! {
         <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), lecturing.lecture.laser.then_some("pointing"))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
@@ -99,11 +99,11 @@ pub fn Page(props: &Props) -> Html {
                     <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                     <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
                     <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
-                    { tell(&of.prose, &terms.prose) }
+                    { render(&of.prose, &terms.prose) }
                     <div class="tables">{ tables(known, step, &acts.onrun) }</div>
                     <div class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
-                    <div class="after">{ (tells_answer && is_over).then(|| tell(&of.after, &terms.after)) }</div>
-                    <div class="recap">{ (tells_answer && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
+                    <div class="after">{ (shows_answer && is_over).then(|| render(&of.after, &terms.after)) }</div>
+                    <div class="recap">{ (shows_answer && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
                     <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
                     <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                     { keys_line() }
@@ -178,12 +178,12 @@ fn keys_line() -> Html {
 
 /// What introduces the lab.
 fn intro(known: &Known, onspot: &Callback<Spot>, terms: &Explained, progress: &Progress) -> Html {
-    let telling = Telling::new(onspot, &terms.lead);
+    let renderer = ProseRenderer::new(onspot, &terms.lead);
     html! {
         <>
-            <p class="claim">{ telling.marked(known.lab.lead()) }</p>
+            <p class="claim">{ renderer.marked(known.lab.lead()) }</p>
             { needs(known, progress) }
-            { telling.blocks(&known.lab.intro) }
+            { renderer.blocks(&known.lab.intro) }
         </>
     }
 }
@@ -231,8 +231,8 @@ fn closing(known: &Known) -> Html {
 /// Where the lab's story comes from.
 fn source(source: &str) -> Html {
     let goes_nowhere = Callback::noop();
-    let telling = Telling::new(&goes_nowhere, &[]);
-    html! { <>{ "After " }{ telling.inlines(&linked(source)) }{ "." }</> }
+    let renderer = ProseRenderer::new(&goes_nowhere, &[]);
+    html! { <>{ "After " }{ renderer.inlines(&linked(source)) }{ "." }</> }
 }
 
 /// Whether a run differs from the step's own.

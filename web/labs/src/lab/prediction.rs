@@ -58,16 +58,16 @@ pub fn Prediction(props: &Props) -> Html {
             <p class="question">{ explained(&question.question, &props.terms) }</p>
             <ol class="choices">
                 { for question.choices.iter().enumerate().map(|(place, choice)| {
-                    let told = chosen.contains(&place).then(|| right(place)).flatten();
+                    let is_right = chosen.contains(&place).then(|| right(place)).flatten();
                     let onclick = {
                         let (right, onanswer, text) = (right.clone(), props.onanswer.clone(), choice.text.clone());
                         Callback::from(move |_: MouseEvent| onanswer.emit((text.clone(), right(place).unwrap_or(false))))
                     };
-                    html! { <li key={place.to_string()} class={sort(told)}>
+                    html! { <li key={place.to_string()} class={sort(is_right)}>
                         <button type="button" class="choice" aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
-                            <span class="choice-number" aria-hidden="true">{ place + 1 }</span>{ sign(told) }<span>{ marked(&choice.text) }</span>
+                            <span class="choice-number" aria-hidden="true">{ place + 1 }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
                         </button>
-                        <div class="because">{ told.map(|right| because(right, choice, &props.onif)) }</div>
+                        <div class="because">{ is_right.map(|right| because(right, choice, &props.onif)) }</div>
                     </li> }
                 }) }
             </ol>

@@ -23,17 +23,17 @@ pub enum Spot {
 /// What the command line's way to ask the explorer begins with.
 const EXPLORE: &str = "lightcone explore ";
 
-/// Tells prose, and explains terms where they first stand in it.
-pub struct Telling<'a> {
+/// Renders prose, and explains each term at its first use.
+pub struct ProseRenderer<'a> {
     onspot: &'a Callback<Spot>,
     /// The terms that are still to be explained.
     terms: RefCell<Vec<&'static Term>>,
 }
 
-impl<'a> Telling<'a> {
-    /// Tells prose that is the first to use these terms.
-    pub fn new(onspot: &'a Callback<Spot>, terms: &[&'static Term]) -> Telling<'a> {
-        Telling { onspot, terms: RefCell::new(terms.to_vec()) }
+impl<'a> ProseRenderer<'a> {
+    /// A renderer for prose that introduces these terms.
+    pub fn new(onspot: &'a Callback<Spot>, terms: &[&'static Term]) -> ProseRenderer<'a> {
+        ProseRenderer { onspot, terms: RefCell::new(terms.to_vec()) }
     }
 
     /// Blocks, one after another. Each has the place of its list as its key: prose does not change.
@@ -79,7 +79,7 @@ impl<'a> Telling<'a> {
             Inline::Strong(content) => html! { <strong>{ self.inlines(content) }</strong> },
             // A term within a link would be a button within another.
             Inline::Link { to, content } => {
-                link(to, Telling::new(self.onspot, &[]).inlines(content), self.onspot)
+                link(to, ProseRenderer::new(self.onspot, &[]).inlines(content), self.onspot)
             }
         }
     }
@@ -153,5 +153,5 @@ pub fn marked(text: &str) -> Html {
 
 /// The same, in which these terms are explained.
 pub fn explained(text: &str, terms: &[&'static Term]) -> Html {
-    Telling::new(&Callback::noop(), terms).marked(text)
+    ProseRenderer::new(&Callback::noop(), terms).marked(text)
 }

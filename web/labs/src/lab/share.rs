@@ -30,7 +30,7 @@ fn home(labs: &str) -> String {
 #[component]
 pub fn Share(props: &Props) -> Html {
     let Props { known, step } = props;
-    let told = use_state_eq(|| "");
+    let status = use_state_eq(|| "");
     let field = use_node_ref();
     if *known.id == *OPENED {
         return html! { <span hidden=true /> };
@@ -38,8 +38,8 @@ pub fn Share(props: &Props) -> Html {
     let page = dom::page();
     let link = format!("{page}{}", Place::Lab { id: known.id.to_string(), step: *step }.fragment());
     let oncopy = {
-        let (link, field, told) = (link.clone(), field.clone(), told.setter());
-        Callback::from(move |_| copy(link.clone(), field.clone(), told.clone()))
+        let (link, field, status) = (link.clone(), field.clone(), status.setter());
+        Callback::from(move |_| copy(link.clone(), field.clone(), status.clone()))
     };
     let shown = Shown::Lab(known.id.to_string(), step + 1, known.lab.steps.len().saturating_sub(step + 1));
     html! {
@@ -51,7 +51,7 @@ pub fn Share(props: &Props) -> Html {
                 <input ref={field} class="link" type="text" readonly=true value={link} aria-label="Link" />
                 <div class="row">
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
-                    <span role="status" class="told">{ *told }</span>
+                    <span role="status" class="told">{ *status }</span>
                 </div>
                 <h2>{ "In slides and on pages" }</h2>
                 <Code page={home(&page)} {shown} title={known.lab.title.clone()} />

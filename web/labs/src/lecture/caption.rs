@@ -129,11 +129,11 @@ fn deeds(known: &Known, step: usize) -> Vec<String> {
     let document = stage::solved(known.lab.scenario_of(step), &task.solution);
     let Ok(run) = Run::whole(&document.scenario) else { return Vec::new() };
     let session = run.session();
-    let told = |entry: &lightcone_sim::scenario::Entry| {
+    let describe = |entry: &lightcone_sim::scenario::Entry| {
         let deed = words::action(&entry.action, &document.scenario, &*session);
         format!("{}: {}", words::clock(entry.at), without_number(&deed))
     };
-    task.solution.iter().map(told).collect()
+    task.solution.iter().map(describe).collect()
 }
 
 /// A sentence without the number of its message, which nobody in the hall wants: `B → E vote? 2 (B#45) is lost`.
@@ -147,9 +147,9 @@ fn without_number(deed: &str) -> String {
 
 /// For a hand without keys.
 fn keys(lecturing: &Lecturing) -> Html {
-    let press = |asked: Command| {
+    let press = |command: Command| {
         let obey = lecturing.obey.clone();
-        Callback::from(move |_: MouseEvent| obey.emit(asked))
+        Callback::from(move |_: MouseEvent| obey.emit(command))
     };
     html! {
         <div class="caption-buttons">

@@ -78,7 +78,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
     });
     let obey = {
         let (dispatch, set, blocked) = (lecture.dispatcher(), place.setter(), blocked.setter());
-        use_callback((known.clone(), lecture.on, lecture.black), move |asked, (known, on, dark)| {
+        use_callback((known.clone(), lecture.on, lecture.black), move |command, (known, on, dark)| {
             let lab = &known.lab;
             let here = *heading.borrow();
             let go = |to: (usize, usize)| {
@@ -88,7 +88,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
                     Place::Lab { id: known.id.to_string(), step: to.0 }.go();
                 }
             };
-            match asked {
+            match command {
                 Command::Go(by) if *on => go(lab.beat_after(here, by)),
                 Command::Go(by) => match here.0.checked_add_signed(by) {
                     Some(to) if to < lab.steps.len() => go((to, 0)),
@@ -129,7 +129,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
             Order::ToStart => obey.emit(Command::ToStart),
             Order::Black => obey.emit(Command::Black),
             // A lab's steps do not play.
-            Order::Play | Order::Tell => {}
+            Order::Play | Order::ReportState => {}
         })
     });
     Lecturing { lecture: *lecture, beat, blocked: *blocked, obey }

@@ -34,7 +34,7 @@ pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture) -> Sl
 /// A beat in a line.
 fn line(step: &Step, beat: Beat) -> String {
     match (beat, &step.prediction, &step.task) {
-        (Beat::Ask, Some(asked), _) => format!("Question: {}", asked.question),
+        (Beat::Ask, Some(prediction), _) => format!("Question: {}", prediction.question),
         (Beat::Table, ..) => format!("A table: {}", step.tables.first().map_or("", |table| &table.caption)),
         (Beat::Answer, ..) => "The answer.".to_owned(),
         (Beat::Goal, _, Some(task)) => format!("To do: {}", task.goal),
@@ -51,10 +51,10 @@ fn prose(lab: &Lab, place: usize, step: &Step) -> Vec<String> {
         all.extend(paragraphs(&lab.intro));
     }
     all.extend(paragraphs(&step.prose));
-    if let Some(asked) = &step.prediction {
-        all.push(asked.question.clone());
+    if let Some(prediction) = &step.prediction {
+        all.push(prediction.question.clone());
         let right = stage::answers(lab, place).unwrap_or_default();
-        let choices = asked.choices.iter().enumerate();
+        let choices = prediction.choices.iter().enumerate();
         all.extend(choices.map(|(place, choice)| {
             let sign = if right.get(place).copied().unwrap_or(false) { "✓" } else { "✗" };
             format!("{sign} {} {}", sentence(&choice.text), choice.because)

@@ -20,9 +20,9 @@ const BYTES: u64 = 400_000_000;
 /// Models are judged for so long before the page has its turn, in ms.
 const SLICE: f64 = 16.0;
 
-/// What is known of a history.
+/// The verdicts on a history so far.
 #[derive(Clone, Debug, Default)]
-pub struct Heard {
+pub struct Judgement {
     /// The history and what it is about.
     about: Option<(SharedHistory, Data)>,
     /// The verdicts so far, in the order of the models.
@@ -33,7 +33,7 @@ pub struct Heard {
     pub is_under_way: bool,
 }
 
-impl Heard {
+impl Judgement {
     /// The verdict for a model.
     pub fn of(&self, model: Model) -> Option<&Rc<Verdict>> {
         self.verdicts.iter().find(|(judged, _)| *judged == model).map(|(_, verdict)| verdict)
@@ -49,29 +49,29 @@ impl Heard {
 
 /// Judges a history, and again whenever it is another one or more may be spent. Earlier results are shown meanwhile.
 #[hook]
-pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Heard> {
-    let heard = use_state(Rc::<Heard>::default);
-    let latest = use_mut_ref(Rc::<Heard>::default);
+pub fn use_judging(observed: &SharedHistory, data: Option<Data>, steps: u64) -> Rc<Judgement> {
+    let judgement = use_state(Rc::<Judgement>::default);
+    let latest = use_mut_ref(Rc::<Judgement>::default);
     use_effect_with((observed.clone(), data, steps), {
-        let set = heard.setter();
+        let set = judgement.setter();
         move |(observed, data, steps)| {
             let is_wanted = Rc::new(Cell::new(true));
             if let Some(data) = *data {
                 let (about, steps, is_wanted) = ((observed.clone(), data), *steps, is_wanted.clone());
                 spawn_local(async move {
                     let known = latest.borrow().settled(&about);
-                    let tell = move |heard: Heard| {
-                        let heard = Rc::new(heard);
-                        *latest.borrow_mut() = heard.clone();
-                        set.set(heard);
+                    let publish = move |judgement: Judgement| {
+                        let judgement = Rc::new(judgement);
+                        *latest.borrow_mut() = judgement.clone();
+                        set.set(judgement);
                     };
-                    all(about, steps, known, &is_wanted, &tell).await;
+                    all(about, steps, known, &is_wanted, &publish).await;
                 });
             }
             move || is_wanted.set(false)
         }
     });
-    (*heard).clone()
+    (*judgement).clone()
 }
 
 async fn all(
@@ -79,19 +79,21 @@ async fn all(
     steps: u64,
     known: Vec<(Model, Rc<Verdict>)>,
     is_wanted: &Cell<bool>,
-    tell: &impl Fn(Heard),
+    publish: &impl Fn(Judgement),
 ) {
     // Render the click first.
     TimeoutFuture::new(0).await;
     let data = about.1;
-    let mut heard = Heard { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };
-    let open: Vec<Model> = data.models().iter().copied().filter(|&model| heard.of(model).is_none()).collect();
+    let mut judgement =
+        Judgement { about: Some(about.clone()), verdicts: known, refused: None, is_under_way: true };
+    let open: Vec<Model> =
+        data.models().iter().copied().filter(|&model| judgement.of(model).is_none()).collect();
     // What transactions depend on is found once for all models.
     let together = if matches!(data, Data::ListAppend | Data::RwRegister) { open.len().max(1) } else { 1 };
     let mut since = dom::ms();
     for models in open.chunks(together) {
         if dom::ms() - since > SLICE {
-            tell(heard.clone());
+            publish(judgement.clone());
             TimeoutFuture::new(0).await;
             since = dom::ms();
         }
@@ -103,17 +105,17 @@ async fn all(
         match judge(&about.0.0.history, &question) {
             Ok(report) => {
                 let new = report.verdicts.into_iter().map(|(model, verdict)| (model, Rc::new(verdict)));
-                heard.verdicts.extend(new);
+                judgement.verdicts.extend(new);
             }
             Err(bad) => {
-                heard.refused = Some(bad.to_string());
+                judgement.refused = Some(bad.to_string());
                 break;
             }
         }
     }
-    heard.verdicts.sort_by_key(|(judged, _)| data.models().iter().position(|model| model == judged));
-    heard.is_under_way = false;
+    judgement.verdicts.sort_by_key(|(judged, _)| data.models().iter().position(|model| model == judged));
+    judgement.is_under_way = false;
     if is_wanted.get() {
-        tell(heard);
+        publish(judgement);
     }
 }

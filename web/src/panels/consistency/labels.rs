@@ -18,7 +18,7 @@ pub fn operation(operation: &Operation) -> String {
         words.push(' ');
         words.push_str(&part);
     }
-    // A write that was told its own value was told nothing.
+    // Omit the result of a write that only echoes its argument.
     if is_ok && (operation.told != operation.asked || is_question(&operation.f)) {
         words.push_str(" → ");
         words.push_str(&value(&operation.told));
@@ -52,8 +52,8 @@ fn is_question(f: &str) -> bool {
     matches!(f, "read" | "get" | "dequeue" | "pop" | "len")
 }
 
-fn argument(asked: &Value) -> Option<String> {
-    match asked {
+fn argument(input: &Value) -> Option<String> {
+    match input {
         Value::Null => None,
         Value::Array(parts) => Some(parts.iter().map(value).collect::<Vec<_>>().join(" ")),
         one => Some(value(one)),
@@ -64,8 +64,9 @@ fn argument(asked: &Value) -> Option<String> {
 fn step(step: &Value) -> String {
     let Some(parts) = step.as_array() else { return value(step) };
     let is_read = parts.first().is_some_and(|f| f == "r" || f == "read");
-    let told = parts.iter().enumerate().filter(|(place, part)| *place < 2 || is_read || !part.is_null());
-    told.map(|(_, part)| value(part)).collect::<Vec<_>>().join(" ")
+    let shown_parts =
+        parts.iter().enumerate().filter(|(place, part)| *place < 2 || is_read || !part.is_null());
+    shown_parts.map(|(_, part)| value(part)).collect::<Vec<_>>().join(" ")
 }
 
 fn value(one: &Value) -> String {

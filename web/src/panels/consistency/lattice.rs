@@ -53,14 +53,14 @@ pub fn Lattice(props: &LatticeProps) -> Html {
     let node = |known: &Coloured| {
         let (model, name) = (known.node.model, known.node.name);
         let is_judged = props.verdicts.iter().any(|(judged, _)| *judged == model);
-        let told = |holds| {
+        let appearance = |holds| {
             let (badge, word, class) = sign(holds);
             (icon(badge), word, class)
         };
         let (badge, word, class) = match known.colour {
-            Colour::Holds => told(Some(true)),
-            Colour::Violated => told(Some(false)),
-            Colour::Unknown if is_judged => told(None),
+            Colour::Holds => appearance(Some(true)),
+            Colour::Violated => appearance(Some(false)),
+            Colour::Unknown if is_judged => appearance(None),
             // It is not defined for this data, and nothing follows for it.
             Colour::Unknown => (Html::default(), "not asked", "unasked"),
         };

@@ -30,7 +30,7 @@ pub fn proof(chosen: &Chosen, along: &dyn Fn(u32) -> Option<f64>) -> Witness {
     match &*chosen.verdict {
         Verdict::Unknown(_) => Witness::default(),
         Verdict::Holds(points) => Witness {
-            points: effects(points, tells_of_time(chosen.model).then_some(along)),
+            points: effects(points, respects_real_time(chosen.model).then_some(along)),
             ..Witness::default()
         },
         Verdict::Violated(evidence) => {
@@ -68,7 +68,7 @@ pub fn label(relation: Relation, key: Option<&str>) -> String {
 }
 
 /// Whether its order keeps real time, so that a place in it is a moment.
-pub fn tells_of_time(model: Model) -> bool {
+pub fn respects_real_time(model: Model) -> bool {
     matches!(model, Model::Linearizable | Model::StrictSerializable | Model::StrongSnapshotIsolation)
 }
 
@@ -128,7 +128,7 @@ pub struct MarksProps {
 #[component]
 pub fn Marks(props: &MarksProps) -> Html {
     let layout = &props.plan.0;
-    let told = use_memo((props.chosen.clone(), props.plan.clone(), props.now), |(chosen, plan, now)| {
+    let marks = use_memo((props.chosen.clone(), props.plan.clone(), props.now), |(chosen, plan, now)| {
         let bars: Map<OpId, Extent> = plan.0.ops(*now).collect();
         let observed = &chosen.observed.0;
         let mut moments = vec![None; observed.history.times.len()];
@@ -154,11 +154,11 @@ pub fn Marks(props: &MarksProps) -> Html {
         (witness, bars)
     });
     let ids = &props.chosen.observed.0.ids;
-    let (told, bars) = &*told;
+    let (marks, bars) = &*marks;
     let bar = |place: u32| bars.get(ids.get(place as usize)?).copied();
     let (flow, text_px) = (layout.view().flow, layout.view().text_px);
-    // What was chosen comes into sight, and again where all is drawn otherwise.
-    let (reached, gutter) = (reach(told, &bar), layout.gutter());
+    // Scroll the chosen marks into view, and again when the layout changes.
+    let (reached, gutter) = (reach(marks, &bar), layout.gutter());
     use_effect_with((props.chosen.clone(), text_px, flow), move |_| {
         // The diagram itself keeps the playhead in sight first.
         let timer = reached.map(|reached| Timeout::new(0, move || bring(reached, flow, gutter)));
@@ -171,5 +171,5 @@ pub fn Marks(props: &MarksProps) -> Html {
         window: props.window.unwrap_or((0.0, layout.length())),
     };
     style::adopt(CSS);
-    html! { <g>{ layer(witness(told, &bar, &ground)) }</g> }
+    html! { <g>{ layer(witness(marks, &bar, &ground)) }</g> }
 }

@@ -34,14 +34,14 @@ pub fn Judged(props: &JudgedProps) -> Html {
     let data = by_hand.or(*guess);
     let steps = use_state_eq(|| FIRST_STEPS);
     let model = use_state_eq(|| None::<Model>);
-    let heard = use_judging(&props.observed, data, *steps);
-    let violated = heard.verdicts.iter().find(|(_, verdict)| verdict.holds() == Some(false));
+    let judgement = use_judging(&props.observed, data, *steps);
+    let violated = judgement.verdicts.iter().find(|(_, verdict)| verdict.holds() == Some(false));
     use_effect_with(violated.map(|&(model, _)| model).filter(|_| props.selects_violation), {
         let model = model.clone();
         move |&violated| model.set(model.or(violated))
     });
     let chosen = model.and_then(|model| {
-        let verdict = heard.of(model)?.clone();
+        let verdict = judgement.of(model)?.clone();
         Some(Chosen { observed: props.observed.clone(), model, verdict })
     });
     use_effect_with((chosen.clone(), props.onchoose.clone()), |(chosen, onchoose)| {
@@ -73,15 +73,15 @@ pub fn Judged(props: &JudgedProps) -> Html {
         .into_iter()
         .chain(Data::all().map(|data| (data.name().into(), data.name().into())))
         .collect();
-    let verdicts: Rc<Vec<(Model, Rc<Verdict>)>> = Rc::new(heard.verdicts.clone());
+    let verdicts: Rc<Vec<(Model, Rc<Verdict>)>> = Rc::new(judgement.verdicts.clone());
     let on_map = verdicts.iter().any(|(model, _)| MAP.iter().any(|node| node.model == *model));
     html! {
         <>
             <PickList key="data" label="data" {choices} value={data.map_or("", Data::name)} onpick={ondata} name="saw data" />
-            <p key="refused" class="wrong small" role="alert" hidden={heard.refused.is_none()}>
-                { heard.refused.as_ref().map(|why| format!("This cannot be checked as {}: {why}.", data.map_or("", Data::name))).unwrap_or_default() }
+            <p key="refused" class="wrong small" role="alert" hidden={judgement.refused.is_none()}>
+                { judgement.refused.as_ref().map(|why| format!("This cannot be checked as {}: {why}.", data.map_or("", Data::name))).unwrap_or_default() }
             </p>
-            <p key="more" class="small" role="status">{ if heard.is_under_way { "Judging…" } else { "" } }</p>
+            <p key="more" class="small" role="status">{ if judgement.is_under_way { "Judging…" } else { "" } }</p>
             <div key="map" hidden={!on_map}><Lattice verdicts={verdicts.clone()} picked={*model} onpick={onpick.clone()} /></div>
             <div key="why" class="saw-why" aria-live="polite" hidden={chosen.is_none()}>
                 { chosen.map(|chosen| why(&chosen, onmore)).unwrap_or_default() }

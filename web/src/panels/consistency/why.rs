@@ -4,7 +4,7 @@ use lightcone_check::{Edge, Evidence, Point, Verdict};
 use yew::prelude::*;
 
 use crate::icons::Sign;
-use crate::panels::consistency::marks::{label, tells_of_time};
+use crate::panels::consistency::marks::{label, respects_real_time};
 use crate::panels::consistency::verdicts::sign;
 use crate::panels::consistency::{Chosen, labels};
 use crate::parts::button::Button;
@@ -58,7 +58,7 @@ fn holds(chosen: &Chosen, points: &[Point]) -> Html {
     if points.is_empty() {
         return html! { <p>{ "No answer to a client contradicts it." }</p> };
     }
-    let words = if tells_of_time(chosen.model) {
+    let words = if respects_real_time(chosen.model) {
         "Each operation could have taken effect at its diamond. In that order, every answer to a client is correct."
     } else {
         "There is an order that explains every answer to a client. The numbers at the diamonds show this order, but not when each operation took effect."

@@ -55,8 +55,8 @@ pub struct Offers {
 /// Properties of [`Answer`].
 #[derive(Properties, PartialEq)]
 pub struct AnswerProps {
-    /// What was found out.
-    pub told: Rc<Outcome>,
+    /// The result of the search.
+    pub outcome: Rc<Outcome>,
     /// Ways to change the stores.
     pub actions: Actions,
     /// The number of the document.
@@ -69,19 +69,19 @@ pub struct AnswerProps {
 /// What a search has found out.
 #[component]
 pub fn Answer(props: &AnswerProps) -> Html {
-    let told = &props.told;
+    let outcome = &props.outcome;
     let whole = use_node_ref();
-    use_effect_with(Rc::as_ptr(told), {
+    use_effect_with(Rc::as_ptr(outcome), {
         let whole = whole.clone();
         move |_| whole.cast::<Element>().iter().for_each(bring_into_sight)
     });
-    let (class, head) = match (&told.story, told.over) {
+    let (class, head) = match (&outcome.story, outcome.over) {
         (Some(story), _) if story.property == ASKED_FOR => ("yes", "Yes, this can happen.".to_owned()),
         (Some(story), _) => ("broken", format!("Violated: {}.", story.property)),
-        (None, Over::Ended) if is_idle(told) => {
+        (None, Over::Ended) if is_idle(outcome) => {
             ("open", "Nothing happens here, so nothing can break.".to_owned())
         }
-        (None, Over::Ended) if told.under.report.never().next().is_some() => {
+        (None, Over::Ended) if outcome.under.report.never().next().is_some() => {
             ("open", "Not found, but this search may be too small.".to_owned())
         }
         (None, Over::Ended) => ("never", "Never.".to_owned()),
@@ -91,19 +91,19 @@ pub fn Answer(props: &AnswerProps) -> Html {
     html! {
         <div ref={whole} class={classes!("explore-answer", class)} data-answer={class}>
             <p class="explore-head">{ head }</p>
-            { match &told.story {
-                Some(story) => found(story, told, &props.actions),
-                None => html! { <p>{ without(told) }</p> },
+            { match &outcome.story {
+                Some(story) => found(story, outcome, &props.actions),
+                None => html! { <p>{ without(outcome) }</p> },
             } }
-            { growth(told) }
-            { for props.offers.iter().map(|offers| offered(told, offers)) }
-            { unreached(told) }
-            { progress(&told.under) }
-            { sometimes(told) }
+            { growth(outcome) }
+            { for props.offers.iter().map(|offers| offered(outcome, offers)) }
+            { unreached(outcome) }
+            { progress(&outcome.under) }
+            { sometimes(outcome) }
             <details class="small">
                 <summary>{ "What was assumed" }</summary>
-                <ul>{ for told.assumed.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
-                <p>{ format!("Watched: {}.", told.watched.join(", ")) }</p>
+                <ul>{ for outcome.assumed.iter().map(|line| html! { <li>{ line }</li> }) }</ul>
+                <p>{ format!("Watched: {}.", outcome.watched.join(", ")) }</p>
             </details>
         </div>
     }
@@ -147,15 +147,15 @@ fn bring_into_sight(answer: &Element) {
 }
 
 /// Whether nothing could happen at all.
-fn is_idle(told: &Outcome) -> bool {
-    told.story.is_none() && told.under.report.finished && told.under.report.distinct <= 1
+fn is_idle(outcome: &Outcome) -> bool {
+    outcome.story.is_none() && outcome.under.report.finished && outcome.under.report.distinct <= 1
 }
 
-/// A question that rather has an answer.
-fn offered(told: &Outcome, offers: &Offers) -> Html {
-    let offer = match told.over {
-        _ if told.story.is_some() => None,
-        Over::Ended => Some(&offers.busier).filter(|_| is_idle(told)),
+/// Offers a question that is more likely to get an answer.
+fn offered(outcome: &Outcome, offers: &Offers) -> Html {
+    let offer = match outcome.over {
+        _ if outcome.story.is_some() => None,
+        Over::Ended => Some(&offers.busier).filter(|_| is_idle(outcome)),
         Over::Full | Over::Stopped => offers.smaller.as_ref(),
     };
     offer_row(offer)
@@ -168,10 +168,10 @@ fn offer_row(offer: Option<&Offer>) -> Html {
     html! { <div class="row" hidden={offer.is_none()}>{ offer.map(button).unwrap_or_default() }</div> }
 }
 
-/// What is known where nothing was found.
-fn without(told: &Outcome) -> String {
-    let report = &told.under.report;
-    if is_idle(told) {
+/// Summarises a search that found nothing.
+fn without(outcome: &Outcome) -> String {
+    let report = &outcome.under.report;
+    if is_idle(outcome) {
         return "No message is under way, no client calls anything, and no timer may fire.".to_owned();
     }
     if !report.finished {
@@ -193,19 +193,19 @@ fn without(told: &Outcome) -> String {
     )
 }
 
-/// Why a search finds no end.
-fn growth(told: &Outcome) -> Html {
+/// Explains why a search does not end.
+fn growth(outcome: &Outcome) -> Html {
     html! {
-        <div class="explore-growing" hidden={told.growing.is_empty()}>
+        <div class="explore-growing" hidden={outcome.growing.is_empty()}>
             <p>{ "The search does not end, because this keeps growing:" }</p>
-            <ul>{ for told.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
+            <ul>{ for outcome.growing.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
         </div>
     }
 }
 
-/// What should happen sometimes, and never did.
-fn unreached(told: &Outcome) -> Html {
-    let names: Vec<&str> = told.under.report.never().collect();
+/// Lists the "sometimes" properties that were never reached.
+fn unreached(outcome: &Outcome) -> Html {
+    let names: Vec<&str> = outcome.under.report.never().collect();
     html! {
         <div hidden={names.is_empty()}>
             <p>{ "This should happen sometimes, but no schedule gets there:" }</p>
@@ -214,19 +214,19 @@ fn unreached(told: &Outcome) -> Html {
     }
 }
 
-/// What is promised to come about, and has.
-fn sometimes(told: &Outcome) -> Html {
-    let all = told.under.report.sometimes.iter();
+/// Lists the "sometimes" properties that were reached.
+fn sometimes(outcome: &Outcome) -> Html {
+    let all = outcome.under.report.sometimes.iter();
     let is_so: Vec<&str> = all.filter(|(_, is_so)| *is_so).map(|(name, _)| *name).collect();
     html! { <p class="small" hidden={is_so.is_empty()}>{ format!("Sometimes {}.", is_so.join(", ")) }</p> }
 }
 
-fn found(story: &Story, told: &Outcome, actions: &Actions) -> Html {
-    let at = told.at;
+fn found(story: &Story, outcome: &Outcome, actions: &Actions) -> Html {
+    let at = outcome.at;
     let steps = match story.steps.len() {
         0 => "This is already true at the start.".to_owned(),
         1 => "One step leads there:".to_owned(),
-        count if told.may_be_long => format!("{count} steps lead there, perhaps more than are needed:"),
+        count if outcome.may_be_long => format!("{count} steps lead there, perhaps more than are needed:"),
         count => format!("No fewer than {count} steps lead there:"),
     };
     let show = match &story.scenario {

@@ -17,8 +17,8 @@ use crate::dom;
 const SLICE: f64 = 16.0;
 /// States to go on from before the clock is looked at.
 const STEP: u64 = 64;
-/// How often the reader is told how far it is, in ms.
-const TELL: f64 = 150.0;
+/// The time between progress reports.
+const PROGRESS_INTERVAL_MS: f64 = 150.0;
 
 /// How far a search has come.
 #[derive(Clone, Debug, PartialEq)]
@@ -74,15 +74,15 @@ pub struct Outcome {
     pub story: Option<Story>,
 }
 
-/// What a panel hears of its question.
+/// The status of a panel's search.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Heard {
+pub enum JobStatus {
     /// Nothing has been asked.
-    Nothing,
+    Idle,
     /// It cannot be asked, for this reason.
     Refused(String),
     /// It is under way.
-    Under(Under),
+    Running(Under),
     /// It is answered.
     Answer(Rc<Outcome>),
 }
@@ -105,22 +105,22 @@ impl Job {
         self.is_cancelled = true;
     }
 
-    /// Begins, and tells what it comes to.
+    /// Starts a search and reports its progress and result to `set_status`.
     pub fn begin(
         job: &Rc<RefCell<Job>>,
         scenario: Rc<Scenario>,
         asking: RunQuestion,
-        tell: UseStateSetter<Heard>,
+        set_status: UseStateSetter<JobStatus>,
     ) {
-        Job::begin_by(job, scenario, asking, tell, ask);
+        Job::begin_by(job, scenario, asking, set_status, ask);
     }
 
-    /// The same for a question that is put in another way; `asking` is how its answer is told.
+    /// Like `begin`, but `put` builds the query. `asking` decides how the answer is presented.
     pub fn begin_by(
         job: &Rc<RefCell<Job>>,
         scenario: Rc<Scenario>,
         asking: RunQuestion,
-        tell: UseStateSetter<Heard>,
+        set_status: UseStateSetter<JobStatus>,
         put: impl FnOnce(&Scenario, &RunQuestion) -> Result<Query, String> + 'static,
     ) {
         let number = {
@@ -129,16 +129,16 @@ impl Job {
             job.number
         };
         let job = job.clone();
-        tell.set(Heard::Under(Under { report: Report::default(), ms: 0.0 }));
+        set_status.set(JobStatus::Running(Under { report: Report::default(), ms: 0.0 }));
         spawn_local(async move {
             // Render the click first.
             TimeoutFuture::new(0).await;
-            let heard = match put(&scenario, &asking) {
-                Ok(asked) => search(&job, number, asked, (&scenario, &asking), &tell).await,
-                Err(why) => Some(Heard::Refused(why)),
+            let status = match put(&scenario, &asking) {
+                Ok(query) => search(&job, number, query, (&scenario, &asking), &set_status).await,
+                Err(why) => Some(JobStatus::Refused(why)),
             };
-            if let Some(heard) = heard.filter(|_| job.borrow().number == number) {
-                tell.set(heard);
+            if let Some(status) = status.filter(|_| job.borrow().number == number) {
+                set_status.set(status);
             }
         });
     }
@@ -147,18 +147,18 @@ impl Job {
 async fn search(
     job: &Rc<RefCell<Job>>,
     number: u32,
-    mut asked: Query,
+    mut query: Query,
     (scenario, asking): (&Scenario, &RunQuestion),
-    tell: &UseStateSetter<Heard>,
-) -> Option<Heard> {
-    let (begin, mut told) = (dom::ms(), dom::ms());
+    set_status: &UseStateSetter<JobStatus>,
+) -> Option<JobStatus> {
+    let (begin, mut last_report) = (dom::ms(), dom::ms());
     let over = loop {
         let slice = dom::ms();
         let progress = loop {
-            match asked.search.run(STEP) {
+            match query.search.run(STEP) {
                 Ok(Progress::More) if dom::ms() - slice < SLICE => {}
                 Ok(progress) => break progress,
-                Err(why) => return Some(Heard::Refused(why.to_string())),
+                Err(why) => return Some(JobStatus::Refused(why.to_string())),
             }
         };
         match progress {
@@ -166,9 +166,10 @@ async fn search(
             Progress::Limit => break Over::Full,
             Progress::All | Progress::Broken => break Over::Ended,
         }
-        if dom::ms() - told > TELL {
-            told = dom::ms();
-            tell.set(Heard::Under(Under { report: asked.search.report(), ms: told - begin }));
+        if dom::ms() - last_report > PROGRESS_INTERVAL_MS {
+            last_report = dom::ms();
+            set_status
+                .set(JobStatus::Running(Under { report: query.search.report(), ms: last_report - begin }));
         }
         TimeoutFuture::new(0).await;
         let job = job.borrow();
@@ -179,16 +180,25 @@ async fn search(
             break Over::Stopped;
         }
     };
-    let under = Under { report: asked.search.report(), ms: dom::ms() - begin };
-    let story = under.report.found.as_ref().map(|found| story(&asked, found, scenario));
+    let under = Under { report: query.search.report(), ms: dom::ms() - begin };
+    let story = under.report.found.as_ref().map(|found| story(&query, found, scenario));
     // A search that ended at the most steps allowed says nothing of growth.
     let is_cut = under.report.finished || asking.limits.depth <= under.report.depth;
-    let growing = if is_cut || story.is_some() { Vec::new() } else { asked.search.growing() };
+    let growing = if is_cut || story.is_some() { Vec::new() } else { query.search.growing() };
     let growing = growing.iter().map(|part| scenario.named(growth(part))).collect();
-    let watched = asking.watched_among(&asked.search.properties());
-    let assumed = asked.assumed;
+    let watched = asking.watched_among(&query.search.properties());
+    let assumed = query.assumed;
     let (at, may_be_long) = (asking.at, asking.strategy.por);
-    Some(Heard::Answer(Rc::new(Outcome { under, over, growing, assumed, watched, at, may_be_long, story })))
+    Some(JobStatus::Answer(Rc::new(Outcome {
+        under,
+        over,
+        growing,
+        assumed,
+        watched,
+        at,
+        may_be_long,
+        story,
+    })))
 }
 
 /// A part of the state that keeps growing, in words.
@@ -206,13 +216,13 @@ fn growth(part: &Growing) -> String {
     }
 }
 
-/// What was found, by the names that people see.
-fn story(asked: &Query, found: &Found, scenario: &Scenario) -> Story {
-    let steps = asked.search.story(found).into_iter();
+/// Describes a finding with the node names that the page shows.
+fn story(query: &Query, found: &Found, scenario: &Scenario) -> Story {
+    let steps = query.search.story(found).into_iter();
     Story {
         text: scenario.named(found.text.clone()),
         property: found.property,
         steps: steps.map(|step| scenario.named(step)).collect(),
-        scenario: asked.search.scenario(found).map_err(|why| why.to_string()),
+        scenario: query.search.scenario(found).map_err(|why| why.to_string()),
     }
 }

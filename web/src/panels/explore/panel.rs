@@ -8,7 +8,7 @@ use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
 use crate::panels::explore::form::{self, Form, situation};
-use crate::panels::explore::job::{Heard, Job};
+use crate::panels::explore::job::{Job, JobStatus};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
 use crate::style;
@@ -23,7 +23,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let actions = use_actions();
     let askable = askable(&props.scenario.protocol);
     let form = use_state_eq(|| Form::new(askable, &props.scenario));
-    let heard = use_state_eq(|| Heard::Nothing);
+    let status = use_state_eq(|| JobStatus::Idle);
     let job = use_mut_ref(Job::default);
     // Closing the panel stops its exploration.
     use_effect_with((), {
@@ -35,16 +35,16 @@ pub fn Explore(props: &ExploreProps) -> Html {
     };
     let seen = situation(&*props.run.session(), props.now);
     let begin = {
-        let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), heard.setter());
+        let (form, scenario, job, set) = (form.clone(), props.scenario.clone(), job.clone(), status.setter());
         let (now, work) = (props.now, actions.work.clone());
-        Callback::from(move |asked: Form| {
+        Callback::from(move |next_form: Form| {
             // What is asked about stays where it is.
             work.dispatch(WorkAction::Pause);
-            match asked.asking(now) {
-                Ok(asking) => Job::begin(&job, asked.scenario(&scenario), asking, set.clone()),
-                Err(why) => set.set(Heard::Refused(why)),
+            match next_form.asking(now) {
+                Ok(asking) => Job::begin(&job, next_form.scenario(&scenario), asking, set.clone()),
+                Err(why) => set.set(JobStatus::Refused(why)),
             }
-            form.set(asked);
+            form.set(next_form);
         })
     };
     let start = begin.reform({
@@ -52,19 +52,24 @@ pub fn Explore(props: &ExploreProps) -> Html {
         move |_: MouseEvent| (*form).clone()
     });
     // What may come to an answer where this came to none.
-    let offer =
-        |asked: Form, words: AttrValue| Offer { words, onclick: begin.reform(move |_| asked.clone()) };
+    let offer = |next_form: Form, words: AttrValue| Offer {
+        words,
+        onclick: begin.reform(move |_| next_form.clone()),
+    };
     let offers = Offers {
-        smaller: form.smaller().map(|(asked, less)| offer(asked, format!("Search again with {less}").into())),
+        smaller: form
+            .smaller()
+            .map(|(next_form, less)| offer(next_form, format!("Search again with {less}").into())),
         busier: offer(form.busier(), "Let each client call once".into()),
     };
-    let fewer =
-        form.within_limits(&props.scenario).map(|asked| offer(asked, "Search a smaller system".into()));
+    let fewer = form
+        .within_limits(&props.scenario)
+        .map(|next_form| offer(next_form, "Search a smaller system".into()));
     let stop = {
         let job = job.clone();
         Callback::from(move |_: MouseEvent| job.borrow_mut().cancel())
     };
-    let runs = matches!(*heard, Heard::Under(_));
+    let runs = matches!(*status, JobStatus::Running(_));
     let button = if runs {
         Button::new(Sign::Cross, "Stop", stop).worded()
     } else {
@@ -75,11 +80,11 @@ pub fn Explore(props: &ExploreProps) -> Html {
             { form::fields(&form, &askable, &seen, &props.scenario, props.now) }
             <div class="row explore-go">{ button.html() }</div>
             <div class="explore-told" role="status" aria-live="polite">
-                { match &*heard {
-                    Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <Refusal why={why.clone()} offer={fewer} /> },
-                    Heard::Under(report) => progress(report),
-                    Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} {offers} /> },
+                { match &*status {
+                    JobStatus::Idle => Html::default(),
+                    JobStatus::Refused(why) => html! { <Refusal why={why.clone()} offer={fewer} /> },
+                    JobStatus::Running(report) => progress(report),
+                    JobStatus::Answer(outcome) => html! { <Answer outcome={outcome.clone()} actions={actions.clone()} number={props.number} {offers} /> },
                 } }
             </div>
         </div>

@@ -10,7 +10,7 @@ use crate::actions::use_actions;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, Refusal, progress};
-use crate::panels::explore::job::{Heard, Job};
+use crate::panels::explore::job::{Job, JobStatus};
 use crate::panels::explore::panel::{CSS, Explore};
 use crate::parts::button::Button;
 use crate::store::work::WorkAction;
@@ -37,12 +37,12 @@ fn asking() -> RunQuestion {
 pub fn Written(props: &ExploreProps) -> Html {
     style::adopt(CSS);
     let actions = use_actions();
-    let heard = use_state_eq(|| Heard::Nothing);
+    let status = use_state_eq(|| JobStatus::Idle);
     let job = use_mut_ref(Job::default);
     let is_aside = use_state_eq(|| false);
     let words: Rc<str> = props.written.clone().unwrap_or_default();
     let start = {
-        let (scenario, job, set) = (props.scenario.clone(), job.clone(), heard.setter());
+        let (scenario, job, set) = (props.scenario.clone(), job.clone(), status.setter());
         let (work, words) = (actions.work.clone(), words.clone());
         Callback::from(move |()| {
             work.dispatch(WorkAction::Pause);
@@ -62,7 +62,7 @@ pub fn Written(props: &ExploreProps) -> Html {
     if *is_aside {
         return html! { <Explore ..props.clone() /> };
     }
-    let button = if matches!(*heard, Heard::Under(_)) {
+    let button = if matches!(*status, JobStatus::Running(_)) {
         let job = job.clone();
         Button::new(Sign::Cross, "Stop", Callback::from(move |_: MouseEvent| job.borrow_mut().cancel()))
     } else {
@@ -84,11 +84,11 @@ pub fn Written(props: &ExploreProps) -> Html {
                 { Button::new(Sign::Eye, "Ask about this run", aside).worded().html() }
             </div>
             <div class="explore-told" role="status" aria-live="polite">
-                { match &*heard {
-                    Heard::Nothing => Html::default(),
-                    Heard::Refused(why) => html! { <Refusal why={why.clone()} /> },
-                    Heard::Under(report) => progress(report),
-                    Heard::Answer(told) => html! { <Answer told={told.clone()} actions={actions.clone()} number={props.number} /> },
+                { match &*status {
+                    JobStatus::Idle => Html::default(),
+                    JobStatus::Refused(why) => html! { <Refusal why={why.clone()} /> },
+                    JobStatus::Running(report) => progress(report),
+                    JobStatus::Answer(outcome) => html! { <Answer outcome={outcome.clone()} actions={actions.clone()} number={props.number} /> },
                 } }
             </div>
         </div>

@@ -59,7 +59,7 @@ pub fn picture(latency: &Latency) -> Html {
         let _ = write!(bars, "M{place} {:.1}v-{high:.1}h.9v{high:.1}z", BARS.1);
     }
     let (median, p99) = (about(spread.median), about(spread.p99));
-    let said = if median == p99 {
+    let summary = if median == p99 {
         format!("all took {median}")
     } else {
         format!("half took less than {median}, one in a hundred more than {p99}")
@@ -70,10 +70,10 @@ pub fn picture(latency: &Latency) -> Html {
     };
     html! {
         <figure ~style="margin: 4px 0">
-            <svg class="spread" viewBox={format!("0 0 {} {}", BARS.0, BARS.1)} preserveAspectRatio="none" role="img" aria-label={format!("How long {DRAWS} messages took: {said}")}>
+            <svg class="spread" viewBox={format!("0 0 {} {}", BARS.0, BARS.1)} preserveAspectRatio="none" role="img" aria-label={format!("How long {DRAWS} messages took: {summary}")}>
                 <path d={bars} />{ line(spread.median) }{ line(spread.p99) }
             </svg>
-            <figcaption class="small">{ format!("Of {DRAWS} messages {said}; the picture ends at {}", about(spread.end)) }</figcaption>
+            <figcaption class="small">{ format!("Of {DRAWS} messages {summary}; the picture ends at {}", about(spread.end)) }</figcaption>
         </figure>
     }
 }

@@ -104,22 +104,27 @@ impl Work {
         self
     }
 
-    /// The person does not want to wait: the run before the edit stands again; a run that was opened stays as it is.
+    /// Cancels the computation. An edit is undone; a run that was opened keeps the part computed so far.
     pub(super) fn cancelled(&self) -> Work {
-        let said = |words: &str| self.said.then(words.to_owned());
+        let announce = |words: &str| self.announcement.then(words.to_owned());
         if self.coming.is_some() {
-            let said = said("Cancelled: nothing has changed.");
-            return Work { coming: None, playing: false, said, ..self.clone() };
+            let announcement = announce("Cancelled: nothing has changed.");
+            return Work { coming: None, playing: false, announcement, ..self.clone() };
         }
         if let Some(before) = self.before.as_ref().filter(|_| self.run.is_going_on()) {
-            let said = said("Cancelled: the run is back as it was.");
-            return Work { playing: false, said, ..(**before).clone() };
+            let announcement = announce("Cancelled: the run is back as it was.");
+            return Work { playing: false, announcement, ..(**before).clone() };
         }
         if !self.run.is_going_on() {
             return self.clone();
         }
         let run = self.run.clone().drawn().stopped(true);
-        Work { run, playing: false, said: said("Stopped. The part computed so far is kept."), ..self.clone() }
+        Work {
+            run,
+            playing: false,
+            announcement: announce("Stopped. The part computed so far is kept."),
+            ..self.clone()
+        }
     }
 
     /// A run that was stopped is computed further.

@@ -49,7 +49,7 @@ pub struct Work {
     /// The story of that lesson, once it has loaded.
     story: Option<Rc<Story>>,
     /// What was done last, in a sentence.
-    pub said: Announcement,
+    pub announcement: Announcement,
     /// What could not be done.
     pub trouble: Option<Announcement>,
     /// The protocol whose code is on its way, for another document.
@@ -236,7 +236,7 @@ pub enum WorkAction {
     /// A lesson is told, or no longer.
     Teach(bool),
     /// The story of that lesson has loaded.
-    Tell(Rc<Story>),
+    SetStory(Rc<Story>),
     /// It stands before an audience, which is not to see a crash before it happens; or no longer.
     Present(bool),
     /// Says what could not be done.
@@ -272,7 +272,7 @@ impl Work {
             is_veiled: false,
             is_lesson: false,
             story: None,
-            said: Announcement::default(),
+            announcement: Announcement::default(),
             trouble: None,
             awaited: None,
             missed: None,
@@ -324,12 +324,12 @@ impl Work {
 
     pub(crate) fn complain(&mut self, text: impl Into<AttrValue>) {
         (self.awaited, self.missed) = (None, None);
-        let before = self.trouble.clone().unwrap_or_else(|| self.said.clone());
+        let before = self.trouble.clone().unwrap_or_else(|| self.announcement.clone());
         self.trouble = Some(before.then(text));
     }
 
     fn say(&mut self, text: impl Into<AttrValue>) {
-        self.said = self.said.then(text);
+        self.announcement = self.announcement.then(text);
     }
 }
 
@@ -423,7 +423,7 @@ impl Reducible for Work {
                 work.say(if on { "Future events are hidden." } else { "Future events are shown." });
             }
             WorkAction::Teach(on) => (work.is_lesson, work.is_veiled, work.story) = (on, on, None),
-            WorkAction::Tell(story) => work.story = Some(story).filter(|_| work.is_lesson),
+            WorkAction::SetStory(story) => work.story = Some(story).filter(|_| work.is_lesson),
             WorkAction::Present(on) => work.is_veiled = on || work.is_lesson,
             WorkAction::Complain(text) => work.complain(text),
             WorkAction::Await(title) => work.awaited = Some(title),

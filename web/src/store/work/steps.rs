@@ -138,9 +138,9 @@ impl Work {
         let before = self.now;
         self.now = now;
         let happened = || words::happened(&*self.run.session(), &self.scenario, now);
-        let said = self.story_at(now).map_or_else(happened, str::to_owned);
+        let description = self.story_at(now).map_or_else(happened, str::to_owned);
         let broke = self.broke_since(before).unwrap_or_default();
-        self.say(format!("{said} {broke}").trim_end().to_owned());
+        self.say(format!("{description} {broke}").trim_end().to_owned());
     }
 
     /// The first invariant that broke between an earlier playhead and this one, in a sentence.

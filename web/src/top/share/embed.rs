@@ -140,7 +140,7 @@ pub struct CodeProps {
 #[component]
 pub fn Code(props: &CodeProps) -> Html {
     let host = use_state_eq(|| Host::Html);
-    let told = use_state_eq(|| "");
+    let status = use_state_eq(|| "");
     let field = use_node_ref();
     let theme = match Preferences::recall().shade {
         Shade::Auto => "auto",
@@ -149,15 +149,15 @@ pub fn Code(props: &CodeProps) -> Html {
     };
     let code = host.code(&props.page, &props.shown, &props.title, theme);
     let oncopy = {
-        let (code, field, told) = (code.clone(), field.clone(), told.setter());
-        Callback::from(move |_| copy(code.clone(), field.clone(), told.clone()))
+        let (code, field, status) = (code.clone(), field.clone(), status.setter());
+        Callback::from(move |_| copy(code.clone(), field.clone(), status.clone()))
     };
     let onpick = {
-        let (host, told) = (host.setter(), told.setter());
+        let (host, status) = (host.setter(), status.setter());
         Callback::from(move |value: String| {
             let chosen = Host::ALL.iter().find(|(name, ..)| *name == value);
             host.set(chosen.map_or(Host::Html, |&(.., host)| host));
-            told.set("");
+            status.set("");
         })
     };
     let choices: Vec<(AttrValue, AttrValue)> =
@@ -169,7 +169,7 @@ pub fn Code(props: &CodeProps) -> Html {
             <textarea ref={field} class="link" readonly=true rows="4" aria-label="Code to embed" value={code} />
             <div class="row">
                 { Button::new(Sign::Copy, "Copy code", oncopy).worded().class("strong").html() }
-                <span role="status" class="told">{ *told }</span>
+                <span role="status" class="told">{ *status }</span>
             </div>
             <p class="small">{ host.note(&props.shown) }</p>
         </div>

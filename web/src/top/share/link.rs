@@ -17,7 +17,7 @@ use crate::parts::button::Button;
 #[component]
 pub fn Link(props: &ShareProps) -> Html {
     let quiz = use_state_eq(|| false);
-    let told = use_state_eq(|| "");
+    let status = use_state_eq(|| "");
     let field = use_node_ref();
     let mut document = link::document(&props.work, &props.look);
     document.quiz = *quiz;
@@ -28,10 +28,11 @@ pub fn Link(props: &ShareProps) -> Html {
     let link = format!("{}#{fragment}", dom::page());
     let link_is_local = link.starts_with("file:");
     let oncopy = {
-        let (link, shelf, field, told) = (link.clone(), props.shelf.clone(), field.clone(), told.setter());
+        let (link, shelf, field, status) =
+            (link.clone(), props.shelf.clone(), field.clone(), status.setter());
         Callback::from(move |_| {
             flush(&shelf);
-            copy(link.clone(), field.clone(), told.clone());
+            copy(link.clone(), field.clone(), status.clone());
         })
     };
     let onquiz = {
@@ -46,7 +47,7 @@ pub fn Link(props: &ShareProps) -> Html {
                 <label class="tick"><input type="checkbox" checked={*quiz} onchange={onquiz} /><span>{ "As a quiz: hide what happens after this moment" }</span></label>
                 <div class="row">
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
-                    <span role="status" class="told">{ *told }</span>
+                    <span role="status" class="told">{ *status }</span>
                 </div>
                 <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
             </div>
@@ -64,10 +65,10 @@ fn select(event: MouseEvent) {
 }
 
 /// Copies a text; where the browser forbids it, marks it in its field for the reader to copy.
-pub fn copy(text: String, field: NodeRef, told: UseStateSetter<&'static str>) {
+pub fn copy(text: String, field: NodeRef, status: UseStateSetter<&'static str>) {
     spawn_local(async move {
         if copied(&text).await {
-            return told.set("Copied.");
+            return status.set("Copied.");
         }
         if let Some(field) = field.cast::<HtmlInputElement>() {
             let _ = field.focus();
@@ -76,6 +77,6 @@ pub fn copy(text: String, field: NodeRef, told: UseStateSetter<&'static str>) {
             let _ = field.focus();
             field.select();
         }
-        told.set("Press Ctrl+C to copy the selected text.");
+        status.set("Press Ctrl+C to copy the selected text.");
     });
 }

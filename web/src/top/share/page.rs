@@ -19,15 +19,15 @@ use crate::store::run::protocol;
 /// Saves the page with the current document in it, and says what came of it.
 #[component]
 pub fn SavePage(props: &ShareProps) -> Html {
-    let told = use_state_eq(String::new);
+    let status = use_state_eq(String::new);
     let onclick = {
-        let (document, told) = (link::document(&props.work, &props.look), told.setter());
+        let (document, status) = (link::document(&props.work, &props.look), status.setter());
         Callback::from(move |_| {
             let (name, fragment) = (document.scenario.protocol.clone(), link::fragment(&document));
-            let told = told.clone();
-            told.set("Putting it together…".to_owned());
+            let status = status.clone();
+            status.set("Putting it together…".to_owned());
             spawn_local(async move {
-                told.set(save(&name, &fragment).await.err().unwrap_or_default());
+                status.set(save(&name, &fragment).await.err().unwrap_or_default());
             });
         })
     };
@@ -36,7 +36,7 @@ pub fn SavePage(props: &ShareProps) -> Html {
             <p>{ "Or save the whole page as one HTML file. It opens this run without a network." }</p>
             <div class="row">
                 { Button::new(Sign::Save, "Save as HTML", onclick).worded().html() }
-                <span role="status" class="small">{ (*told).clone() }</span>
+                <span role="status" class="small">{ (*status).clone() }</span>
             </div>
         </>
     }

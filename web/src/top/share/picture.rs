@@ -5,7 +5,7 @@ use std::rc::{Rc, Weak};
 use gloo::file::Blob;
 use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
-use lightcone_diagram::{Stamps, Theme, tell_ghosts, with_ghosts};
+use lightcone_diagram::{Stamps, Theme, format_logical_clock, with_ghosts};
 use lightcone_formats::picture::{FRAMES_PER_S, Laid, Picture as Drawing, Size};
 use lightcone_raster::film::Film;
 use lightcone_sim::order::Key;
@@ -108,7 +108,7 @@ impl Choice {
         (drawing.from, drawing.to) = self.span();
         drawing.view.overview = events(run, self.span()) > MANY;
         if matches!(drawing.view.stamps, Stamps::Dotted | Stamps::Tree) {
-            with_ghosts(tell_ghosts);
+            with_ghosts(format_logical_clock);
         }
         Some(drawing.lay(&*run.session()))
     }
@@ -140,7 +140,7 @@ pub fn Picture(props: &ShareProps) -> Html {
     let choice = use_state_eq(|| Choice::first(&props.shown));
     // Closing this cancels any drawing in progress.
     let open = use_memo((), |()| Rc::new(()));
-    let told = use_state_eq(String::new);
+    let status = use_state_eq(String::new);
     let work = &props.work;
     let end = Key::end_of(work.scenario.until);
     let now = if choice.shown == Shown::Moment { work.now } else { end };
@@ -165,31 +165,31 @@ pub fn Picture(props: &ShareProps) -> Html {
         run: work.run.clone(),
         name: name(&work.scenario),
         theme: choice.theme,
-        told: told.setter(),
+        status: status.setter(),
         wanted: Rc::downgrade(&open),
     };
     let steps = if choice.shown == Shown::Steps { laid.steps(&*work.run.session()).len() } else { 0 };
     let too_many = steps > MOST_STEPS;
     html! {
         <>
-            { options(&choice, &told) }
+            { options(&choice, &status) }
             <img class="share-sight" src={sight} alt="The picture" />
             <p class="small" hidden={!is_strip}>{ "The whole run makes a very long picture. Enter a start and an end time, or choose a size." }</p>
             <p class="small" hidden={laid.text_px() >= SMALL_PX}>{ "At this size the text would be very small. Choose a shorter part of the run." }</p>
             <p class="small" hidden={steps == 0}>{ format!("{steps} pictures{}", if too_many { format!(": too many at once. Enter a start and an end time that cover at most {MOST_STEPS}.") } else { ".".to_owned() }) }</p>
             <div class="row" hidden={too_many}>{ buttons(choice.shown, svg, &saving) }</div>
-            <p role="status" class="told">{ (*told).clone() }</p>
+            <p role="status" class="told">{ (*status).clone() }</p>
         </>
     }
 }
 
-fn options(choice: &UseStateHandle<Choice>, told: &UseStateHandle<String>) -> Html {
+fn options(choice: &UseStateHandle<Choice>, status: &UseStateHandle<String>) -> Html {
     let set = |change: fn(&mut Choice, String)| {
-        let (choice, told) = (choice.clone(), told.setter());
+        let (choice, status) = (choice.clone(), status.setter());
         Callback::from(move |value: String| {
             let mut next = (*choice).clone();
             change(&mut next, value);
-            told.set(String::new());
+            status.set(String::new());
             choice.set(next);
         })
     };
@@ -242,7 +242,7 @@ struct Saving {
     run: Run,
     name: String,
     theme: Theme,
-    told: UseStateSetter<String>,
+    status: UseStateSetter<String>,
     /// Gone once nobody waits for it any more.
     wanted: Weak<()>,
 }
@@ -293,9 +293,9 @@ impl Saving {
     /// Does something that takes a while, and says so if it fails.
     fn go<F: Future<Output = Result<(), JsValue>> + 'static>(self, work: impl FnOnce(Saving) -> F + 'static) {
         spawn_local(async move {
-            let told = self.told.clone();
+            let status = self.status.clone();
             if work(self).await.is_err() {
-                told.set("Your browser could not draw that: it may be too large. Try SVG.".to_owned());
+                status.set("Your browser could not draw that: it may be too large. Try SVG.".to_owned());
             }
         });
     }
@@ -316,14 +316,14 @@ impl Saving {
     ) -> Result<bool, JsValue> {
         let moments = self.laid.steps(&*self.run.session());
         for (place, &now) in moments.iter().enumerate() {
-            self.told.set(format!("Picture {} of {}…", place + 1, moments.len()));
+            self.status.set(format!("Picture {} of {}…", place + 1, moments.len()));
             TimeoutFuture::new(0).await;
             if self.wanted.upgrade().is_none() {
                 return Ok(false);
             }
             take(place + 1, self.draw(now))?;
         }
-        self.told.set(String::new());
+        self.status.set(String::new());
         Ok(true)
     }
 
@@ -355,7 +355,7 @@ impl Saving {
             .map_err(|error| text(&error))?;
         for (place, &now) in moments.iter().enumerate().take(moments.len() - 1) {
             if place.is_multiple_of(AT_ONCE) {
-                self.told.set(format!("Frame {} of {}…", place + 1, moments.len()));
+                self.status.set(format!("Frame {} of {}…", place + 1, moments.len()));
                 TimeoutFuture::new(0).await;
             }
             if self.wanted.upgrade().is_none() {
@@ -365,7 +365,7 @@ impl Saving {
         }
         let film = film.finish(&end).map_err(|error| text(&error))?;
         self.hand_over("gif", Blob::new_with_options(film.as_slice(), Some("image/gif")));
-        self.told.set("Saved.".to_owned());
+        self.status.set("Saved.".to_owned());
         Ok(())
     }
 }

@@ -24,7 +24,7 @@ const MANY: usize = 20_000;
 #[component]
 pub fn Tools(props: &ShareProps) -> Html {
     let chosen = use_state_eq(|| Format::Mermaid);
-    let told = use_state_eq(|| "");
+    let status = use_state_eq(|| "");
     let format = *chosen;
     let run = props.work.run.clone();
     let text = use_memo((run.clone(), format), |(run, format)| {
@@ -33,19 +33,19 @@ pub fn Tools(props: &ShareProps) -> Html {
     let text = move || (*text).clone().unwrap_or_else(|| written(&run, format));
     let text = Rc::new(text);
     let onpick = {
-        let (chosen, told) = (chosen.setter(), told.setter());
+        let (chosen, status) = (chosen.setter(), status.setter());
         Callback::from(move |name: String| {
-            told.set("");
+            status.set("");
             chosen
                 .set(Format::ALL.into_iter().find(|format| format.name() == name).unwrap_or(Format::Mermaid));
         })
     };
     let oncopy = {
-        let (text, told) = (text.clone(), told.setter());
+        let (text, status) = (text.clone(), status.setter());
         Callback::from(move |_| {
-            let (text, told) = (text(), told.clone());
+            let (text, status) = (text(), status.clone());
             spawn_local(async move {
-                told.set(if copied(&text).await {
+                status.set(if copied(&text).await {
                     "Copied."
                 } else {
                     "Your browser does not allow copying. Save it as a file instead."
@@ -72,7 +72,7 @@ pub fn Tools(props: &ShareProps) -> Html {
             <div class="row">
                 { Button::new(Sign::Copy, "Copy", oncopy).worded().class("strong").html() }
                 { Button::new(Sign::Save, "Save", onsave).worded().html() }
-                <span role="status" class="told">{ *told }</span>
+                <span role="status" class="told">{ *status }</span>
             </div>
         </>
     }

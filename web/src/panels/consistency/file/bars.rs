@@ -48,9 +48,9 @@ pub fn Bars(props: &BarsProps) -> Html {
         |(observed, faults, text_px, high)| calls(observed, faults, &order, (*text_px, *high)),
     );
     let gutter = gutter(&calls, props.text_px);
-    // As large as it was chosen, or as there is room for.
-    let asked = use_state_eq(|| None::<f64>);
-    let zoom = asked.unwrap_or_else(|| calls.natural(wide - gutter));
+    // Without a chosen zoom, the zoom follows the available width.
+    let chosen_zoom = use_state_eq(|| None::<f64>);
+    let zoom = chosen_zoom.unwrap_or_else(|| calls.natural(wide - gutter));
     let at = use_scrolled(&node);
     let part = Part {
         zoom,
@@ -102,7 +102,7 @@ pub fn Bars(props: &BarsProps) -> Html {
     };
     let shapes = Rc::new(calls.shapes(&part));
     let zooming = |sign: Sign, word: &'static str, to: f64| {
-        let (asked, node, from) = (asked.clone(), node.clone(), zoom);
+        let (chosen_zoom, node, from) = (chosen_zoom.clone(), node.clone(), zoom);
         let onclick = Callback::from(move |_: MouseEvent| {
             // Keep the centre fixed.
             if let Some(element) = node.cast::<Element>() {
@@ -114,7 +114,7 @@ pub fn Bars(props: &BarsProps) -> Html {
                 })
                 .forget();
             }
-            asked.set(Some(to));
+            chosen_zoom.set(Some(to));
         });
         Button::new(sign, word, onclick).disabled(to == from).html()
     };
