@@ -32,3 +32,9 @@ fn each_holds_and_each_of_its_flaws_is_found() {
     }
     assert!(flaws >= 4);
 }
+
+#[test]
+fn a_single_bully_is_elected() {
+    let alone = report(lightcone_models::find("bully").unwrap(), &[("nodes", 1)]);
+    assert!(alone.finished && alone.never().next().is_none(), "{alone:?}");
+}

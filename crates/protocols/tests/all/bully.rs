@@ -103,7 +103,7 @@ fn a_node_that_goes_down_during_an_election_makes_it_begin_again() {
     let mut scenario = calm();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     let story = play::<Bully>(with_script(scenario, [at(55, Action::Crash { node: B })]));
-    assert!(story.noted(D, "B has gone down since it halted for D"));
+    assert!(story.noted(D, "B halted for D, but does not answer any more"));
     assert_eq!(roles(&story, 900), ["normal", "-", "normal", "coordinator"]);
     assert_eq!(story.field(A, Ns::ms(900), "task"), ["A, C, D"]);
 }

@@ -92,7 +92,7 @@ fn a_violation_that_lasts_is_reported_once() {
     let story = play::<Bully>(scenario);
     let findings = story.findings();
     assert_eq!(findings.len(), 2, "{findings:?}");
-    assert!(findings[0].contains("B follows B, and C follows D."), "{findings:?}");
+    assert!(findings[0].contains("B coordinates, but C follows D."), "{findings:?}");
     let violations = story.session().trace().violations();
     assert!(violations.iter().all(|broken| broken.evidence.len() == 1), "{violations:?}");
 }

@@ -24,7 +24,7 @@ fn view(kind: &'static str, label: &str, sentence: String) -> MsgView {
 
 fn call(procedure: &Procedure) -> MsgView {
     match procedure {
-        Procedure::AreYouThere => view("AreYouThere", "are you there?", "Are you up?".owned()),
+        Procedure::AreYouThere => view("AreYouThere", "up?", "Are you up?".owned()),
         Procedure::AreYouNormal => MsgView {
             routine: true,
             ..view("AreYouNormal", "normal?", "Are you at work on your task?".owned())
@@ -36,10 +36,10 @@ fn call(procedure: &Procedure) -> MsgView {
         }
         Procedure::NewCoordinator(by) => {
             let sentence = format!("{by} is the new coordinator.");
-            MsgView { epoch: Some(colour(*by)), ..view("NewCoordinator", &format!("{by} leads"), sentence) }
+            MsgView { epoch: Some(colour(*by)), ..view("NewCoordinator", &format!("leader {by}"), sentence) }
         }
         Procedure::Ready(by, task) => {
-            let sentence = format!("This is your task: {} share the work.", names(task));
+            let sentence = format!("This is your task: the work is shared by {}.", names(task));
             MsgView { epoch: Some(colour(*by)), ..view("Ready", "ready", sentence) }
         }
     }

@@ -73,7 +73,7 @@ impl Bully {
         let me = ctx.me();
         match step {
             Step::LookAbove => {
-                ctx.note(|| format!("No node above {me} is up, so {me} halts the nodes below it."));
+                ctx.note(|| format!("No node above {me} has answered, so {me} halts the nodes below it."));
                 ctx.persist(|vector| {
                     vector.standing = Standing::Election;
                     vector.halted_by = Some(me);
@@ -96,7 +96,7 @@ impl Bully {
                     vector.task.insert(me);
                 });
                 let task = names(&ctx.stable().task);
-                ctx.note(|| format!("The reorganization: {task} share the work from here on."));
+                ctx.note(|| format!("The reorganization: from here on, the work is shared by {task}."));
                 self.proceed(server, Step::Reorganize, None, ctx);
             }
             Step::Reorganize => {
@@ -141,15 +141,17 @@ impl Bully {
         let me = ctx.me();
         match step {
             Step::LookAbove | Step::HaltOthers | Step::Check => {
-                ctx.note(|| format!("{to} does not answer in time: it is down."));
+                ctx.note(|| format!("{to} does not answer in time, so {me} assumes that it is down."));
                 self.proceed(server, step, Some(to), ctx);
             }
             Step::Announce | Step::Reorganize => {
-                ctx.note(|| format!("{to} has gone down since it halted for {me}: {me} begins again."));
+                ctx.note(|| {
+                    format!("{to} halted for {me}, but does not answer any more: {me} begins again.")
+                });
                 self.election(server, ctx);
             }
             Step::LookForCoordinator => {
-                ctx.note(|| format!("{to}, the coordinator, is down: {me} calls an election."));
+                ctx.note(|| format!("{to}, the coordinator, does not answer: {me} calls an election."));
                 self.election(server, ctx);
             }
         }

@@ -16,7 +16,7 @@ const ONE_COORDINATOR: &str = "one coordinator";
 /// (b) Two nodes that are up and at work have the same task.
 const ONE_TASK: &str = "one task";
 
-/// A node leads, and all others that it found are at work.
+/// A node leads, and has given work to others, if there are any.
 const ELECTED: &str = "a coordinator is elected";
 
 impl Explored for Bully {
@@ -43,7 +43,7 @@ impl Explored for Bully {
     fn sometimes(&self, me: NodeId, local: &Local<Bully>) -> Vec<&'static str> {
         let vector = &local.stable;
         let leads = vector.standing == Standing::Normal && vector.coordinator == Some(me);
-        if leads && !vector.up.is_empty() { vec![ELECTED] } else { Vec::new() }
+        if leads && (self.servers == 1 || !vector.up.is_empty()) { vec![ELECTED] } else { Vec::new() }
     }
 
     fn looks_alike(&self, one: &Local<Bully>, other: &Local<Bully>) -> bool {
@@ -92,6 +92,16 @@ fn difference(
     (other, theirs): (NodeId, &StateVector),
 ) -> Option<String> {
     let (its, theirs) = (common(property, its)?, common(property, theirs)?);
-    let verb = if property == ONE_COORDINATOR { "follows" } else { "shares the work of" };
-    (its != theirs).then(|| format!("{one} {verb} {}, and {other} {verb} {}.", names(&its), names(&theirs)))
+    if its == theirs {
+        return None;
+    }
+    if property == ONE_TASK {
+        return Some(format!("{one} and {other} work on different tasks."));
+    }
+    Some(match (its.contains(&one), theirs.contains(&other)) {
+        (true, true) => format!("Both {one} and {other} coordinate."),
+        (true, false) => format!("{one} coordinates, but {other} follows {}.", names(&theirs)),
+        (false, true) => format!("{other} coordinates, but {one} follows {}.", names(&its)),
+        (false, false) => format!("{one} follows {}, but {other} follows {}.", names(&its), names(&theirs)),
+    })
 }

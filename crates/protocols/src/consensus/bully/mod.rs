@@ -38,6 +38,7 @@ use crate::lean::{IterExt, OptionExt, StrExt};
 #[derive(Clone, Debug)]
 pub struct Bully {
     params: Params,
+    servers: u16,
 }
 
 /// What all nodes have agreed on beforehand.
@@ -276,7 +277,7 @@ impl Protocol for Bully {
         match spans.iter().find(|(_, span)| *span == Ns::ZERO) {
             _ if nodes.servers == 0 => Err("there must be a server to elect".owned()),
             Some((name, _)) => Err(format!("`{name}` must be more than 0")),
-            None => Ok(Bully { params }),
+            None => Ok(Bully { params, servers: nodes.servers }),
         }
     }
 
@@ -360,10 +361,10 @@ impl Protocol for Bully {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Recovery => "recovery",
-            Timer::NoAnswer => "no answer",
+            Timer::Recovery => "first election",
+            Timer::NoAnswer => "answer timeout",
             Timer::Check => "check the others",
-            Timer::Timeout => "no word from the coordinator",
+            Timer::Timeout => "coordinator timeout",
         }
         .owned()
     }
