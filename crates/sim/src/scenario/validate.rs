@@ -182,6 +182,13 @@ fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, B
 /// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
 fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadScenario> {
     let Value::Object(mut all) = (factory.default_params)() else { return Ok(()) };
+    let read_error = |all: &serde_json::Map<String, Value>| match (factory.make)(
+        Some(Value::Object(all.clone())),
+        scenario.node_set(),
+    ) {
+        Err(BadParams::Unreadable(error)) => Some(error),
+        _ => None,
+    };
     for (name, value) in &scenario.params {
         if !all.contains_key(name) {
             let known: Vec<&str> = all.keys().map(String::as_str).collect();
@@ -192,10 +199,14 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
             };
             return bad(format!("{} has no parameter `{}`: {known}", factory.name, excerpt(name)));
         }
-        all.insert(name.clone(), value.clone());
-        if let Err(BadParams::Unreadable(error)) =
-            (factory.make)(Some(Value::Object(all.clone())), scenario.node_set())
-        {
+        let was_text = all.insert(name.clone(), value.clone()).is_some_and(|usual| usual.is_string());
+        if let Some(error) = read_error(&all) {
+            // A number in the place of a name: read as text, it gets the error that lists the names.
+            let as_text = (was_text && value.is_number()).then(|| {
+                all.insert(name.clone(), value.to_string().into());
+                read_error(&all)
+            });
+            let error = as_text.flatten().unwrap_or(error);
             return bad(format!("parameter `{name}` is invalid: {}", line(&error)));
         }
     }
