@@ -73,7 +73,8 @@ pub fn happened(session: &dyn Session, scenario: &Scenario, now: Key) -> String 
         if let Some(words) = in_a_step_or_over(session, scenario, id, entry) {
             return format!("{at}: {words}");
         }
-        return format!("{at}: {}.", action(&entry.action, scenario, session));
+        let lost = if trace.loses_write(id) { " The write to disk that was under way is lost." } else { "" };
+        return format!("{at}: {}.{lost}", action(&entry.action, scenario, session));
     }
     let explained = session.explain(id).unwrap_or_default();
     let why = explained.notes.first().map(|note| format!(" {note}")).unwrap_or_default();

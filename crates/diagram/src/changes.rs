@@ -57,15 +57,16 @@ impl Writer<'_> {
                     class: if is_back { "back-word" } else { "fault-word" },
                 });
             }
-            for write in &line.writes {
-                let id = EventId { node, index: write.event };
+            // The writes of one step share a label.
+            for writes in line.writes.chunk_by(|one, next| one.step == next.step) {
+                let (id, over) = (EventId { node, index: writes[0].event }, writes[writes.len() - 1].over);
                 let Some(event) = trace.event(id).filter(|_| self.event_here(id).is_some()) else { continue };
                 words.push(Word {
                     lane,
                     id,
                     rank: 2,
                     contents: vec!["writes to disk".to_owned(), "disk".to_owned()],
-                    until: self.layout.weave.event(lane, write.over).unwrap_or(f64::INFINITY),
+                    until: self.layout.weave.event(lane, over).unwrap_or(f64::INFINITY),
                     from: event.key.instant(),
                     hue: None,
                     class: "role-word",

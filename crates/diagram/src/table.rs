@@ -4,6 +4,7 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::reports_error;
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Trace};
 
 use crate::bands::name_of;
@@ -129,8 +130,24 @@ pub fn sentence(session: &dyn Session, id: EventId, known_until: Key) -> String 
         }
     }
     let mut text = title(session, id);
+    if let Some(span) = wait_before(trace, id) {
+        text.push_str(&format!(", which waited {span}"));
+    }
     for (place, (label, to)) in sent.iter().enumerate() {
         text.push_str(&[if place == 0 { "; sends " } else { "; " }, label, " to ", to].concat());
     }
+    if trace.begins_write(id) {
+        text.push_str("; begins a write to disk");
+    } else if trace.loses_write(id) {
+        text.push_str("; the write under way is lost");
+    }
     text
+}
+
+/// How long the message of an event waited at a node that stood still or was busy, in whole ms. `None`: less than one.
+fn wait_before(trace: &Trace, id: EventId) -> Option<Ns> {
+    let event = trace.event(id)?;
+    let Cause::Message(message) = event.cause else { return None };
+    let (arrived, _) = trace.message(message)?.waits_from()?;
+    Some(Ns::ms(event.at().since(arrived).0 / 1_000_000)).filter(|&span| span > Ns::ZERO)
 }

@@ -6,9 +6,10 @@ use lightcone_protocols::raft::Raft;
 use lightcone_sim::Cursor;
 use lightcone_sim::order::Key;
 use lightcone_sim::run::Run;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::{PendingWhat, Progress, Session};
 use lightcone_sim::single_step::Local;
+use lightcone_sim::time::Ns;
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, whole};
@@ -75,4 +76,31 @@ fn check<P: Registered>(seed: u64) -> usize {
 fn steps_in_both_directions_and_jumps_show_the_states_and_timers_that_nodes_had() {
     let moments: usize = (0..40).map(|seed| check::<Raft>(seed) + check::<Paxos>(seed)).sum();
     assert!(moments > 5_000, "only {moments} moments were compared");
+}
+
+/// Between two writes of a step, the view gets a state from before the step and a disk from its middle.
+#[test]
+fn every_protocol_shows_a_node_between_two_writes() {
+    let mut writes = 0;
+    for entry in lightcone_protocols::all() {
+        let examples = (entry.examples)().into_iter().map(|(_, scenario)| scenario);
+        for mut scenario in examples.chain([(entry.scenario)(None)]) {
+            for node in scenario.node_set().iter() {
+                scenario.push(Ns::ZERO, Action::SlowDisk { node, write: Some(Latency::Constant(Ns::ms(1))) });
+            }
+            let mut run = begin(entry, &scenario);
+            run.run_until(scenario.until, 1_000);
+            for &id in run.trace().order().iter().filter(|&&id| run.trace().begins_write(id)) {
+                let now = run.trace().event(id).unwrap().key;
+                assert!(
+                    run.node(id.node, now).is_some() && run.explain(id).is_some(),
+                    "{}: {id}",
+                    entry.name
+                );
+                run.log(id.node, now, 0, 10);
+                writes += 1;
+            }
+        }
+    }
+    assert!(writes > 5_000, "only {writes} writes were looked at");
 }

@@ -149,8 +149,8 @@ impl Row<'_> {
             Some(_) if self.quiz => String::new(),
             Some(due) if due.0.since(self.now) > FAR => "waits".to_owned(),
             Some(due) if due.0 >= self.now => format!("in {}", words::span(due.0.since(self.now))),
-            Some(due) => words::clock(due.0),
-            None => "waits".to_owned(),
+            // It is overdue: its node stands still or is busy.
+            Some(_) | None => "waits".to_owned(),
         };
         let (kind, id) = match pending.what {
             PendingWhat::Message { id, .. } => ("message", id.to_string()),

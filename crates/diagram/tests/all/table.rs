@@ -4,6 +4,7 @@ use crate::common::{raft, run, troubled};
 use lightcone_diagram::table::{Filter, SORTS, events, sentence, sort_of, title};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
+use lightcone_sim::scenario::{Action, Latency};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
@@ -69,4 +70,16 @@ fn node_and_sort_narrow_it_down() {
     let node = Some(NodeId::server(3));
     let faults = events(&*session, &Filter { node, sort: Some(4), ..Filter::default() }, END, END);
     assert_eq!(faults.len(), 1, "D crashes once");
+}
+
+#[test]
+fn a_sentence_says_when_a_write_begins_and_how_long_a_message_waited_for_it() {
+    let mut scenario = raft(1);
+    let node = NodeId::server(1);
+    scenario.push(Ns::ZERO, Action::SlowDisk { node, write: Some(Latency::Constant(Ns::ms(80))) });
+    scenario.push(Ns::ms(400), Action::Crash { node });
+    let rows = sentences(&*run(scenario), &Filter { node: Some(node), ..Filter::default() });
+    for words in ["; begins a write to disk", ", which waited ", "B crashes; the write under way is lost"] {
+        assert!(rows.iter().any(|row| row.contains(words)), "{words}: {rows:#?}");
+    }
 }

@@ -1,6 +1,7 @@
-//! A slow disk, tested with one server that writes each register to its disk before it answers.
+//! A slow disk, mostly tested with one server that writes each register to its disk before it answers.
 
 use crate::story::*;
+use lightcone_protocols::raft::Raft;
 use lightcone_protocols::single::Single;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -68,6 +69,9 @@ fn a_crash_before_the_end_loses_the_write_and_the_answer() {
         let story = play::<Single>(scenario);
         let write = story.session().trace().lane(A).expect("it is there").writes[0];
         assert_eq!(write.is_done, kept);
+        let notes =
+            story.session().explain(EventId { node: A, index: write.over }).expect("it is there").notes;
+        assert_eq!(notes.iter().any(|note| note.contains("is lost")), !kept, "{notes:?}");
         let read = if kept { "1" } else { "nil" };
         assert_eq!(story.answers().last(), Some(&Some(read.to_owned())), "crash at {crash} ms");
     }
@@ -108,4 +112,22 @@ fn a_crash_inside_the_step_falls_before_or_after_the_write() {
     assert_eq!(crashed(3, 5), (Ns::ms(110), 0));
     assert_eq!(crashed(4, 1), (Ns::ms(160), 0));
     assert_eq!(crashed(4, 2), (Ns::ms(160), 1));
+}
+
+#[test]
+fn each_write_of_a_step_is_shown_and_named_as_soon_as_it_is_done() {
+    let mut scenario = Scenario { until: Ns::ms(300), ..Raft::scenario(None) };
+    scenario.push(Ns::ZERO, Action::SlowDisk { node: B, write: Some(Latency::Constant(Ns::ms(5))) });
+    let story = play::<Raft>(scenario);
+    let session = story.session();
+    // A vote takes two writes: the new term, then the vote.
+    let writes = session.trace().lane(B).expect("it is there").writes.iter().take(2).map(|write| {
+        let done = EventId { node: B, index: write.over };
+        let now = session.trace().event(done).expect("it is done").key;
+        let view = session.node(B, now).and_then(|node| node.view).expect("it is up");
+        let on_disk = view.fields.into_iter().take(2).map(|field| field.value).collect::<Vec<_>>();
+        format!("{}: {}", session.explain(done).expect("it is there").title, on_disk.join(" "))
+    });
+    let expected = ["B's disk has written currentTerm: 1 –", "B's disk has written votedFor: 1 C"];
+    assert_eq!(writes.collect::<Vec<_>>(), expected);
 }

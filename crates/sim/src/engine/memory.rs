@@ -59,6 +59,11 @@ impl Memory {
         &*self.stable
     }
 
+    /// What the disk holds at this moment. Between two writes of one step, that is more than [`Memory::stable`].
+    pub fn written(&self) -> &dyn Any {
+        self.unfinished.as_ref().map_or(self.stable(), |step| &*step.stable)
+    }
+
     /// The node crashes: its state is lost, and what it had not yet written.
     pub(super) fn crash(&mut self) {
         self.state = None;

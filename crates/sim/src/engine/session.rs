@@ -43,11 +43,11 @@ impl Session for Engine {
             Past { is_paused: true, .. } => Condition::Paused,
             _ => Condition::Up,
         };
-        let (protocol, state, stable) = (&self.machine.protocol, past.memory.state(), past.memory.stable());
+        let (protocol, state) = (&self.machine.protocol, past.memory.state());
         Some(NodeView {
             condition,
-            status: state.map(|state| protocol.status(state, stable)),
-            view: state.map(|state| protocol.view(state, stable)),
+            status: state.map(|state| protocol.status(state, past.memory.stable())),
+            view: state.map(|state| protocol.view(state, past.memory.written())),
             local: clock.wall(now.at, now.rank),
             drift_ppm: clock.drift_ppm(now.at, now.rank),
         })
@@ -56,7 +56,7 @@ impl Session for Engine {
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
         let index = self.trace.nodes.index(node).filter(|_| !node.is_client())?;
         let past = self.node_after(index, self.trace.node_count_until(node, now));
-        self.machine.protocol.log(past.memory.state(), past.memory.stable(), before, count)
+        self.machine.protocol.log(past.memory.state(), past.memory.written(), before, count)
     }
 
     fn pending(&self, now: Key) -> Vec<Pending> {
@@ -88,8 +88,10 @@ impl Session for Engine {
                 }
             }
         }
-        let writes = self.trace.lane(event.node).map_or(&[][..], |lane| &lane.writes);
-        if writes.binary_search_by_key(&event.index, |write| write.event).is_ok() {
+        if self.trace.loses_write(event) {
+            explained.notes.push("The write under way is lost, and so is the rest of that step.".to_owned());
+        }
+        if self.trace.begins_write(event) {
             explained.notes.push(named(format!(
                 "Then {} writes to its disk, and waits until that is done.",
                 event.node
@@ -274,11 +276,28 @@ impl Engine {
             (EventKind::Heal, Cause::Entry(_) | Cause::Chance) => {
                 (format!("{node} hears {} again", self.silenced(event, false)), String::new())
             }
+            (EventKind::Written, _) if let Some(names) = self.names_written(event) => {
+                let more = kind.in_words().map_or("", |(_, more)| more);
+                (format!("{node}'s disk has written {names}"), more.to_owned())
+            }
             _ => match kind.in_words() {
                 Some((what, more)) => (format!("{node}{what}"), more.to_owned()),
                 None => (format!("{node}: {}", kind.name()), String::new()),
             },
         }
+    }
+
+    /// The fields on a node's disk that an event changes, if the protocol shows any of them.
+    fn names_written(&self, event: EventId) -> Option<String> {
+        let index = self.trace.nodes.index(event.node)?;
+        let view = |count| {
+            let memory = self.node_after(index, count).memory;
+            Some(self.machine.protocol.view(memory.state()?, memory.written()))
+        };
+        let (before, after) = (view(event.index - 1)?, view(event.index)?);
+        let changed = after.fields.iter().filter(|field| field.durable && !before.fields.contains(field));
+        let names: Vec<&str> = changed.map(|field| field.name).collect();
+        (!names.is_empty()).then(|| names.join(", "))
     }
 
     /// Whose messages no longer (or again) reach the node of this event.

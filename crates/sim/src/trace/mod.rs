@@ -220,6 +220,19 @@ impl Trace {
         before + 1..event.sent + 1
     }
 
+    /// Whether a write to a slow disk begins at this event.
+    pub fn begins_write(&self, id: EventId) -> bool {
+        let writes = self.lane(id.node).map_or(&[][..], |lane| &lane.writes);
+        writes.binary_search_by_key(&id.index, |write| write.event).is_ok()
+    }
+
+    /// Whether this event is a crash during a write to a slow disk.
+    pub fn loses_write(&self, id: EventId) -> bool {
+        let writes = self.lane(id.node).map_or(&[][..], |lane| &lane.writes);
+        let earlier = &writes[..writes.partition_point(|write| write.event < id.index)];
+        earlier.last().is_some_and(|write| write.over == id.index && !write.is_done)
+    }
+
     /// What timers an event set: numbers of the node's timers.
     pub fn timers_set(&self, id: EventId) -> std::ops::Range<u32> {
         let Some(event) = self.event(id) else { return 1..1 };
