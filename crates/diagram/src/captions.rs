@@ -22,7 +22,7 @@ use crate::palette::hue;
 use crate::pen::{Place, Words, at};
 use crate::proposals::{at_arrow, blocks, by, by_pulse, by_tick, leader};
 use crate::scene::Target;
-use crate::text::grouped;
+use crate::text::{grouped, short_label};
 use crate::view::{Flow, Labels};
 use crate::weave::{Arrow, CHUNK, Chunk};
 use crate::worldlines::ticks_of;
@@ -440,7 +440,7 @@ impl<'a> Writer<'a> {
         let Some(shaft) = Shaft::of(arrow, &self.layout.lanes) else { return false };
         let part = if arrow.held { 0.3 } else { arrow.part };
         let (from, to) = (self.flow().xy(shaft.from), self.flow().xy(shaft.after(part)));
-        let first = label.split_whitespace().next().unwrap_or(label).trim_end_matches([':', ',']);
+        let first = short_label(label);
         for content in [label, first] {
             let words = Words::unplaced(content, self.text, false);
             let mut proposals = match self.bow(arrow, shaft) {

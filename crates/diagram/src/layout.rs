@@ -111,7 +111,7 @@ impl Layout {
             None => Rc::new(fold(session, &view)),
         };
         let weave = Weave::new(known.map(|known| &known.weave), session, &view, &space, &lanes, &folds);
-        let stales = known.map_or_else(|| Rc::new(stales(trace)), |known| known.stales.clone());
+        let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
         let layout = Layout::assemble(session, (view, space), lanes, (folds, stales), weave);
         Layout { index: known.and_then(|known| known.index.clone()), ..layout }
     }
@@ -185,7 +185,7 @@ impl Layout {
             strips: Vec::new(),
             pulses: Vec::new(),
             stills: Vec::new(),
-            stales: known.map_or_else(|| Rc::new(stales(trace)), |known| known.stales.clone()),
+            stales: known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone()),
             throughs: Vec::new(),
             numbers,
             gutter,

@@ -54,6 +54,15 @@ pub(crate) fn shorten(text: &str, size: f64, room: f64) -> Option<String> {
     (short.chars().count() >= 3).then(|| format!("{short}…"))
 }
 
+/// What stands for a message's label where room is short: its first word, such as `vote?` for `vote? 2`. A label that is a
+/// phrase, such as `not yet` or `B is up`, stays whole.
+pub(crate) fn short_label(label: &str) -> &str {
+    const OPENINGS: [&str; 10] = ["a", "are", "has", "have", "is", "it", "no", "not", "the", "who"];
+    let first = label.split_whitespace().next().unwrap_or(label).trim_end_matches([':', ',']);
+    let is_letter = first.chars().count() == 1 && !first.starts_with(|c: char| c.is_ascii_digit());
+    if is_letter || OPENINGS.contains(&first) { label } else { first }
+}
+
 /// A name with an ellipsis in the middle. The end gets room first, since numbered hosts differ there.
 pub(crate) fn shorten_middle(name: &str, size: f64, room: f64) -> String {
     let letters: Vec<char> = name.chars().collect();
@@ -128,6 +137,14 @@ pub(crate) fn grouped(number: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_label_is_cut_to_its_first_word_unless_that_says_nothing() {
+        let labels =
+            ["vote? 2", "ack: E suspected", "1: x?", "are you there?", "B is up", "not yet", "x locked"];
+        let short = ["vote?", "ack", "1", "are you there?", "B is up", "not yet", "x locked"];
+        assert_eq!(labels.map(short_label), short);
+    }
 
     #[test]
     fn what_is_shortened_fits() {

@@ -79,10 +79,13 @@ pub(crate) struct Stale {
 }
 
 /// All who lead when another leads a later epoch in the same role.
-pub(crate) fn stales(trace: &Trace) -> Vec<Stale> {
+pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
+    let trace = session.trace();
     // A client leads nobody: its epoch tells whose transaction that is.
     let lanes = trace.lanes().enumerate().filter(|(_, (node, _))| !node.is_client());
-    let all: Vec<Reign> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
+    let mut all: Vec<Reign> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
+    // An epoch without a name is only a colour, and is not later than any other.
+    all.retain(|reign| reign.status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty()));
     let superseded = |own: &Reign| {
         let later = all.iter().filter(|other| {
             other.status.epoch > own.status.epoch

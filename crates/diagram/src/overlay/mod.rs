@@ -117,7 +117,7 @@ impl Overlay {
             weave.cut_into_chunks();
         }
         let [mine, theirs] = folds.map(Rc::new);
-        let stale = traces.map(|trace| Rc::new(stales(trace)));
+        let stale = [two.first, two.second].map(|session| Rc::new(stales(session)));
         let folding = (mine, stale[0].clone());
         let mut first = Layout::assemble(two.first, (view.clone(), space), one, folding, weave);
         let folding = (theirs, stale[1].clone());
