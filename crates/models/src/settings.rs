@@ -46,6 +46,16 @@ pub struct Question {
     pub strategy: Strategy,
 }
 
+/// A setting's value: a number, or the name that its meaning gives to one, as in `0 none, 1 no-halt`.
+fn read(value: &str, meaning: &str) -> Option<u64> {
+    let named = |choice: &str| {
+        let (number, name) = choice.trim().split_once(' ')?;
+        // Runs call the variant that leaves out no rule `correct`.
+        (name == value || (name, value) == ("none", "correct")).then(|| number.parse().ok())?
+    };
+    value.parse().ok().or_else(|| meaning.split([':', ',', ';']).find_map(named))
+}
+
 /// The settings of a question, held against those that a model has.
 #[derive(Debug)]
 pub struct Settings<'a> {
@@ -61,20 +71,27 @@ impl<'a> Settings<'a> {
     ) -> Result<Settings<'a>, String> {
         let settings = Settings { set, known };
         for (name, value) in set {
-            if !known.iter().chain(FAULTS).any(|(other, ..)| other == name) {
-                let names: Vec<&str> = known.iter().chain(FAULTS).map(|(name, ..)| *name).collect();
+            let Some((_, meaning, _)) = settings.find(name) else {
+                let common = FAULTS.iter().filter(|(name, ..)| !known.iter().any(|(own, ..)| own == name));
+                let names: Vec<&str> = known.iter().chain(common).map(|(name, ..)| *name).collect();
                 return Err(format!("`{name}` cannot be set here. The settings are {}", names.join(", ")));
+            };
+            if read(value, meaning).is_none() {
+                return Err(format!("`{name}` must be a number, not `{value}` ({meaning})"));
             }
-            value.parse::<u64>().map_err(|_| format!("`{name}` must be a number, not `{value}`"))?;
         }
         Ok(settings)
     }
 
+    fn find(&self, name: &str) -> Option<&'static Setting> {
+        self.known.iter().chain(FAULTS).find(|(other, ..)| *other == name)
+    }
+
     /// The number that is set, or the usual one.
     pub fn number<T: TryFrom<u64> + Display>(&self, name: &str) -> Result<T, String> {
-        let usual = self.known.iter().chain(FAULTS).find(|(other, ..)| *other == name);
-        let set =
-            self.set.iter().rev().find(|(other, _)| other == name).and_then(|(_, value)| value.parse().ok());
+        let usual = self.find(name);
+        let set = self.set.iter().rev().find(|(other, _)| other == name);
+        let set = set.zip(usual).and_then(|((_, value), (_, meaning, _))| read(value, meaning));
         // A lease ends by a clock, so that clocks go on where there is one.
         let ticks = if name == "ticks" && self.has_lease()? { Some(1) } else { None };
         let value: u64 = set.or(ticks).or(usual.map(|(_, _, usual)| *usual)).unwrap_or(0);

@@ -1,5 +1,6 @@
 //! `lightcone explore`
 
+mod interrupt;
 mod progress;
 
 use std::io::Write;
@@ -11,6 +12,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};
 
+use self::interrupt::Interrupt;
 use self::progress::{Progress, Room, resident};
 use crate::Streams;
 use crate::args::{ExploreArgs, SearchOrder};
@@ -34,8 +36,9 @@ pub(super) fn run(
     let mut query =
         model.ask(&question).map_err(|sentence| Failure::BadInput(format!("{name}: {sentence}")))?;
     let (mut progress, room) = (Progress::new(args.progress), Room::new());
+    let interrupt = Interrupt::catch();
     let mut next = Ok(Next::More);
-    while next == Ok(Next::More) && !room.is_full() {
+    while next == Ok(Next::More) && !room.is_full() && !interrupt.has_come() {
         next = query.search.run(SLICE);
         progress.show(|| query.search.report(), streams.err);
     }
@@ -43,13 +46,18 @@ pub(super) fn run(
     next.map_err(|error| Failure::BadInput(error.to_string()))?;
     let report = query.search.report();
     let is_deep = question.limits.depth <= report.depth;
-    let growing = if report.finished || is_deep { Vec::new() } else { query.search.growing() };
+    let is_too_large = !report.finished && !is_deep;
+    let growing = is_too_large.then(|| query.search.growing());
     let answer = Answer { model, query: &query, report: &report, growing, seconds: progress.seconds() };
     let story = report.found.as_ref().map(|found| Story::new(registry, &query, found));
     if args.json {
         writeln!(streams.out, "{}", answer.json(story.as_ref()))?;
     } else {
         answer.print(story.as_ref(), streams.out)?;
+    }
+    if interrupt.has_come() {
+        streams.out.flush()?;
+        interrupt.end_process();
     }
     Ok(match (&report.found, report.finished) {
         (Some(_), _) => Code::Violated,
@@ -144,8 +152,8 @@ struct Answer<'a> {
     model: &'a Model,
     query: &'a Query,
     report: &'a Report,
-    /// Which parts of a state keep growing, where there was no room to finish.
-    growing: Vec<Growing>,
+    /// If the system was too large to finish: which parts of a state keep growing.
+    growing: Option<Vec<Growing>>,
     seconds: f64,
 }
 
@@ -247,18 +255,19 @@ impl Answer<'_> {
 
     /// What to do where there was no room to finish.
     fn print_growing(&self, out: &mut dyn Write) -> std::io::Result<()> {
-        for growing in &self.growing {
-            writeln!(out, "keeps growing: {growing}")?;
+        let Some(growing) = &self.growing else { return Ok(()) };
+        for part in growing {
+            writeln!(out, "keeps growing: {part}")?;
         }
-        let advice = match self.growing.first() {
-            None => return Ok(()),
+        let advice = match growing.first() {
+            None => "use fewer nodes or faults, or let fewer timers fire (`--set timeouts=N`)",
             Some(Growing::Messages { .. }) => {
                 "let fewer timers fire (`--set timeouts=N`), count equal messages once (`--network inbox-set`), or leave \
                  out those that change nothing (`--set idle=0`)"
             }
             Some(Growing::Field { .. }) => {
-                "let fewer timers fire (`--set timeouts=N`) or fewer clients call, or bound the field in the protocol's \
-                 `Explored::is_within`"
+                "let fewer timers fire (`--set timeouts=N`) or use fewer nodes or clients. In a protocol of your own, \
+                 bound the field in `Explored::is_within`"
             }
         };
         writeln!(out, "to finish: {advice}")

@@ -51,3 +51,20 @@ fn the_process_ends_with_the_exit_code() {
         assert_eq!(ended.stderr.is_empty(), code == 0, "{words:?}");
     }
 }
+
+#[cfg(unix)]
+#[test]
+fn a_search_that_is_interrupted_says_how_far_it_came() {
+    use std::os::unix::process::ExitStatusExt;
+
+    let mut child =
+        lightcone(&["explore", "raft", "--progress", "--threads", "1"]).spawn().expect("it starts");
+    let mut progress = BufReader::new(child.stderr.take().expect("stderr"));
+    progress.read_line(&mut String::new()).expect("a line");
+    let kill = Command::new("sh").args(["-c", &format!("kill -INT {}", child.id())]).status();
+    assert!(kill.expect("a shell").success());
+    let ended = child.wait_with_output().expect("it ends");
+    let out = String::from_utf8_lossy(&ended.stdout);
+    assert!(out.contains("not violated so far: election safety") && out.contains("to finish: "), "{out}");
+    assert_eq!(ended.status.signal(), Some(2));
+}

@@ -146,3 +146,27 @@ fn bad_input_is_refused_in_a_sentence() {
         assert!(said.err.contains(says), "{words:?}: {}", said.err);
     }
 }
+
+#[test]
+fn a_field_that_names_nodes_is_not_said_to_grow() {
+    let large =
+        lightcone(&["explore", "bully", "--set", "nodes=5", "--set", "crashes=2", "--max-states", "300000"]);
+    assert!(!large.out.contains("keeps growing: `"), "{}", large.out);
+    assert!(large.out.contains("to finish: "), "{}", large.out);
+}
+
+#[test]
+fn a_variant_has_the_same_name_in_runs_and_searches() {
+    let steps = |variant: &str| {
+        let search = lightcone(&["explore", "bully", "--set", "crashes=1", "--set", variant]);
+        (search.code, search.out.lines().skip(2).collect::<Vec<_>>().join("\n"))
+    };
+    assert_eq!(steps("variant=no-halt"), steps("variant=2"));
+    assert_eq!((steps("variant=no-halt").0, steps("variant=correct").0), (1, 0));
+    for words in [["explore", "bully", "--set", "variant=nohalt"], ["run", "bully", "--set", "variant=1"]] {
+        let refused = lightcone(&words);
+        assert!(refused.code == 2 && refused.err.contains("no-halt"), "{}", refused.err);
+    }
+    let unknown = lightcone(&["explore", "bully", "--set", "synchronus=0"]);
+    assert_eq!(unknown.err.matches("synchronous").count(), 1, "{}", unknown.err);
+}

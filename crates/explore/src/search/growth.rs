@@ -1,4 +1,4 @@
-//! Which part of a state keeps growing: what to tell where a search has run out of room.
+//! Which part of a state keeps growing: for a search that did not finish.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -99,7 +99,7 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growing)> {
     for (place, states) in &of_nodes {
         let values = |states: &[Vec<(&'static str, String)>]| {
             let mut values: BTreeMap<&'static str, BTreeSet<String>> = BTreeMap::new();
-            for (name, value) in states.iter().flatten() {
+            for (name, value) in states.iter().flatten().filter(|(_, value)| !is_list_of_nodes(value)) {
                 values.entry(name).or_default().insert(value.clone());
             }
             values
@@ -119,4 +119,9 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growing)> {
         .into_iter()
         .map(|(name, (nodes, (late, values)))| (late, Growing::Field { name, nodes, values, late }));
     fields.collect()
+}
+
+/// Such a value cannot grow for ever: the nodes are fixed.
+fn is_list_of_nodes(value: &str) -> bool {
+    value.split(", ").all(|name| name.parse::<NodeId>().is_ok())
 }
