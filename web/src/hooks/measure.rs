@@ -13,9 +13,14 @@ pub fn use_size(node: &NodeRef) -> Option<(f64, f64)> {
     use_effect_with(node.clone(), move |node| {
         let watch = node.cast::<Element>().and_then(|element| {
             let measured = element.clone();
-            let seen = Closure::<dyn Fn()>::new(move || {
+            let measure = move || {
                 set.set(Some((f64::from(measured.client_width()), f64::from(measured.client_height()))));
-            });
+            };
+            // The observer's first call would come a frame later.
+            if element.client_width() > 0 {
+                measure();
+            }
+            let seen = Closure::<dyn Fn()>::new(measure);
             let observer = ResizeObserver::new(seen.as_ref().unchecked_ref()).ok()?;
             observer.observe(&element);
             Some((observer, seen))
