@@ -316,6 +316,30 @@ test("the sandbox leads to the labs, and in a lab it leaves the choice of run to
   assert.ok(await sandbox.getByRole("button", { name: "Share" }).isVisible());
 });
 
+test("on a phone, the reason for an answer, a hint and the verdict on an edit come into view", async (t) => {
+  const { page, sandbox, shot } = await lab(t, "elect/bully/4", { viewport: PHONE });
+  const inView = (selector) => {
+    const isWhole = (element) => {
+      const [own, text] = [element, element.closest(".text-scroll")].map((box) => box.getBoundingClientRect());
+      return own.top >= text.top - 1 && own.bottom <= text.bottom + 1;
+    };
+    return until(() => page.locator(selector).evaluate(isWhole), `${selector} in view`);
+  };
+  await verdict(page, "not-yet");
+  await page.getByRole("button", { name: "Hint" }).click();
+  await inView(".hint-text p");
+  await page.locator(".text-scroll").evaluate((text) => text.scrollTo(0, 0));
+  await sandbox.locator('.head-name[data-target="lane D"]').first().click();
+  await sandbox.getByRole("button", { name: "Cut it off" }).click();
+  await verdict(page, "done");
+  await inView(".verdict");
+  await shot("lab-phone-verdict");
+  await next(page);
+  await predict(page, "D alone");
+  await inView(".because p");
+  await shot("lab-phone-reason");
+});
+
 for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   const context = place === "phone" ? { hasTouch: true, isMobile: true, deviceScaleFactor: 2 } : {};
   for (const colorScheme of schemes(place)) {

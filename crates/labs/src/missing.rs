@@ -313,7 +313,7 @@ fn done(done: &Done, holds: bool) -> String {
     let what = format!("“{}”{at}", noun(&done.what));
     match (bound == Bound::default(), holds) {
         (true, true) => format!("one of your changes is {what}"),
-        (true, false) => format!("none of your changes is {what}"),
+        (true, false) => format!("you do it without {what}"),
         _ => {
             let (count, is_one) = count(bound, holds);
             let count = if count == "no" { "none" } else { &count };

@@ -8,3 +8,4 @@ pub mod measure;
 pub mod media;
 pub mod pausing;
 pub mod player;
+pub mod reveal;

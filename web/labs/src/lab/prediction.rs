@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use lightcone_labs::{Choice, Prediction as Question, Term};
+use lightcone_web::hooks::reveal::use_reveal;
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::stage;
 use yew::prelude::*;
@@ -40,6 +41,7 @@ pub fn Prediction(props: &Props) -> Html {
     let is_due = props.done.is_due(step, today);
     // Whether the answer that stands here belongs to a review.
     let reviewed = use_state_eq(|| is_due);
+    let latest = use_reveal(props.done.answers(step, today).to_vec(), |before, now| before != now);
     let Some(question) = known.lab.steps.get(step).and_then(|step| step.prediction.as_ref()) else {
         return html! { <div class="ask"></div> };
     };
@@ -63,7 +65,7 @@ pub fn Prediction(props: &Props) -> Html {
                         let (right, onanswer, text) = (right.clone(), props.onanswer.clone(), choice.text.clone());
                         Callback::from(move |_: MouseEvent| onanswer.emit((text.clone(), right(place).unwrap_or(false))))
                     };
-                    html! { <li key={place.to_string()} class={sort(is_right)}>
+                    html! { <li ref={if chosen.last() == Some(&place) { latest.clone() } else { NodeRef::default() }} key={place.to_string()} class={sort(is_right)}>
                         <button type="button" class="choice" aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
                             <span class="choice-number" aria-hidden="true">{ place + 1 }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
                         </button>

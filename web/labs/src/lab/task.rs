@@ -1,6 +1,7 @@
 //! Something asked of the reader: an action, or a challenge whose goal they have to bring about.
 
 use lightcone_labs::{Task as Assignment, TaskKind, Term};
+use lightcone_web::hooks::reveal::use_reveal;
 use lightcone_web::icons::{Sign, icon};
 use yew::prelude::*;
 
@@ -33,6 +34,8 @@ pub struct Props {
 pub fn Task(props: &Props) -> Html {
     let hinted = use_state_eq(|| false);
     let task = &props.task;
+    let hint = use_reveal(*hinted, |_, &is_shown| is_shown);
+    let feedback = use_reveal(props.verdict.clone(), follows_edit);
     let onhint = {
         let hinted = hinted.clone();
         Callback::from(move |_: MouseEvent| hinted.set(!*hinted))
@@ -47,8 +50,10 @@ pub fn Task(props: &Props) -> Html {
         <section class="ask task" aria-label={label}>
             <h3>{ title }</h3>
             <p class="question">{ explained(&task.goal, &props.terms) }</p>
-            <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
-            { missing(&props.verdict) }
+            <div ref={feedback} class="feedback">
+                <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
+                { missing(&props.verdict) }
+            </div>
             <div class="row">
                 if task.hint.is_some() {
                     <button type="button" class="button" aria-expanded={if *hinted { "true" } else { "false" }} onclick={onhint}>{ "Hint" }</button>
@@ -59,9 +64,14 @@ pub fn Task(props: &Props) -> Html {
                 <button type="button" class="button" onclick={onsolution} disabled={task.solution.is_empty()}>{ "Show a solution" }</button>
                 <button type="button" class="button" onclick={onagain}>{ icon(Sign::Reset) }<span>{ "Start again" }</span></button>
             </div>
-            <div class="hint-text" role="status">{ task.hint.as_ref().filter(|_| *hinted).map(|hint| html! { <p>{ marked(hint) }</p> }) }</div>
+            <div ref={hint} class="hint-text" role="status">{ task.hint.as_ref().filter(|_| *hinted).map(|hint| html! { <p>{ marked(hint) }</p> }) }</div>
         </section>
     }
+}
+
+/// Whether a verdict has changed through the reader's edit, and not because the sandbox has loaded a run.
+fn follows_edit(before: &Verdict, now: &Verdict) -> bool {
+    before != now && matches!((before, now), (Verdict::NotYet(_), Verdict::NotYet(_) | Verdict::Done))
 }
 
 /// What the run still lacks.

@@ -6,10 +6,11 @@ use gloo::utils::window;
 use lightcone_explore::ASKED_FOR;
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
-use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::actions::Actions;
+use crate::hooks::reveal::reveal;
 use crate::icons::Sign;
 use crate::panels::explore::job::{Outcome, Over, Story, Under};
 use crate::parts::button::Button;
@@ -140,9 +141,7 @@ fn bring_into_sight(answer: &Element) {
     let height = window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default();
     let top = answer.get_bounding_client_rect().top();
     if (0.0..height + NEAR).contains(&top) {
-        let options = ScrollIntoViewOptions::new();
-        options.set_block(ScrollLogicalPosition::Nearest);
-        answer.scroll_into_view_with_scroll_into_view_options(&options);
+        reveal(answer);
     }
 }
 
@@ -237,7 +236,7 @@ fn found(story: &Story, outcome: &Outcome, actions: &Actions) -> Html {
                 actions.go(Key::end_of(at.unwrap_or(Ns::ZERO)));
             });
             let hint = "Replaces the run on the page. Undo brings it back";
-            html! { <div class="row">{ Button::new(Sign::Go, "Show this run", show).worded().hint(hint).html() }</div> }
+            html! { <div class="row">{ Button::new(Sign::Go, "Show this run", show).worded().hint(hint).html() }<span class="small">{ "Then play it, or step through it." }</span></div> }
         }
         Err(why) => html! { <p class="small">{ format!("It cannot be shown as a run: {why}.") }</p> },
     };

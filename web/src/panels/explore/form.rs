@@ -238,8 +238,14 @@ pub fn fields(
         ("here".into(), format!("the playhead, {}", words::clock(now.at)).into()),
         ("start".into(), "the start of all nodes".into()),
     ];
-    from.push(("few".into(), format!("the start of {} servers and a client", few(scenario).nodes).into()));
-    let servers = if form.from == From::Few { few(scenario).nodes } else { scenario.nodes };
+    let few = few(scenario);
+    let client = if few.workload.clients > 0 { " and a client" } else { "" };
+    from.push(("few".into(), format!("the start of {} servers{client}", few.nodes).into()));
+    let servers = if form.from == From::Few { few.nodes } else { scenario.nodes };
+    let scope = match form.network {
+        Network::Shared => "Messages arrive at once here. Tries every order in which timers fire",
+        _ => "Tries every order in which messages arrive and timers fire",
+    };
     let mut what: Vec<(AttrValue, AttrValue)> = vec![(ALL.into(), "is any invariant violated?".into())];
     if askable.has_object {
         what.push((
@@ -258,7 +264,7 @@ pub fn fields(
     html! {
         <>
             <button type="button" class="explore-here" hidden=true onclick={Callback::from(move |_: MouseEvent| here.emit(String::new()))}>{ "from the playhead" }</button>
-            <p class="small">{ format!("Tries every order in which messages arrive and timers fire, for {servers} servers.") }</p>
+            <p class="small">{ format!("{scope}, for {servers} servers.") }</p>
             <PickList label="from" choices={from} value={form.from.name()} onpick={put(|form, text| form.from = From::ALL.iter().find(|(_, name)| *name == text).map_or(From::Here, |(from, _)| *from))} name="explore from" />
             <PickList label="asked" choices={what} value={form.what.clone()} onpick={put(|form, text| form.what = text)} name="explore what" />
             if form.what == SHOWN {

@@ -4,6 +4,7 @@ use lightcone_models::askable;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
+use crate::hooks::reveal::use_reveal_panel;
 use crate::icons::Sign;
 use crate::panels::explore::ExploreProps;
 use crate::panels::explore::answer::{Answer, Offer, Offers, Refusal, progress};
@@ -24,6 +25,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
     let askable = askable(&props.scenario.protocol);
     let form = use_state_eq(|| Form::new(askable, &props.scenario));
     let status = use_state_eq(|| JobStatus::Idle);
+    let node = use_reveal_panel();
     let job = use_mut_ref(Job::default);
     // Closing the panel stops its exploration.
     use_effect_with((), {
@@ -76,7 +78,7 @@ pub fn Explore(props: &ExploreProps) -> Html {
         Button::new(Sign::Eye, "Search every schedule", start).worded()
     };
     html! {
-        <div class="explore">
+        <div ref={node} class="explore">
             { form::fields(&form, &askable, &seen, &props.scenario, props.now) }
             <div class="row explore-go">{ button.html() }</div>
             <div class="explore-told" role="status" aria-live="polite">

@@ -9,12 +9,11 @@ mod transport;
 
 use std::rc::Rc;
 
-use gloo::timers::callback::Timeout;
 use lightcone_sim::scenario::Scenario;
-use web_sys::Element;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
+use crate::hooks::reveal::use_reveal_panel;
 use crate::icons::Sign;
 use crate::lazy;
 use crate::panels::setup::row::{Form, Wrong, small, whole};
@@ -47,8 +46,7 @@ pub fn Setup(props: &SetupProps) -> Html {
     style::adopt(CSS);
     let actions = use_actions();
     let wrong = use_state(Vec::<Wrong>::new);
-    let node = use_node_ref();
-    use_effect_with(node.clone(), into_sight);
+    let node = use_reveal_panel();
     let scenario = &props.scenario;
     let entry = protocol(&scenario.protocol);
     let form = Form { actions: &actions, scenario, wrong: &wrong };
@@ -72,22 +70,6 @@ pub fn Setup(props: &SetupProps) -> Html {
             <h3>{ "Random faults" }</h3>
             { network::faults(&form) }
         </div>
-    }
-}
-
-/// What the reader has just unfolded is brought into sight: it opens below the other panels.
-fn into_sight(node: &NodeRef) {
-    // It stands in the page a moment later.
-    let node = node.clone();
-    Timeout::new(50, move || show(&node)).forget();
-}
-
-fn show(node: &NodeRef) {
-    let panel = node.cast::<Element>().and_then(|own| own.closest(".panel").ok().flatten());
-    // Not what was open when the page was.
-    let is_at_hand = |panel: &Element| panel.matches(":hover, :focus-within").unwrap_or_default();
-    if let Some(panel) = panel.filter(is_at_hand) {
-        panel.scroll_into_view();
     }
 }
 

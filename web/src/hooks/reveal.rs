@@ -1,0 +1,47 @@
+//! Scrolls what has just appeared into view.
+
+use gloo::timers::callback::Timeout;
+use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
+
+/// Scrolls as little as it takes to show an element.
+pub fn reveal(element: &Element) {
+    let options = ScrollIntoViewOptions::new();
+    options.set_block(ScrollLogicalPosition::Nearest);
+    element.scroll_into_view_with_scroll_into_view_options(&options);
+}
+
+/// Reveals an element when a value changes, if `is_news` says so of the old and the new value.
+#[hook]
+pub fn use_reveal<T>(value: T, is_news: fn(&T, &T) -> bool) -> NodeRef
+where
+    T: Clone + PartialEq + 'static,
+{
+    let (node, last) = (use_node_ref(), use_mut_ref(|| value.clone()));
+    use_effect_with((value, node.clone()), move |(value, node)| {
+        let is_news = is_news(&last.replace(value.clone()), value);
+        node.cast::<Element>().filter(|_| is_news).iter().for_each(reveal);
+    });
+    node
+}
+
+/// For an element in a panel that opens below the others: scrolls to the panel when the reader has just unfolded it.
+#[hook]
+pub fn use_reveal_panel() -> NodeRef {
+    let node = use_node_ref();
+    use_effect_with(node.clone(), |node| {
+        // The element stands in the page a moment later.
+        let node = node.clone();
+        Timeout::new(50, move || reveal_panel(&node)).forget();
+    });
+    node
+}
+
+fn reveal_panel(node: &NodeRef) {
+    let panel = node.cast::<Element>().and_then(|own| own.closest(".panel").ok().flatten());
+    // A panel that was open when the page loaded is left where it is.
+    let is_in_use = |panel: &Element| panel.matches(":hover, :focus-within").unwrap_or_default();
+    if let Some(panel) = panel.filter(is_in_use) {
+        panel.scroll_into_view();
+    }
+}
