@@ -54,7 +54,7 @@ fn a_new_protocol_is_a_module_and_a_line_in_each_list() {
     let checkout = Checkout::new("new-protocol");
     let said = checkout.add(&["tested_here", "--chapter", "clocks"]);
     assert_eq!((said.code, said.err.as_str()), (0, ""));
-    assert!(said.out.contains("cargo run -- explore tested_here"), "{}", said.out);
+    assert!(said.out.contains("cargo lightcone explore tested_here"), "{}", said.out);
     let module = checkout.read("crates/protocols/src/clocks/tested_here.rs");
     assert!(module.contains("pub struct TestedHere") && module.contains("\"Nodes, networks, time\""));
     assert!(!module.to_lowercase().replace(['_', ' '], "").contains("myprotocol"), "a name was left");

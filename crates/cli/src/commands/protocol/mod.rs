@@ -96,14 +96,24 @@ pub(super) fn run(
     format(&module);
     let shown = |file: &PathBuf| file.strip_prefix(&root).unwrap_or(file).display().to_string();
     let [module, chapter, protocols, systems] = files.map(|(file, _)| shown(&file));
+    let out = &mut streams.out;
     writeln!(
-        streams.out,
+        out,
         "{module} is your protocol: a small one that works, with comments. It is registered in {chapter}, \
-         {protocols} and {systems}.\n\ncargo run -- run {name}        runs it\ncargo run -- explore \
-         {name}    searches all schedules of a small system\ncargo xtask serve --draft{}    shows it in the \
-         page\n\nBefore you commit it, record its runs, so that tests notice if they \
-         change:\nRENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism",
-        " ".repeat((name.len() + 3).saturating_sub(7)),
+         {protocols} and {systems}.\n"
+    )?;
+    let explore = format!("cargo lightcone explore {name}");
+    for (command, meaning) in [
+        (format!("cargo lightcone run {name}").as_str(), "runs it"),
+        (&explore, "searches all schedules of a small system"),
+        ("cargo xtask serve --draft", "shows it in the page"),
+    ] {
+        writeln!(out, "{command:<0$}    {meaning}", explore.len())?;
+    }
+    writeln!(
+        out,
+        "\nBefore you commit it, record its runs, so that tests notice if they change:\n\
+         RENEW_GOLDEN=1 cargo test --profile quick -p lightcone-determinism"
     )?;
     Ok(Code::Fine)
 }

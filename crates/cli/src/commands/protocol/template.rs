@@ -3,9 +3,9 @@
 //! Say here what the protocol promises, under which assumptions, and which paper it comes from. This one is a small example to
 //! start from: replace it part by part.
 //!
-//! - `cargo run -- run my_protocol` prints a run, and `cargo xtask serve --draft` shows it in the page.
-//! - `cargo run -- explore my_protocol` searches all schedules of a small system.
-//! - `cargo run -- explore my_protocol --set variant=1 --set crashes=1` shows what the rule is for that the variant leaves out.
+//! - `cargo lightcone run my_protocol` prints a run, and `cargo xtask serve --draft` shows it in the page.
+//! - `cargo lightcone explore my_protocol` searches all schedules of a small system.
+//! - `cargo lightcone explore my_protocol --set variant=1 --set crashes=1` shows what the rule is for that the variant leaves out.
 //! - `cargo test -p lightcone-protocols --lib my_protocol` runs the tests at the end of this file.
 
 use std::collections::BTreeSet;
