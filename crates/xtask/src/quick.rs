@@ -119,8 +119,12 @@ impl Packages {
 }
 
 /// The modules of a file that tests are named after: `consensus` and `raft` for `src/consensus/raft/log.rs`, and `raft` for
-/// `tests/all/raft.rs`. `None`: the file concerns the whole package, as `src/lib.rs` does.
+/// `tests/all/raft.rs`. `None`: the file concerns the whole package, as `Cargo.toml` does.
 fn modules(file: &Path) -> Option<Vec<String>> {
+    // It lists the modules, so it changes with each one that is added. If nothing else has changed, all tests run.
+    if file == Path::new("src/lib.rs") {
+        return Some(Vec::new());
+    }
     let mut parts = file.iter().map(|part| part.to_string_lossy());
     let (skipped, taken) = match parts.next()?.as_ref() {
         "src" => (0, 2),
@@ -165,6 +169,7 @@ mod tests {
         let packages = Packages::of(Path::new("/here"), &metadata);
         let files = [
             "crates/protocols/src/consensus/raft/log.rs",
+            "crates/protocols/src/lib.rs",
             "tests/bench/run.cjs",
             "web/src/app.rs",
             "README.md",
