@@ -259,7 +259,7 @@ fn Page(props: &PageProps) -> Html {
                 { stage }
                 { transport(&actions, &keys) }
                 <div class="popped">{ overlay(&actions, (&pop, picked), &work, &look, &preferences, &lanes, (shelf, (*shown).clone())) }</div>
-                <p class="unseen" aria-live="polite" role="log" data-announcement={work.announcement.count.to_string()}>{ work.announcement.text.clone() }</p>
+                <p class="unseen" aria-live="polite" role="log" data-said={work.announcement.count.to_string()}>{ work.announcement.text.clone() }</p>
             </div>
         </ContextProvider<Actions>>
     }
