@@ -78,14 +78,18 @@ pub(crate) struct Stale {
     pub since: Instant,
 }
 
+/// An epoch without a name is only a colour, and is not later than any other.
+pub(crate) fn has_ordered_epoch(session: &dyn Session, status: &Status) -> bool {
+    status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty())
+}
+
 /// All who lead when another leads a later epoch in the same role.
 pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
     let trace = session.trace();
     // A client leads nobody: its epoch tells whose transaction that is.
     let lanes = trace.lanes().enumerate().filter(|(_, (node, _))| !node.is_client());
     let mut all: Vec<Reign> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
-    // An epoch without a name is only a colour, and is not later than any other.
-    all.retain(|reign| reign.status.epoch.is_some_and(|epoch| !session.epoch_name(epoch).is_empty()));
+    all.retain(|reign| has_ordered_epoch(session, &reign.status));
     let superseded = |own: &Reign| {
         let later = all.iter().filter(|other| {
             other.status.epoch > own.status.epoch

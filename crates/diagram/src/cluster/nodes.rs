@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
-use lightcone_sim::trace::Trace;
+use lightcone_sim::session::Session;
 
 use crate::bands::name_of;
 use crate::changes::abbreviation;
@@ -15,6 +15,7 @@ use crate::pen::{CROSS, PAUSE, Pen, Place, Words, at};
 use crate::scene::{Anchor, Target};
 use crate::text::{BOLD, bold_width, shorten, width};
 use crate::view::Selected;
+use crate::worldlines::has_ordered_epoch;
 
 /// What is known of a node at a moment.
 struct Summary {
@@ -51,7 +52,7 @@ impl Painter<'_> {
             status: trace.status(node, now),
             condition: match condition(trace, node, now) {
                 "" if trace.node_count_until(node, now) == 0 => "not started yet",
-                "" if is_stale(trace, node, now) => "stale",
+                "" if is_stale(self.session, node, now) => "stale",
                 condition => condition,
             },
             clock: clock_words(trace, node, now),
@@ -243,8 +244,9 @@ impl Painter<'_> {
 }
 
 /// Whether a node leads an epoch though another has come to lead a later one in its time.
-fn is_stale(trace: &Trace, node: NodeId, now: Key) -> bool {
-    let leads = |status: &Status| status.weight == Weight::Thick && status.epoch.is_some();
+fn is_stale(session: &dyn Session, node: NodeId, now: Key) -> bool {
+    let trace = session.trace();
+    let leads = |status: &Status| status.weight == Weight::Thick && has_ordered_epoch(session, status);
     let Some(own) = trace.status(node, now).filter(leads) else { return false };
     let place = |node| {
         trace.lane(node).map(|lane| {

@@ -135,6 +135,19 @@ fn a_leader_that_was_superseded_is_told_to_be_stale() {
 }
 
 #[test]
+fn of_two_leaders_without_terms_neither_is_stale() {
+    let entry = lightcone_protocols::find("bully").expect("bully");
+    let mut scenario = Scenario { script: Vec::new(), ..(entry.scenario)(Some(2)) };
+    let groups = vec![vec![NodeId::server(0)], vec![NodeId::server(1)]];
+    scenario.push(Ns::ms(500), Action::Partition { groups, until: None, one_way: false });
+    let session = run(scenario);
+    assert!(session.trace().violations()[0].text.contains("Both A and B coordinate"));
+    assert_eq!(count(&at(&*session, Ns::s(2)), "node-stale"), 0);
+    let scene = crate::common::scene(&*session, &View::default(), Ns::s(2));
+    assert_eq!(crate::common::count(&scene, "lane-stale"), 0);
+}
+
+#[test]
 fn a_quiz_does_not_tell_by_a_messages_pace_when_it_will_arrive() {
     let session = run(raft(1));
     let (id, sent, arrives) = with_fate(&*session, FateKind::Delivered, Ns::ms(100));
