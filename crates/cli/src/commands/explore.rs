@@ -56,7 +56,8 @@ pub(super) fn run(
         answer.print(story.as_ref(), streams.out)?;
     }
     if interrupt.has_come() {
-        streams.out.flush()?;
+        // Ctrl+C also ends the reader of a pipe.
+        let _ = streams.out.flush();
         interrupt.end_process();
     }
     Ok(match (&report.found, report.finished) {
