@@ -60,3 +60,15 @@ fn a_missing_change_is_named_without_a_time() {
     let missing = Judge::new(&*session, &given.script).missing(&task.when, end(&*session));
     assert_eq!(missing, ["one of your changes is “crash inside an event”"]);
 }
+
+#[test]
+fn a_forbidden_change_is_named_as_one_to_do_without() {
+    let id = "elect/bully";
+    let lab = read(id, find(id).expect("it is there"), all()).expect("it reads");
+    let (task, given) = (lab.steps[3].task.as_ref().expect("it is a challenge"), lab.scenario_of(3));
+    let mut crashed = given.clone();
+    crashed.push(Ns::ms(500), Action::Crash { node: NodeId::server(2) });
+    let session = run(&crashed, &[]);
+    let missing = Judge::new(&*session, &given.script).missing(&task.when, end(&*session));
+    assert_eq!(missing[0], "you do it without “crash”");
+}
