@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { choose, painted, playhead, press, ready, script, telling, until } from "./hands.mjs";
+import { choose, painted, playhead, press, ready, renderSlowly, script, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
@@ -178,6 +178,45 @@ test("turning the wheel zooms at once, and what was under the pointer stays ther
   assert.match((await page.evaluate(() => window.stretched))[0], /^matrix\(1\.[12]/);
   const after = await page.locator(`svg.body .layer-marks [data-target="${target}"]`).first().boundingBox();
   assert.ok(Math.abs(after.x + after.width / 2 - x) < 6, `${target} from ${x} to ${after.x + after.width / 2}`);
+});
+
+test("a turn of the wheel right after a slow redraw zooms about the same place", async (t) => {
+  const { page } = await open(t, { url: longRun(EVENTS), viewport: SIZE });
+  await ready(page);
+  await renderSlowly(page);
+  const [target, x] = await page.evaluate(async () => {
+    const marks = [...document.querySelectorAll("svg.body .layer-marks [data-target^='event C:']")];
+    const mark = marks.find((mark) => mark.getBoundingClientRect().left > 400);
+    const [target, x] = [mark.dataset.target, mark.getBoundingClientRect().left];
+    const wheel = { ctrlKey: true, deltaY: -120, clientX: x, clientY: 400, bubbles: true, cancelable: true };
+    for (let turns = 0; turns < 2; turns += 1) {
+      const drawn = new Promise((resolve) => {
+        new MutationObserver(resolve).observe(document.querySelector("svg.body"), { attributeFilter: ["width"] });
+      });
+      document.querySelector("section.pane .scroll").dispatchEvent(new WheelEvent("wheel", wheel));
+      await drawn;
+      // Input comes after all microtasks, and may come before any timer.
+      for (let microtasks = 0; microtasks < 10; microtasks += 1) await null;
+    }
+    return [target, x];
+  });
+  await painted(page);
+  const mark = page.locator(`svg.body .layer-marks [data-target="${target}"]`);
+  const [after] = await mark.evaluateAll((marks) => marks.map((mark) => mark.getBoundingClientRect().left));
+  assert.ok(Math.abs(after - x) < 6, `${target} from ${x} to ${after}`);
+});
+
+test("after the wheel has zoomed in as far as it goes, a step is still followed", async (t) => {
+  const { page } = await open(t, { url: longRun(5_000), viewport: SIZE });
+  await ready(page);
+  const body = page.locator("svg.body");
+  for (let width; width !== (width = await body.getAttribute("width")); ) {
+    await page.locator("section.pane .scroll").dispatchEvent("wheel", { ctrlKey: true, deltaY: -600, clientX: 600, clientY: 400 });
+    await painted(page);
+  }
+  await press(page, "Home");
+  await painted(page);
+  assert.equal(await page.locator("section.pane .scroll").evaluate((pane) => pane.scrollLeft), 0);
 });
 
 test("what the wheel turns about stays there though the window changes meanwhile", async (t) => {

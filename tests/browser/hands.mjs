@@ -22,6 +22,14 @@ function effects(page) {
   });
 }
 
+/** Makes Yew take every render for a slow one, as on a busy machine: it reads the clock before and after. */
+export function renderSlowly(page) {
+  return page.evaluate(() => {
+    let now = Date.now();
+    Date.now = () => (now += 17);
+  });
+}
+
 /** Stops what plays by itself when a document opens. */
 export async function pause(page) {
   const pausing = page.getByRole("button", { name: "Pause", exact: true });

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use crate::diagram::pane::Plan;
 use crate::diagram::zoom::use_zoom;
+use crate::hooks::layout::use_layout_effect;
 use crate::store::look::Look;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
@@ -90,43 +91,28 @@ pub fn use_scroll(
         let to = followed(x, (to, room), reach(plan, playing.playing)).filter(|_| !pointed).unwrap_or(to);
         Some(about(to.clamp(0.0, last), whole))
     });
-    use_effect_with((plan.clone(), playing), {
+    use_layout_effect((plan.clone(), playing), {
         let (node, anchor) = (node.clone(), anchor.clone());
-        move |(plan, playing): &(Option<Plan>, Playing)| {
+        move |(plan, playing)| {
             if let (Some(element), Some(plan)) = (node.cast::<Element>(), plan) {
-                let is_new = before.borrow().as_ref() != Some(plan);
-                let mut anchor = anchor.borrow_mut();
-                let x = plan.0.x_of(playing.now.instant());
-                let first = before.borrow().is_none();
-                let whole = room(&element, flow, plan.0.gutter());
-                if let Some(to) = kept_at(*anchor, plan, *playing, (is_new, first), whole) {
-                    scroll_to(&element, flow, to);
-                }
-                if anchor.gone.is_none_or(|(gone, _)| gone != playing.gone) {
-                    anchor.gone = Some((playing.gone, playing.now));
-                }
-                if anchor.pointed.is_none() {
-                    follow(&element, flow, plan, x, playing.playing);
-                }
-                anchor.pointed = anchor.pointed.filter(|_| anchor.held);
-                if anchor.opened.is_none_or(|(number, _)| number != playing.opens.1) {
-                    anchor.opened = Some((playing.opens.1, playing.now));
-                }
-                anchor.now = x - offset(&element, flow);
-                *before.borrow_mut() = Some(plan.clone());
+                let before = before.replace(Some(plan.clone()));
+                scroll_for(&element, &mut anchor.borrow_mut(), (before.as_ref(), plan), *playing);
             }
         }
     });
     // After the scrolling, so that it is not measured where it is no longer.
-    use_effect_with((plan.clone(), flow), {
+    use_layout_effect((plan, flow), {
         let (node, set) = (node.clone(), seen.setter());
-        move |(_, flow): &(Option<Plan>, Flow)| {
-            let flow = *flow;
-            let element = node.cast::<Element>();
-            if let Some(element) = &element {
-                set.set(Some(in_sight(element, flow)));
+        move |(_, flow)| {
+            if let Some(element) = node.cast::<Element>() {
+                set.set(Some(in_sight(&element, *flow)));
             }
-            let listener = element.map(|element| {
+        }
+    });
+    use_effect_with(flow, {
+        let (node, set) = (node.clone(), seen.setter());
+        move |&flow| {
+            let listener = node.cast::<Element>().map(|element| {
                 let scrolled = element.clone();
                 EventListener::new(&element, "scroll", move |_| set.set(Some(in_sight(&scrolled, flow))))
             });
@@ -135,6 +121,34 @@ pub fn use_scroll(
     });
     use_zoom(node, flow, latest, anchor, look);
     ahead.or(*seen)
+}
+
+/// Scrolls as a new layout or a move of the playhead asks for, and notes in the anchor where that leaves it.
+fn scroll_for(
+    element: &Element,
+    anchor: &mut Anchor,
+    (before, plan): (Option<&Plan>, &Plan),
+    playing: Playing,
+) {
+    let (flow, is_new) = (plan.0.view().flow, before != Some(plan));
+    // A zoom beyond its limit brings no new layout, so what it pointed at is still there.
+    anchor.pointed = anchor.pointed.filter(|_| is_new || anchor.held);
+    let x = plan.0.x_of(playing.now.instant());
+    let whole = room(element, flow, plan.0.gutter());
+    if let Some(to) = kept_at(*anchor, plan, playing, (is_new, before.is_none()), whole) {
+        scroll_to(element, flow, to);
+    }
+    if anchor.gone.is_none_or(|(gone, _)| gone != playing.gone) {
+        anchor.gone = Some((playing.gone, playing.now));
+    }
+    if anchor.pointed.is_none() {
+        follow(element, flow, plan, x, playing.playing);
+    }
+    anchor.pointed = anchor.pointed.filter(|_| anchor.held);
+    if anchor.opened.is_none_or(|(number, _)| number != playing.opens.1) {
+        anchor.opened = Some((playing.opens.1, playing.now));
+    }
+    anchor.now = x - offset(element, flow);
 }
 
 /// Where it is scrolled to so that what is anchored stays in its place, if anything has to be done for that.

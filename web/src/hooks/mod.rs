@@ -4,6 +4,7 @@ pub mod address;
 pub mod computing;
 pub mod keys;
 pub mod latest;
+pub mod layout;
 pub mod measure;
 pub mod media;
 pub mod pausing;

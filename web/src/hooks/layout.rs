@@ -1,0 +1,33 @@
+//! Effects that must be done before the browser paints or delivers input.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+/// Like `use_effect_with`, for an effect that belongs to the picture, such as scrolling.
+///
+/// After a render of more than 16 ms, Yew runs effects from a timer. Until then the browser would paint the new picture
+/// without its effect, and handlers would measure it so. A microtask comes sooner, and finds the elements in place.
+#[hook]
+pub fn use_layout_effect<D, F>(deps: D, effect: F)
+where
+    D: Clone + PartialEq + 'static,
+    F: FnOnce(&D) + 'static,
+{
+    let pending = use_memo((), |()| Cell::new(None::<Box<dyn FnOnce()>>));
+    use_memo(deps.clone(), |deps| {
+        let (deps, pending) = (deps.clone(), Rc::clone(&pending));
+        pending.set(Some(Box::new(move || effect(&deps))));
+        spawn_local(async move { run(&pending) });
+    });
+    // After a quick render, it keeps its turn among the other effects.
+    use_effect_with(deps, move |_| run(&pending));
+}
+
+fn run(pending: &Cell<Option<Box<dyn FnOnce()>>>) {
+    if let Some(effect) = pending.take() {
+        effect();
+    }
+}
