@@ -61,6 +61,20 @@ test("two leaders at once are found from the playhead on, shown as an edit of th
   await until(async () => (await leaders()) === 1, "the run as it was");
 });
 
+test("the bully election holds while messages arrive in time, and breaks once they may be late", async (t) => {
+  const { page, shot } = await asking(t, "#bully?t=0ms");
+  assert.equal(await field(page, "synchronous").isChecked(), true);
+  await go(page);
+  await answer(page, "never");
+  await shot("explore-synchronous");
+  await field(page, "synchronous").uncheck();
+  await go(page);
+  assert.match(await answer(page, "broken"), /Violated: one coordinator/);
+  await page.getByRole("button", { name: "Show this run" }).click();
+  await page.keyboard.press("End");
+  await page.locator(".has-violation").waitFor();
+});
+
 test("never is said with the number of states, what was assumed, and the bound on a mistake", async (t) => {
   const { page } = await asking(t, "#2pc");
   await field(page, "from").selectOption("start");

@@ -123,13 +123,18 @@ fn entries() -> impl Iterator<Item = &'static Entry> {
 pub fn askable(protocol: &str) -> Option<Askable> {
     let entry = entries().find(|entry| entry.protocol == protocol)?;
     let model = find(entry.model)?;
-    // A run is asked about without time. Where messages must arrive in time, all of them arrive at once.
-    let network = if model.usual("synchronous") == 0 { model.network } else { Network::Shared };
     let Entry { properties, has_object, timers, calls, .. } = *entry;
     let timers = timers.or(u8::try_from(model.usual("timeouts")).ok().filter(|&most| most > 0));
     let grows = [Raft::NAME, Paxos::NAME, Multi::NAME, PaxosCommit::NAME, LamportMutex::NAME]
         .contains(&entry.protocol);
-    Some(Askable { properties, has_object, network, timers, calls, grows })
+    Some(Askable { properties, has_object, network: model.network, timers, calls, grows })
+}
+
+/// Whether a protocol keeps its promises only if messages arrive in time, so that [`ask_synchronous`] is the fair question.
+#[inline(never)]
+pub fn assumes_synchrony(protocol: &str) -> bool {
+    let model = entries().find(|entry| entry.protocol == protocol).and_then(|entry| find(entry.model));
+    model.is_some_and(|model| model.usual("synchronous") != 0)
 }
 
 /// So many servers show most of what can go wrong.
@@ -165,8 +170,23 @@ pub fn few(scenario: &Scenario) -> Scenario {
 }
 
 /// Puts a question to a scenario, or says in a sentence why it cannot be asked.
-#[inline(never)]
 pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
+    query(scenario, question, false)
+}
+
+/// Like [`ask`], with bounded delays: a message arrives before any timer fires that was set after it was sent.
+///
+/// At a moment of a run it is not known which timers must wait for which messages. From there, messages arrive at once, which
+/// covers fewer schedules; [`Query::assumed`] says so.
+pub fn ask_synchronous(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
+    match question.at {
+        None => query(scenario, question, true),
+        Some(_) => ask(scenario, &RunQuestion { network: Network::Shared, ..question.clone() }),
+    }
+}
+
+#[inline(never)]
+fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> Result<Query, String> {
     let entry = entries().find(|entry| entry.protocol == scenario.protocol);
     let Some(entry) = entry else {
         let names: Vec<&str> = entries().map(|entry| entry.protocol).collect();
@@ -180,7 +200,7 @@ pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String>
     let model = (entry.make)(scenario).map_err(|error| error.0)?;
     let start = question.at.map(|at| AnyStart::of(model.runs(), scenario, at)).transpose()?;
     let setup = setup(scenario, question, entry.properties, start.as_ref().map_or(&[], AnyStart::asking));
-    let query = setup.query(model, start, None)?;
+    let query = Setup { is_synchronous, ..setup }.query(model, start, None)?;
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
 }
 

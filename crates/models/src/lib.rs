@@ -14,7 +14,7 @@ mod settings;
 mod written;
 
 pub use self::catalogue::{all, find};
-pub use self::from_run::{Askable, RunQuestion, ask, askable, few};
+pub use self::from_run::{Askable, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 pub use self::model::Model;
 pub use self::query::{Exploring, Query};
 pub use self::settings::{FAULTS, Question, Setting, Settings};

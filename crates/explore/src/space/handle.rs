@@ -33,6 +33,7 @@ impl AnySpace {
 
     /// See [`Space::begin_at`]. The start must be one of this space's protocol.
     pub fn begin_at(&mut self, start: AnyStart) {
+        assert!(!self.0.rules.is_synchronous, "a synchronous network cannot begin at a moment of a run");
         self.0.begin_at(start);
     }
 
@@ -40,6 +41,11 @@ impl AnySpace {
     pub fn assume_synchrony(&mut self) -> Result<(), TooBig> {
         let rules = &mut self.0.rules;
         let refused = |why: &str| Err(TooBig(format!("no synchronous network: {why}")));
+        if self.0.start.is_some() {
+            return refused(
+                "at a moment of a run, it is not known which timers must wait for which messages",
+            );
+        }
         if rules.ticks.is_some() {
             return refused("clocks advance by themselves here (`ticks`)");
         }
@@ -110,6 +116,9 @@ impl<P: Explored> Space<P> {
     }
 
     /// Begins where a run has come to instead of where all nodes start.
+    ///
+    /// # Panics
+    /// After [`Space::assume_synchrony`], which holds only from the start.
     pub fn begin_at(&mut self, start: Start<P>) {
         self.any.begin_at(start.any);
     }

@@ -3,7 +3,7 @@
 use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
 };
-use lightcone_models::{Query, RunQuestion, ask, askable, few};
+use lightcone_models::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 use lightcone_protocols::Registered;
 use lightcone_protocols::find;
 use lightcone_protocols::raft::Raft;
@@ -231,6 +231,25 @@ fn the_first_question_about_every_protocol_comes_to_an_answer_and_something_happ
             assert!(report.distinct > 1, "{name} from {at:?}: nothing happens");
         }
     }
+}
+
+#[test]
+fn a_bully_election_is_safe_with_bounded_delays_and_not_without() {
+    assert!(assumes_synchrony("bully") && !assumes_synchrony("raft") && !assumes_synchrony("gossip"));
+    let (usual, askable) = ((find("bully").unwrap().scenario)(None), askable("bully").unwrap());
+    let scenario = few(&usual);
+    let budgets = Budgets { timers: askable.timers, ..Budgets::default() };
+    for at in [None, Some(Ns::ms(10))] {
+        let question = RunQuestion { network: askable.network, budgets, ..asking(at, Watched::All) };
+        let mut query = ask_synchronous(&scenario, &question).unwrap();
+        while query.search.run(100_000).unwrap() == Progress::More {}
+        let report = query.search.report();
+        assert!(report.finished && report.found.is_none() && report.distinct > 1, "from {at:?}: {report:?}");
+        let assumption = if at.is_none() { "before any timer" } else { "at once" };
+        assert!(query.assumed.iter().any(|line| line.contains(assumption)), "{:?}", query.assumed);
+    }
+    let (_, late) = answer(&scenario, &RunQuestion { budgets, ..asking(None, Watched::All) });
+    assert_eq!(late.found.map(|found| found.property), Some("one coordinator"));
 }
 
 #[test]

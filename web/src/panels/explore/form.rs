@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_explore::{Budgets, Limits, Network, ROLE, Shown, Strategy, Watched, supports};
-use lightcone_models::{Askable, RunQuestion, few};
+use lightcone_models::{Askable, RunQuestion, assumes_synchrony, few};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -25,6 +25,8 @@ pub struct Form {
     field: String,
     value: String,
     network: Network,
+    /// Whether messages arrive before time-outs.
+    is_synchronous: bool,
     /// What stands in [`NUMBERS`].
     numbers: [String; NUMBERS.len()],
     symmetry: bool,
@@ -79,6 +81,8 @@ impl Form {
     /// A form as it is at first: a question that comes to an answer.
     pub fn new(askable: Option<Askable>, scenario: &Scenario) -> Form {
         let is_much = askable.is_some_and(|askable| askable.grows) || !supports(scenario.node_set());
+        // Delays can be bounded only from the start.
+        let is_synchronous = assumes_synchrony(&scenario.protocol);
         let timers = askable.and_then(|askable| askable.timers).map(|most| most.to_string());
         let calls = askable.map_or(0, |askable| askable.calls).to_string();
         let of = |place: usize| match place {
@@ -90,11 +94,12 @@ impl Form {
             _ => "0".to_owned(),
         };
         Form {
-            from: if is_much { From::Few } else { From::Here },
+            from: if is_much || is_synchronous { From::Few } else { From::Here },
             what: ALL.to_owned(),
             field: ROLE.to_owned(),
             value: String::new(),
             network: askable.map(|askable| askable.network).unwrap_or_default(),
+            is_synchronous,
             numbers: std::array::from_fn(of),
             symmetry: false,
             por: false,
@@ -154,6 +159,22 @@ impl Form {
         let strategy = Strategy { symmetry: self.symmetry, por: self.por, ..Strategy::default() };
         let (at, network) = ((self.from == From::Here).then_some(now.at), self.network);
         Ok(RunQuestion { at, calls, network, budgets, watched, limits, strategy })
+    }
+
+    /// Whether delays are bounded.
+    pub const fn is_synchronous(&self) -> bool {
+        self.is_synchronous
+    }
+
+    /// Which schedules are searched, in words.
+    fn scope(&self) -> &'static str {
+        if self.network == Network::Shared || (self.is_synchronous && self.from == From::Here) {
+            "Messages arrive at once here. Tries every order in which timers fire"
+        } else if self.is_synchronous {
+            "Tries every order in which messages arrive in time and timers fire"
+        } else {
+            "Tries every order in which messages arrive and timers fire"
+        }
     }
 
     /// The system to explore: the scenario, or a few of its servers.
@@ -242,10 +263,6 @@ pub fn fields(
     let client = if few.workload.clients > 0 { " and a client" } else { "" };
     from.push(("few".into(), format!("the start of {} servers{client}", few.nodes).into()));
     let servers = if form.from == From::Few { few.nodes } else { scenario.nodes };
-    let scope = match form.network {
-        Network::Shared => "Messages arrive at once here. Tries every order in which timers fire",
-        _ => "Tries every order in which messages arrive and timers fire",
-    };
     let mut what: Vec<(AttrValue, AttrValue)> = vec![(ALL.into(), "is any invariant violated?".into())];
     if askable.has_object {
         what.push((
@@ -264,7 +281,7 @@ pub fn fields(
     html! {
         <>
             <button type="button" class="explore-here" hidden=true onclick={Callback::from(move |_: MouseEvent| here.emit(String::new()))}>{ "from the playhead" }</button>
-            <p class="small">{ format!("{scope}, for {servers} servers.") }</p>
+            <p class="small">{ format!("{}, for {servers} servers.", form.scope()) }</p>
             <PickList label="from" choices={from} value={form.from.name()} onpick={put(|form, text| form.from = From::ALL.iter().find(|(_, name)| *name == text).map_or(From::Here, |(from, _)| *from))} name="explore from" />
             <PickList label="asked" choices={what} value={form.what.clone()} onpick={put(|form, text| form.what = text)} name="explore what" />
             if form.what == SHOWN {
@@ -272,6 +289,7 @@ pub fn fields(
                 { number(0) }
             }
             { number(1) }
+            { tick(form, "messages arrive before time-outs (synchronous network)", "synchronous", form.is_synchronous, |form, is_on| form.is_synchronous = is_on) }
             <details>
                 <summary>{ "What may go wrong, and limits" }</summary>
                 { for (2..NUMBERS.len()).map(number) }

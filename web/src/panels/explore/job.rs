@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use lightcone_explore::{Found, Growing, Progress, Report};
-use lightcone_models::{Query, RunQuestion, ask};
+use lightcone_models::{Query, RunQuestion};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use yew::platform::spawn_local;
@@ -105,18 +105,9 @@ impl Job {
         self.is_cancelled = true;
     }
 
-    /// Starts a search and reports its progress and result to `set_status`.
+    /// Starts the search that `put` builds, and reports its progress and result to `set_status`. `asking` decides how the
+    /// answer is presented.
     pub fn begin(
-        job: &Rc<RefCell<Job>>,
-        scenario: Rc<Scenario>,
-        asking: RunQuestion,
-        set_status: UseStateSetter<JobStatus>,
-    ) {
-        Job::begin_by(job, scenario, asking, set_status, ask);
-    }
-
-    /// Like `begin`, but `put` builds the query. `asking` decides how the answer is presented.
-    pub fn begin_by(
         job: &Rc<RefCell<Job>>,
         scenario: Rc<Scenario>,
         asking: RunQuestion,

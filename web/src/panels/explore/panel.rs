@@ -1,6 +1,6 @@
 //! The panel itself.
 
-use lightcone_models::askable;
+use lightcone_models::{ask, ask_synchronous, askable};
 use yew::prelude::*;
 
 use crate::actions::use_actions;
@@ -42,8 +42,9 @@ pub fn Explore(props: &ExploreProps) -> Html {
         Callback::from(move |next_form: Form| {
             // What is asked about stays where it is.
             work.dispatch(WorkAction::Pause);
+            let put = if next_form.is_synchronous() { ask_synchronous } else { ask };
             match next_form.asking(now) {
-                Ok(asking) => Job::begin(&job, next_form.scenario(&scenario), asking, set.clone()),
+                Ok(asking) => Job::begin(&job, next_form.scenario(&scenario), asking, set.clone(), put),
                 Err(why) => set.set(JobStatus::Refused(why)),
             }
             form.set(next_form);

@@ -47,7 +47,7 @@ pub fn Written(props: &ExploreProps) -> Html {
         Callback::from(move |()| {
             work.dispatch(WorkAction::Pause);
             let (words, limits) = (words.clone(), Limits { bytes: MEMORY, ..Limits::default() });
-            Job::begin_by(&job, scenario.clone(), asking(), set.clone(), move |_, _| {
+            Job::begin(&job, scenario.clone(), asking(), set.clone(), move |_, _| {
                 ask_written(&words, limits)
             });
         })
