@@ -182,12 +182,10 @@ fn all_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value>, B
 /// Adds the scenario's parameters one after another, so that the error names the first that is unknown or does not read.
 fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadScenario> {
     let Value::Object(mut all) = (factory.default_params)() else { return Ok(()) };
-    let read_error = |all: &serde_json::Map<String, Value>| match (factory.make)(
-        Some(Value::Object(all.clone())),
-        scenario.node_set(),
-    ) {
-        Err(BadParams::Unreadable(error)) => Some(error),
-        _ => None,
+    let nodes = scenario.node_set();
+    let read_error = |all: &serde_json::Map<String, Value>| {
+        let made = (factory.make)(Some(Value::Object(all.clone())), nodes);
+        if let Err(BadParams::Unreadable(error)) = made { Some(error) } else { None }
     };
     for (name, value) in &scenario.params {
         if !all.contains_key(name) {
