@@ -25,6 +25,18 @@ const event = async (page) => (await playhead(page)).event;
 /** The window's: a lecture may take the whole screen, whatever that is. */
 const size = (page) => page.evaluate(() => ({ width: innerWidth, height: innerHeight }));
 
+test("a lecture begins in its window where the browser refuses the whole screen", async (t) => {
+  const { page, problems } = await open(t, { url: "#raft?t=900ms", viewport: SIZE });
+  await ready(page);
+  await page.evaluate(() => {
+    Element.prototype.requestFullscreen = () => Promise.reject(new TypeError("not granted"));
+  });
+  await page.keyboard.press("v");
+  await page.locator("[data-lecture]").waitFor();
+  await painted(page);
+  assert.deepEqual(problems, []);
+});
+
 test("only the diagram and what it shows are left, large, and Escape brings all back", async (t) => {
   const { page, shot } = await lecture(t);
   for (const gone of [".bar", ".side", ".transport", ".toolbar"]) {

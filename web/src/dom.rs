@@ -2,7 +2,9 @@
 
 use gloo::file::{Blob, ObjectUrl};
 use gloo::utils::{document, window};
+use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
     EventTarget, HtmlAnchorElement, HtmlElement, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement,
 };
@@ -126,7 +128,7 @@ pub fn fragment() -> String {
 
 /// Whether a reload brought this page.
 pub fn is_reloaded() -> bool {
-    let get = |object: JsValue, name: &str| js_sys::Reflect::get(&object, &name.into()).ok();
+    let get = |object: JsValue, name: &str| Reflect::get(&object, &name.into()).ok();
     let kind = ["performance", "navigation", "type"].into_iter().try_fold(window().into(), get);
     // `PerformanceNavigation.TYPE_RELOAD`
     kind.is_some_and(|kind| kind == 1)
@@ -142,12 +144,21 @@ pub fn full_screen(on: bool) -> bool {
     if !on {
         // A key of the browser's own may have ended it already.
         if fills_screen() {
-            document().exit_fullscreen();
+            request(&document(), "exitFullscreen");
         }
         return true;
     }
     let root = document().document_element().filter(|_| document().fullscreen_enabled());
-    root.is_some_and(|root| root.request_fullscreen().is_ok())
+    root.is_some_and(|root| request(&root, "requestFullscreen"))
+}
+
+/// Calls a method that the browser may refuse later, and says whether it could be called. `web_sys` drops the promise of such
+/// a method, so that a refusal would be an uncaught error.
+fn request(target: &JsValue, method: &str) -> bool {
+    let method = Reflect::get(target, &method.into()).and_then(JsCast::dyn_into::<Function>);
+    let Ok(promise) = method.and_then(|method| method.call0(target)) else { return false };
+    spawn_local(async move { drop(JsFuture::from(Promise::resolve(&promise)).await) });
+    true
 }
 
 /// Whether the page is on the whole screen.
