@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { telling, toNode, until } from "./hands.mjs";
+import { painted, renderSlowly, telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 import { at, DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
 
@@ -61,6 +61,35 @@ test("the last step leads to the next lab, by its button and by a key", async (t
   await heading(page, "The narrow window");
   await page.keyboard.press("n");
   await heading(page, "A follower");
+});
+
+test("a key right after a slow jump to another step goes on from that step", async (t) => {
+  const { page } = await lab(t, "nodes/crash-models/1");
+  await renderSlowly(page);
+  await page.evaluate(async () => {
+    const shows = () => document.querySelector(".text-scroll").textContent.includes("Step 3 of");
+    await new Promise((resolve) => {
+      new MutationObserver(() => shows() && resolve()).observe(document.body, { subtree: true, childList: true, characterData: true });
+      location.hash = "#nodes/crash-models/3";
+    });
+    // Input comes after all microtasks, and may come before any timer.
+    for (let microtasks = 0; microtasks < 10; microtasks += 1) await null;
+    document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "n", bubbles: true }));
+  });
+  await heading(page, "The narrow window");
+});
+
+test("on a phone, a violation and a look at it leave the diagram room", async (t) => {
+  const { sandbox, shot } = await lab(t, "elect/bully/5", { viewport: { width: 390, height: 844 } });
+  const height = async (selector) => (await sandbox.locator(selector).boundingBox()).height;
+  await sandbox.getByRole("button", { name: /invariants violated/ }).click();
+  await sandbox.locator(".looking [data-pick]").waitFor();
+  await painted(sandbox);
+  await shot("lab-phone-violation");
+  assert.ok((await height("section.pane")) >= 160, `${await height("section.pane")} px`);
+  assert.ok((await height(".transport-row")) < 100, "keys in one row, and all else in another");
+  const isWhole = (text) => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight + 2;
+  assert.ok(await sandbox.locator(".health.violated span").evaluate(isWhole));
 });
 
 test("a challenge says what is missing once the run was changed, and a solved one plays", async (t) => {

@@ -6,10 +6,11 @@ use std::rc::Rc;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-/// Like `use_effect_with`, for an effect that belongs to the picture, such as scrolling.
+/// Like `use_effect_with`, for an effect that cannot wait, such as scrolling.
 ///
 /// After a render of more than 16 ms, Yew runs effects from a timer. Until then the browser would paint the new picture
-/// without its effect, and handlers would measure it so. A microtask comes sooner, and finds the elements in place.
+/// without its effect, and handlers would measure it so. A microtask comes sooner. It finds the component's own
+/// elements in place; its children may still show what they did before.
 #[hook]
 pub fn use_layout_effect<D, F>(deps: D, effect: F)
 where

@@ -8,6 +8,7 @@ mod notes;
 
 use lightcone_labs::Beat;
 use lightcone_web::dom;
+use lightcone_web::hooks::layout::use_layout_effect;
 use lightcone_web::lab::place::Place;
 use lightcone_web::lecture::channel::{Order, open_window, use_channel};
 use lightcone_web::lecture::state::{Lecture, LectureAction};
@@ -65,7 +66,7 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
     let place = use_state_eq(|| (step, 0));
     // Where it goes, step and beat: the step that is rendered follows the address a moment later.
     let heading = use_mut_ref(|| (step, 0));
-    use_effect_with(step, {
+    use_layout_effect(step, {
         let heading = heading.clone();
         move |&step| {
             let mut to = heading.borrow_mut();
