@@ -151,6 +151,7 @@ test("HTML in names, notes and operations is text, and nothing of it runs", asyn
   await other.locator('[data-sheet="lane"]').waitFor();
   await shot("html-as-text");
   await other.keyboard.press("Escape");
+  await other.locator('[data-sheet="lane"]').waitFor({ state: "detached" });
   await other.getByRole("button", { name: "Partition…" }).click();
   await other.locator('[data-sheet="partition"]').getByText(name).first().waitFor();
   await other.keyboard.press("Escape");
@@ -170,6 +171,7 @@ test("a name, a note and an operation with HTML, written in the page itself", as
   await typeInto(page, menu.getByLabel("called"), "<b>x</b><script>");
   await telling(page, () => page.keyboard.press("Enter"));
   await page.keyboard.press("Escape");
+  await menu.waitFor({ state: "detached" });
   assert.equal(await page.locator('article[data-node="C"] .card-name').innerText(), "<b>x</b><script>");
   await page.keyboard.press("e");
   await typeInto(page, page.getByLabel("Note", { exact: true }), "<img src=x onerror=hit=1>");

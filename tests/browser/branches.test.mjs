@@ -28,7 +28,8 @@ test("both diagrams stand at one playhead, whichever is moved", async (t) => {
   await press(page, "ArrowRight", "ArrowRight", "ArrowRight");
   const pill = (pane) => pane.locator("text").filter({ hasText: /^\d+\.\d{3} s$/ }).first().textContent();
   const first = page.locator("section.pane").first();
-  assert.equal(await pill(beside), await pill(first));
+  const { clock } = await playhead(page);
+  await until(async () => (await pill(beside)) === clock && (await pill(first)) === clock, `both to show ${clock}`);
   // Dragging the second one's playhead moves the first one's too.
   const before = await playhead(page);
   const mark = await beside.locator('svg.body text[data-target="now"]').boundingBox();

@@ -15,7 +15,7 @@ export async function ready(page) {
   await effects(page);
 }
 
-/** Waits for the effects of what was rendered. Yew runs them from a timer after a slow render, and they may cause further renders. */
+/** Waits for the effects of what was rendered. After a slow render, Yew runs them and the rest of the render from a timer. */
 function effects(page) {
   return page.evaluate(async () => {
     for (let renders = 0; renders < 3; renders += 1) await new Promise((resolve) => setTimeout(resolve));
@@ -140,7 +140,8 @@ export function playhead(page) {
 }
 
 /** Every node's card: [{ node, role, epoch, condition, fields: { name: value }, log: [...] }]. */
-export function cards(page) {
+export async function cards(page) {
+  await effects(page);
   return page.evaluate(() => {
     const field = (row) => [row.dataset.field, row.querySelector(".value").textContent];
     const card = (element) => ({
@@ -220,6 +221,7 @@ export async function openExample(page, title) {
 export async function drawing(page) {
   // What an edit may have changed glows for a moment.
   await page.waitForFunction(() => !document.querySelector("svg.body .glow"));
+  await effects(page);
   return page.evaluate(async () => {
     const frame = () => new Promise((resolve) => requestAnimationFrame(resolve));
     const stage = () => [...document.querySelectorAll("svg.heads, svg.body")];
@@ -228,6 +230,7 @@ export async function drawing(page) {
       for (let before; before !== markup(); ) {
         before = markup();
         await frame();
+        await new Promise((resolve) => setTimeout(resolve));
         await frame();
       }
     };

@@ -90,7 +90,7 @@ test("a lesson is a link, ends, and stays in the list of examples when the row i
   await page.locator(".lesson-notes").getByText(/c1 asks C for x/).waitFor();
   await page.getByRole("button", { name: "End the lesson" }).click();
   await page.locator(".lesson-notes").waitFor({ state: "detached" });
-  assert.match((await playhead(page)).place, / of /, "nothing is hidden any more");
+  await until(async () => (await playhead(page)).place.includes(" of "), "nothing to be hidden any more");
   await page.getByRole("button", { name: /^Put the lessons away/ }).click();
   await page.locator(".teach").waitFor({ state: "hidden" });
   await page.locator("select[name=examples]").selectOption("snapshot");

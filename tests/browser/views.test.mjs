@@ -103,7 +103,7 @@ test("with reduced motion nothing moves in the cluster but when something happen
     const frame = () => new Promise(requestAnimationFrame);
     for (let tries = 0; tries < 100; tries += 1) {
       const before = look();
-      await frame().then(frame);
+      await frame().then(() => new Promise((resolve) => setTimeout(resolve))).then(frame);
       const after = look();
       if (before.join() === after.join()) return after;
     }
