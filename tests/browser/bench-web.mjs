@@ -8,7 +8,7 @@ import { explore } from "./bench-explore.mjs";
 import { logs } from "./bench-logs.mjs";
 import { address, browser, stop } from "./browser.mjs";
 import { EMPTY, at, install, measure, memory, react } from "./frames.mjs";
-import { ready, telling } from "./hands.mjs";
+import { painted, ready, telling } from "./hands.mjs";
 import { longRun } from "./long-run.mjs";
 
 const VIEWPORT = { width: 1920, height: 1080 };
@@ -112,6 +112,12 @@ const zoom = (page, sign = "width") => ({
   },
 });
 
+/** Waits until the picture that the wheel has stretched is drawn anew. */
+async function rested(page) {
+  await page.waitForFunction(() => document.querySelector("svg.body").style.transform === "");
+  await painted(page);
+}
+
 /** A press on the scrubber at places that jump about. */
 async function seek(page) {
   const { x, y, width, height } = await page.locator(".scrubber").boundingBox();
@@ -145,10 +151,12 @@ async function recompute(target) {
 async function far(target, rows, each) {
   const { page } = target;
   if ((await page.locator(".map").isHidden()) || !(await page.locator(".minimap").count())) return;
+  await rested(page);
   await page.keyboard.press("f");
   await page.locator(".stage.afar").waitFor();
+  await painted(page);
   for (let count = 0; count < 3; count += 1) await page.keyboard.press("]");
-  await page.waitForTimeout(300);
+  await painted(page);
   if (!(await page.locator(".stage.afar").count())) return;
   rows.farPan = await measure(target, { ...wheel(page), ...each });
   rows.farZoom = await measure(target, { ...zoom(page), ...each });
@@ -188,7 +196,7 @@ async function at_length(base, events, note) {
     await page.mouse.move(700, 300);
     rows.pan = await measure(target, { ...wheel(page), ...each });
     rows.zoom = await measure(target, { ...zoom(page), ...each });
-    rows.anew = await measure(target, { ...zoom(page, "anew"), ...each });
+    rows.anew = await measure(target, { ...zoom(page, "anew"), before: () => rested(page), ...each });
     await far(target, rows, each);
     if (!big) rows.recompute = await recompute(target);
     const after = await memory(target);
