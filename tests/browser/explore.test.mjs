@@ -67,6 +67,9 @@ test("the bully election holds while messages arrive in time, and breaks once th
   await go(page);
   await answer(page, "never");
   await shot("explore-synchronous");
+  await field(page, "from").selectOption("here");
+  await go(page);
+  assert.match(await answer(page, "refused"), /only from the start/);
   await field(page, "synchronous").uncheck();
   await go(page);
   assert.match(await answer(page, "broken"), /Violated: one coordinator/);

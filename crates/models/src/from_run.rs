@@ -176,13 +176,9 @@ pub fn ask(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String>
 
 /// Like [`ask`], with bounded delays: a message arrives before any timer fires that was set after it was sent.
 ///
-/// At a moment of a run it is not known which timers must wait for which messages. From there, messages arrive at once, which
-/// covers fewer schedules; [`Query::assumed`] says so.
+/// It can be asked only from the start: at a moment of a run it is not known which timers must wait for which messages.
 pub fn ask_synchronous(scenario: &Scenario, question: &RunQuestion) -> Result<Query, String> {
-    match question.at {
-        None => query(scenario, question, true),
-        Some(_) => ask(scenario, &RunQuestion { network: Network::Shared, ..question.clone() }),
-    }
+    query(scenario, question, true)
 }
 
 #[inline(never)]

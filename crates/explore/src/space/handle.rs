@@ -43,14 +43,16 @@ impl AnySpace {
         let refused = |why: &str| Err(TooBig(format!("no synchronous network: {why}")));
         if self.0.start.is_some() {
             return refused(
-                "at a moment of a run, it is not known which timers must wait for which messages",
+                "it can be assumed only from the start. Search from there, or let messages be late",
             );
         }
         if rules.ticks.is_some() {
             return refused("clocks advance by themselves here (`ticks`)");
         }
         if rules.network == Network::Set {
-            return refused("on the network `set`, a message stays under way for ever");
+            return refused(
+                "a message that may arrive any number of times stays under way for ever. Choose another network",
+            );
         }
         if rules.idle_waits {
             return refused("messages that change nothing would stay under way (`idle=0`)");

@@ -239,17 +239,20 @@ fn a_bully_election_is_safe_with_bounded_delays_and_not_without() {
     let (usual, askable) = ((find("bully").unwrap().scenario)(None), askable("bully").unwrap());
     let scenario = few(&usual);
     let budgets = Budgets { timers: askable.timers, ..Budgets::default() };
-    for at in [None, Some(Ns::ms(10))] {
-        let question = RunQuestion { network: askable.network, budgets, ..asking(at, Watched::All) };
-        let mut query = ask_synchronous(&scenario, &question).unwrap();
-        while query.search.run(100_000).unwrap() == Progress::More {}
-        let report = query.search.report();
-        assert!(report.finished && report.found.is_none() && report.distinct > 1, "from {at:?}: {report:?}");
-        let assumption = if at.is_none() { "before any timer" } else { "at once" };
-        assert!(query.assumed.iter().any(|line| line.contains(assumption)), "{:?}", query.assumed);
-    }
-    let (_, late) = answer(&scenario, &RunQuestion { budgets, ..asking(None, Watched::All) });
-    assert_eq!(late.found.map(|found| found.property), Some("one coordinator"));
+    let question = RunQuestion { network: askable.network, budgets, ..asking(None, Watched::All) };
+    let violated = |query: Result<Query, String>| {
+        let mut search = query.unwrap().search;
+        while search.run(100_000).unwrap() == Progress::More {}
+        let report = search.report();
+        assert!(report.found.is_some() || (report.finished && report.never().next().is_none()), "{report:?}");
+        report.found.map(|found| found.property)
+    };
+    assert_eq!(violated(ask_synchronous(&scenario, &question)), None);
+    assert_eq!(violated(ask(&scenario, &question)), Some("one coordinator"));
+    let lossy = RunQuestion { budgets: Budgets { drops: 2, ..budgets }, ..question.clone() };
+    assert_eq!(violated(ask_synchronous(&scenario, &lossy)), Some("one coordinator"));
+    let refused = ask_synchronous(&scenario, &RunQuestion { at: Some(Ns::ZERO), ..lossy }).map(|_| ());
+    assert!(refused.unwrap_err().contains("only from the start"));
 }
 
 #[test]

@@ -168,7 +168,7 @@ impl Form {
 
     /// Which schedules are searched, in words.
     fn scope(&self) -> &'static str {
-        if self.network == Network::Shared || (self.is_synchronous && self.from == From::Here) {
+        if self.network == Network::Shared {
             "Messages arrive at once here. Tries every order in which timers fire"
         } else if self.is_synchronous {
             "Tries every order in which messages arrive in time and timers fire"
