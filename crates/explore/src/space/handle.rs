@@ -42,9 +42,8 @@ impl AnySpace {
         let rules = &mut self.0.rules;
         let refused = |why: &str| Err(TooBig(format!("no synchronous network: {why}")));
         if self.0.start.is_some() {
-            return refused(
-                "it can be assumed only from the start. Search from there, or let messages be late",
-            );
+            let why = "a synchronous network can be assumed only from the start. Search from the start, or let messages be late";
+            return Err(TooBig(why.to_owned()));
         }
         if rules.ticks.is_some() {
             return refused("clocks advance by themselves here (`ticks`)");
