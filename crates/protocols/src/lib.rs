@@ -10,12 +10,9 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 use lightcone_sim::validate::BadScenario;
 
-// First, so that all protocols see its macros.
-#[macro_use]
-pub mod common;
-
 pub mod avoiding_consensus;
 pub mod clocks;
+pub mod common;
 pub mod consensus;
 pub mod consistency;
 pub mod nodes;
@@ -28,7 +25,7 @@ pub use clocks::{
     bank, berkeley, chat, cristian, itc, last_write_wins, lease, mutex, stopwatch, truetime, versions,
 };
 pub use common::{chunk, client, connection, fifo, hybrid, list, register, switch, tree};
-use common::{digest, hunted, lean, readings, recorded, stack};
+use common::{digest, hunted, readings, recorded, stack, words};
 pub use consensus::{
     ben_or, bully, chain, commit, corfu, fast, generalized, humming, multi, paxos, pbft, raft, vote, vr, zab,
 };

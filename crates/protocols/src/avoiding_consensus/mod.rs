@@ -13,7 +13,7 @@ pub mod swim;
 
 use lightcone_sim::ids::NodeId;
 
-use crate::lean::IterExt;
+use crate::words::JoinOr;
 
 /// Nodes for a reader.
 fn names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {

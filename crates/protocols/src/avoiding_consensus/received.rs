@@ -3,6 +3,7 @@
 //! a message twice, and the servers that stay up all have the same messages in the end.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::explored::{Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Protocol, View};
@@ -10,7 +11,6 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 
 use crate::digest::digest;
-use crate::lean::IterExt;
 
 /// Nobody takes a message twice (*integrity*).
 pub const ONCE: &str = "no message is taken twice";

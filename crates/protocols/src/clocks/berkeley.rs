@@ -6,6 +6,7 @@
 //! γ, so that one that is far off pulls nobody, and tells every node, itself too, by how much to correct its clock. (How
 //! a master is elected is left out: it is A.)
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -15,7 +16,6 @@ use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
-use crate::lean::{IterExt, StrExt};
 use crate::readings::{ms, signed};
 
 /// The master.
@@ -135,13 +135,13 @@ impl Protocol for Berkeley {
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {
         let hour = Ns::s(3_600);
         if params.wait < Ns::ms(1) || params.period <= params.wait || params.period > hour {
-            return Err("`wait` must be 1 ms at least, and `period` longer, up to an hour".owned());
+            return Err("`wait` must be 1 ms at least, and `period` longer, up to an hour".to_owned());
         }
         if params.rho_ppm > 500_000 {
-            return Err("`rho_ppm` must be 500000 at most: half or double speed".owned());
+            return Err("`rho_ppm` must be 500000 at most: half or double speed".to_owned());
         }
         if nodes.servers < 2 {
-            return Err("there must be a master, A, and another node at least".owned());
+            return Err("there must be a master, A, and another node at least".to_owned());
         }
         Ok(Berkeley { params })
     }
@@ -238,7 +238,7 @@ impl Protocol for Berkeley {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Ask(_) => ("ask", "clock?".owned(), "What does your clock show?".owned()),
+            Msg::Ask(_) => ("ask", "clock?".to_owned(), "What does your clock show?".to_owned()),
             Msg::Clock(_, clock) => ("clock", ms(*clock), format!("My clock shows {}.", ms(*clock))),
             Msg::Adjust(_, by, _) => {
                 ("adjust", signed(*by), format!("Correct your clock by {}.", signed(*by)))
@@ -252,7 +252,7 @@ impl Protocol for Berkeley {
             Timer::Period => "next round",
             Timer::Wait => "end of the round",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Berkeley>>> {

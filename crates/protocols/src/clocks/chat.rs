@@ -5,8 +5,6 @@
 //! now and then an answer overtakes its question, for which Lamport's *Time, Clocks, and the Ordering of Events in a
 //! Distributed System* (1978) has the words, and vector clocks (Fidge; Mattern, both 1988) the means to see it.
 
-use crate::lean::{IterExt, StrExt};
-use crate::list::List;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::Promises;
@@ -15,6 +13,8 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
+
+use crate::list::List;
 
 /// The protocol.
 #[derive(Debug)]
@@ -92,7 +92,7 @@ impl Protocol for Chat {
         let mut scenario = Scenario { until: Ns::s(5), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(1_200);
-        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
         scenario.workload.ops = vec![op("lunch?", 2), op("it rains", 1), op("are you there?", 1)];
         scenario
     }
@@ -105,7 +105,7 @@ impl Protocol for Chat {
         let latency = Some(Latency::Constant(Ns::ms(300)));
         let slow = LinkSpec { latency, ..LinkSpec::usual(a, c) };
         scenario.network.links.push(slow);
-        let op = "lunch?".owned();
+        let op = "lunch?".to_owned();
         scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op, node: Some(a) });
         vec![("An answer overtakes its question", scenario)]
     }
@@ -124,7 +124,7 @@ impl Protocol for Chat {
             Event::Message { msg: Msg::Wrote(line), .. } => self.read(line, ctx),
             Event::Timer((asker, number)) => {
                 ctx.note(|| format!("I have thought about what {asker} asked."));
-                write("yes".owned(), Some((asker, number)), ctx);
+                write("yes".to_owned(), Some((asker, number)), ctx);
             }
         }
     }
@@ -169,11 +169,11 @@ impl Chat {
     /// A line comes in: it is shown, and if it is a question, thought about.
     fn read(&self, line: &Line, ctx: &mut Ctx<'_, Chat>) {
         if ctx.stable().iter().any(|shown| shown.which == line.which) {
-            return ctx.note(|| "I have that line already.".owned());
+            return ctx.note(|| "I have that line already.".to_owned());
         }
         ctx.persist(|lines| lines.push_back(line.clone()));
         if line.text.ends_with('?') {
-            ctx.note(|| "That is a question: I think about it.".owned());
+            ctx.note(|| "That is a question: I think about it.".to_owned());
             ctx.set_timer(line.which, self.params.think_min, self.params.think_max);
         }
     }
@@ -182,7 +182,7 @@ impl Chat {
 /// Shows a line of one's own, and sends it to all others.
 fn write(text: String, answers: Option<Which>, ctx: &mut Ctx<'_, Chat>) {
     let me = ctx.me();
-    let own = ctx.stable().iter().count_if(|line| line.which.0 == me) as u32;
+    let own = ctx.stable().iter().filter(|line| line.which.0 == me).count() as u32;
     let line = Line { which: (me, own + 1), text, answers };
     ctx.persist(|lines| lines.push_back(line.clone()));
     for peer in ctx.peers() {

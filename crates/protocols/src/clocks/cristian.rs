@@ -16,7 +16,6 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
-use crate::lean::StrExt;
 use crate::readings::{ms, signed};
 
 /// The time server: what its wall clock shows is the time.
@@ -145,16 +144,16 @@ impl Protocol for Cristian {
 
     fn new(params: Params, nodes: Nodes) -> Result<Cristian, String> {
         if params.period < Ns::ms(1) || params.period > Ns::s(3_600) {
-            return Err("`period` must be from 1 ms to an hour".owned());
+            return Err("`period` must be from 1 ms to an hour".to_owned());
         }
         if params.rho_ppm > 500_000 {
-            return Err("`rho_ppm` must be 500000 at most: half or double speed".owned());
+            return Err("`rho_ppm` must be 500000 at most: half or double speed".to_owned());
         }
         if params.min > Ns::s(3_600) {
-            return Err("`min` must be an hour at most".owned());
+            return Err("`min` must be an hour at most".to_owned());
         }
         if nodes.servers < 2 {
-            return Err("there must be a time server, A, and another node at least".owned());
+            return Err("there must be a time server, A, and another node at least".to_owned());
         }
         Ok(Cristian { params })
     }
@@ -193,7 +192,7 @@ impl Protocol for Cristian {
             }
             Event::Message { msg: &Msg::Time(number, time), .. } => {
                 let Some(asked) = state.asked.filter(|_| number == state.question) else {
-                    return ctx.note(|| "This answer comes too late to say anything.".owned());
+                    return ctx.note(|| "This answer comes too late to say anything.".to_owned());
                 };
                 state.asked = None;
                 self.hear(state, time, ctx.monotonic().since(asked), ctx);
@@ -244,7 +243,7 @@ impl Protocol for Cristian {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Ask(_) => ("ask", "time?".owned(), "What time is it?".owned()),
+            Msg::Ask(_) => ("ask", "time?".to_owned(), "What time is it?".to_owned()),
             Msg::Time(_, time) => ("time", ms(*time), format!("When you asked, it was {}.", ms(*time))),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
@@ -255,7 +254,7 @@ impl Protocol for Cristian {
             Timer::Period => "time to ask",
             Timer::Patience => "no answer",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cristian>>> {

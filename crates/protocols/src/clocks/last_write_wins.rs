@@ -8,6 +8,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -18,7 +19,6 @@ use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, StrExt};
 use crate::readings::{RealTime, ms};
 
 /// After how long a client asks the next replica.
@@ -62,8 +62,8 @@ impl FromStr for Op {
         let words: Vec<&str> = text.split_whitespace().collect();
         match words[..] {
             _ if text.len() > 80 => Err("it must be shorter than that"),
-            ["put", key, value] => Ok(Op::Put(key.owned(), value.owned())),
-            ["get", key] => Ok(Op::Get(key.owned())),
+            ["put", key, value] => Ok(Op::Put(key.to_owned(), value.to_owned())),
+            ["get", key] => Ok(Op::Get(key.to_owned())),
             _ => Err("it must be `put KEY VALUE` or `get KEY`"),
         }
     }
@@ -147,7 +147,7 @@ impl Protocol for LastWriteWins {
     fn new(params: Params, _: Nodes) -> Result<LastWriteWins, String> {
         match params.gossip {
             gossip if gossip < Ns::ms(1) || gossip > Ns::s(3_600) => {
-                Err("`gossip` must be from 1 ms to an hour".owned())
+                Err("`gossip` must be from 1 ms to an hour".to_owned())
             }
             _ => Ok(LastWriteWins { params }),
         }
@@ -158,8 +158,8 @@ impl Protocol for LastWriteWins {
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(300);
         scenario.workload.ops = vec![
-            WeightedOp { op: "put x {c}{n}".owned(), weight: 2 },
-            WeightedOp { op: "get x".owned(), weight: 1 },
+            WeightedOp { op: "put x {c}{n}".to_owned(), weight: 2 },
+            WeightedOp { op: "get x".to_owned(), weight: 1 },
         ];
         let node = NodeId::server(0);
         scenario.clocks.insert(node, ClockSpec { offset: 400_000_000, ..ClockSpec::default() });
@@ -207,24 +207,24 @@ impl Protocol for LastWriteWins {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
             Msg::Ok(_, stamp) => {
-                ("ok", "ok".owned(), format!("I have taken your write, with the stamp {}.", ms(stamp.0)))
+                ("ok", "ok".to_owned(), format!("I have taken your write, with the stamp {}.", ms(stamp.0)))
             }
             Msg::Value(_, value) => {
                 let value = value.as_deref().unwrap_or("nil");
-                ("value", value.owned(), format!("It is {value}."))
+                ("value", value.to_owned(), format!("It is {value}."))
             }
             Msg::Write(key, (stamp, value)) => (
                 "write",
                 format!("{key}={value}"),
                 format!("{key}={value} was written, with the stamp {}.", ms(stamp.0)),
             ),
-            Msg::All(all) => ("all", "all".owned(), format!("These are all my registers: {}.", all.len())),
+            Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "gossip, or no answer".owned()
+        "gossip, or no answer".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<LastWriteWins>>> {
@@ -296,7 +296,7 @@ fn keep(key: &str, stamped: &Stamped, dropped: &mut u32, ctx: &mut Ctx<'_, LastW
         }
         Some((had, _)) if had == stamp => {}
         _ => ctx.persist(|disk| {
-            disk.registers.insert(key.owned(), stamped.clone());
+            disk.registers.insert(key.to_owned(), stamped.clone());
         }),
     }
 }
@@ -317,7 +317,7 @@ impl Client {
                     self.written.insert(key, (count + 1, *stamp, value));
                 }
                 ctx.cancel(());
-                ctx.reply(*op, "ok".owned());
+                ctx.reply(*op, "ok".to_owned());
             }
             Event::Message { msg: Msg::Value(op, value), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
@@ -325,7 +325,7 @@ impl Client {
                 }
                 self.calls.finish();
                 ctx.cancel(());
-                ctx.reply(*op, value.clone().unwrap_or_else(|| "nil".owned()));
+                ctx.reply(*op, value.clone().unwrap_or_else(|| "nil".to_owned()));
             }
             Event::Message { .. } => {}
             Event::Timer(()) => {

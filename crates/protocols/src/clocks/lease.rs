@@ -20,7 +20,6 @@ use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::readings::ms;
 use crate::stopwatch::Measure;
 
@@ -186,20 +185,20 @@ impl Protocol for Lease {
 
     fn new(params: Params, nodes: Nodes) -> Result<Lease, String> {
         if params.lease < Ns::ms(1) || params.lease.max(params.prepare) > Ns::s(3_600) {
-            return Err("`lease` must be from 1 ms to an hour, and `prepare` an hour at most".owned());
+            return Err("`lease` must be from 1 ms to an hour, and `prepare` an hour at most".to_owned());
         }
         if nodes.servers < 2 {
-            return Err("there must be a lock service, A, and a storage, B".owned());
+            return Err("there must be a lock service, A, and a storage, B".to_owned());
         }
         Ok(Lease { params })
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.names = [(LOCK_SERVICE, "locks".owned()), (STORAGE, "storage".owned())].into();
+        scenario.names = [(LOCK_SERVICE, "locks".to_owned()), (STORAGE, "storage".to_owned())].into();
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(400);
-        scenario.workload.ops = vec![WeightedOp { op: "write".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "write".to_owned(), weight: 1 }];
         // The first holder pauses while it prepares a write, until its lease is long over.
         let node = NodeId::client(0);
         scenario.push(Ns::ms(80), Action::Pause { node, vm: false });
@@ -212,7 +211,7 @@ impl Protocol for Lease {
         match ctx.me() {
             LOCK_SERVICE if granted > 0 => {
                 ctx.note(|| {
-                    "I was down, and a lease that I granted may not be over: I wait for that long.".owned()
+                    "I was down, and a lease that I granted may not be over: I wait for that long.".to_owned()
                 });
                 ctx.set_timer(Timer::End, self.params.lease, self.params.lease);
                 State::LockService(Some(None))
@@ -263,14 +262,14 @@ impl Protocol for Lease {
         match state {
             State::LockService(holder) => {
                 let holder = match holder {
-                    None => "nobody".owned(),
-                    Some(None) => "somebody".owned(),
+                    None => "nobody".to_owned(),
+                    Some(None) => "somebody".to_owned(),
                     Some(Some(node)) => node.to_string(),
                 };
                 view.field("held by", holder).durable("last token", token)
             }
             State::Storage(last, taken, refused) => {
-                let last = last.map_or("none".owned(), |(token, from)| format!("{from}, token {token}"));
+                let last = last.map_or("none".to_owned(), |(token, from)| format!("{from}, token {token}"));
                 view.field("last write", last)
                     .field("written", taken)
                     .field("refused", refused)
@@ -287,7 +286,7 @@ impl Protocol for Lease {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, token) = match *msg {
-            Msg::Acquire(..) => ("acquire", "lock?".owned(), "I want the lock.".owned(), None),
+            Msg::Acquire(..) => ("acquire", "lock?".to_owned(), "I want the lock.".to_owned(), None),
             Msg::Granted(_, token, _) => {
                 let span = self.params.lease;
                 (
@@ -297,17 +296,17 @@ impl Protocol for Lease {
                     Some(token),
                 )
             }
-            Msg::Held(_) => ("held", "held".owned(), "Somebody else has the lock.".owned(), None),
+            Msg::Held(_) => ("held", "held".to_owned(), "Somebody else has the lock.".to_owned(), None),
             Msg::Release(token) => {
-                ("release", "release".owned(), format!("I need token {token} no longer."), Some(token))
+                ("release", "release".to_owned(), format!("I need token {token} no longer."), Some(token))
             }
             Msg::Write(token) => {
                 ("write", format!("write, {token}"), format!("Write this; my token is {token}."), Some(token))
             }
-            Msg::Written(token) => ("written", "ok".owned(), "It is written.".owned(), Some(token)),
+            Msg::Written(token) => ("written", "ok".to_owned(), "It is written.".to_owned(), Some(token)),
             Msg::Refused(token) => (
                 "refused",
-                "too late".owned(),
+                "too late".to_owned(),
                 format!("I have seen a greater token than {token}."),
                 Some(token),
             ),
@@ -321,7 +320,7 @@ impl Protocol for Lease {
             Timer::Ask => "ask again",
             Timer::Prepared => "write prepared",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lease>>> {
@@ -360,7 +359,7 @@ impl Lease {
                 ctx.cancel(Timer::End);
             }
             Event::Timer(Timer::End) => {
-                ctx.note(|| "The lease is over: the lock is free, whatever its holder believes.".owned());
+                ctx.note(|| "The lease is over: the lock is free, whatever its holder believes.".to_owned());
                 *holder = None;
             }
             _ => {}

@@ -14,7 +14,6 @@ use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::readings::ms;
 
 /// The node that measures.
@@ -121,7 +120,7 @@ impl Protocol for Stopwatch {
     fn new(params: Params, nodes: Nodes) -> Result<Stopwatch, String> {
         match nodes.servers {
             2.. => Ok(Stopwatch { params }),
-            _ => Err("there must be a resolver, A, and a name server at least".owned()),
+            _ => Err("there must be a resolver, A, and a name server at least".to_owned()),
         }
     }
 
@@ -129,7 +128,7 @@ impl Protocol for Stopwatch {
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
         scenario.network.latency = Latency::Constant(Ns::ms(20));
         scenario.workload.every = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "resolve name{n}.org".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "resolve name{n}.org".to_owned(), weight: 1 }];
         // A leap second, while an answer is under way.
         scenario.push(Ns::ms(1_480), Action::clock(RESOLVER, Some(-1_000_000_000), None));
         scenario
@@ -180,18 +179,20 @@ impl Protocol for Stopwatch {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
-            Msg::Resolve(_) => ("resolve", "name?".owned(), "What is the address of this name?".owned()),
-            Msg::Query(_) => {
-                ("query", "query".owned(), "I ask you for a name, and look at my clock.".owned())
+            Msg::Resolve(_) => {
+                ("resolve", "name?".to_owned(), "What is the address of this name?".to_owned())
             }
-            Msg::Answer(_) => ("answer", "answer".owned(), "Here is the answer.".owned()),
+            Msg::Query(_) => {
+                ("query", "query".to_owned(), "I ask you for a name, and look at my clock.".to_owned())
+            }
+            Msg::Answer(_) => ("answer", "answer".to_owned(), "Here is the answer.".to_owned()),
             Msg::Resolved(_, ret) => ("resolved", ret.to_string(), format!("I asked for you: {ret}.")),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "no answer".owned()
+        "no answer".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Stopwatch>>> {

@@ -20,7 +20,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::readings::{RealTime, ms};
 use crate::tree::TreeMap;
 
@@ -59,7 +58,7 @@ impl FromStr for Commit {
     fn from_str(text: &str) -> Result<Commit, &'static str> {
         let mut words = text.split_whitespace();
         match (words.next(), words.next(), words.next()) {
-            (Some("commit"), Some(name), None) if name.chars().count() <= 40 => Ok(Commit(name.owned())),
+            (Some("commit"), Some(name), None) if name.chars().count() <= 40 => Ok(Commit(name.to_owned())),
             _ => Err("it must be `commit` and the transaction's name, such as `commit T1`"),
         }
     }
@@ -159,7 +158,7 @@ impl Protocol for TrueTime {
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "commit T{c}.{n}".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "commit T{c}.{n}".to_owned(), weight: 1 }];
         for node in (0..scenario.nodes).map(NodeId::server) {
             // One is fast, one is slow, one is right; all know that they may be wrong by so much.
             let offset = [30_000_000, -30_000_000, 0][usize::from(node.number() % 3)];
@@ -213,7 +212,7 @@ impl Protocol for TrueTime {
             }
             State::Client(client) => {
                 let last = client.last.as_ref();
-                let last = last.map_or("none".owned(), |(s, commit)| format!("{} {s}", commit.0));
+                let last = last.map_or("none".to_owned(), |(s, commit)| format!("{} {s}", commit.0));
                 View::default().field("acknowledged", client.acknowledged).field("last", last)
             }
         }
@@ -238,7 +237,7 @@ impl Protocol for TrueTime {
             Timer::CommitWait => "commit wait",
             Timer::Patience => "no answer",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TrueTime>>> {
@@ -273,7 +272,7 @@ impl TrueTime {
                     ms(earliest),
                     ms(latest)
                 ),
-                false => "I answer without waiting.".owned(),
+                false => "I answer without waiting.".to_owned(),
             });
             ctx.send(op.client, Msg::Committed(op, commit, s));
         }

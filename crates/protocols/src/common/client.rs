@@ -66,7 +66,6 @@ impl<O: Clone> Calls<O> {
     }
 
     /// How many calls wait behind the one under way.
-    #[inline(never)]
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }

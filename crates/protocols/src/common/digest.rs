@@ -4,18 +4,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// The same number for equal values, and other numbers for others, but for a chance of one in 2^64.
 pub(crate) fn digest(what: impl Hash) -> u64 {
-    let mut hasher = hasher();
+    let mut hasher = DefaultHasher::new();
     what.hash(&mut hasher);
-    finish(&hasher)
-}
-
-// These two would be copied into `digest` for every type.
-#[inline(never)]
-fn hasher() -> DefaultHasher {
-    DefaultHasher::new()
-}
-
-#[inline(never)]
-fn finish(hasher: &DefaultHasher) -> u64 {
     hasher.finish()
 }

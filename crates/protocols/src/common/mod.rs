@@ -1,9 +1,5 @@
 //! What several protocols share, and how protocols are loaded.
 
-// First, so that all other modules see its macros.
-#[macro_use]
-pub(crate) mod lean;
-
 pub mod chunk;
 pub mod client;
 pub mod connection;
@@ -19,3 +15,4 @@ pub(crate) mod stack;
 pub mod switch;
 pub mod tree;
 pub(crate) mod waits;
+pub(crate) mod words;

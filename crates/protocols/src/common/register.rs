@@ -17,8 +17,8 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::client::{Call, Calls};
-use crate::lean::{OptionExt, StrExt};
 use crate::readings::RealTime;
+use crate::words::TextOr;
 
 /// How long a client waits for an answer.
 pub const PATIENCE: Ns = Ns::ms(500);
@@ -166,7 +166,7 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
                 self.next(ctx);
             }
             Event::Timer(_) => {
-                ctx.note(|| "No answer: I give up, and do not know whether it is done.".owned());
+                ctx.note(|| "No answer: I give up, and do not know whether it is done.".to_owned());
                 self.calls.try_next_server(ctx.server_count());
                 self.done(Ret::NoAnswer, None, ctx);
             }
@@ -228,18 +228,18 @@ pub fn describe_ask(op: &Op) -> MsgView {
 /// An answer, for a reader.
 pub fn describe_answer(ret: &Ret) -> MsgView {
     let (label, sentence) = match ret {
-        Ret::Ok => ("ok".owned(), "It is written.".owned()),
-        Ret::Value(None) => ("nil".owned(), "It was never written.".owned()),
+        Ret::Ok => ("ok".to_owned(), "It is written.".to_owned()),
+        Ret::Value(None) => ("nil".to_owned(), "It was never written.".to_owned()),
         Ret::Value(Some(value)) => (value.to_string(), format!("It is {value}.")),
-        Ret::Refused(why) => ("refused".owned(), format!("I refuse: {why}.")),
-        Ret::NoAnswer => ("no answer".owned(), "I do not know.".owned()),
+        Ret::Refused(why) => ("refused".to_owned(), format!("I refuse: {why}.")),
+        Ret::NoAnswer => ("no answer".to_owned(), "I do not know.".to_owned()),
     };
     MsgView { kind: "answer", label, sentence, epoch: None, routine: false }
 }
 
 /// Clients that read as often as they write, each value another: what histories are judged best by.
 fn usual_ops() -> Vec<WeightedOp> {
-    ["put x {c}.{n}", "get x"].map(|op| WeightedOp { op: op.owned(), weight: 1 }).to_vec()
+    ["put x {c}.{n}", "get x"].map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec()
 }
 
 /// Four seconds with so many clients and, if nobody says otherwise, three servers.

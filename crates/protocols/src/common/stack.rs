@@ -28,7 +28,6 @@ fn height<T>(item: &Option<Arc<Item<T>>>) -> usize {
     }
 }
 
-#[inline(never)]
 fn share<T>(item: &Option<Arc<Item<T>>>) -> Option<Arc<Item<T>>> {
     item.clone()
 }
@@ -82,7 +81,6 @@ impl<T> Stack<T> {
     }
 
     /// Puts an item on top.
-    #[inline(never)]
     pub fn push(&mut self, value: T) {
         let (height, jump) = (self.height() + 1, share(self.next_jump()));
         self.0 = Some(Arc::new(Item { value, height, below: self.0.take(), jump }));

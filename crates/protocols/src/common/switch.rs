@@ -14,7 +14,6 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::StrExt;
 use crate::list::List;
 
 /// The switch.
@@ -157,7 +156,7 @@ impl<P: Protocol> Protocol for Switched<P> {
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let options = params.layer;
         if options.service > Ns::s(3_600) || !(1..=10_000).contains(&options.queue) {
-            return Err("`service` must be at most an hour, and `queue` from 1 to 10000".owned());
+            return Err("`service` must be at most an hour, and `queue` from 1 to 10000".to_owned());
         }
         Ok(Switched { options, inside: P::new(params.inside, nodes)? })
     }

@@ -36,7 +36,6 @@ fn rank(inserted: u32) -> u32 {
     mixed ^ mixed >> 16
 }
 
-#[inline(never)]
 fn new_node<K, V>(item: (K, V), rank: u32, below: [Link<K, V>; 2]) -> Arc<Node<K, V>> {
     Arc::new(Node { item, rank, below })
 }

@@ -11,6 +11,7 @@
 
 use std::cmp::Ordering;
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -22,7 +23,7 @@ use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::TextOr;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -45,7 +46,7 @@ pub struct Params {
 
 impl Default for Params {
     fn default() -> Params {
-        Params { inputs: "001".owned(), coin: Coin::Flip, rounds: 0 }
+        Params { inputs: "001".to_owned(), coin: Coin::Flip, rounds: 0 }
     }
 }
 
@@ -154,11 +155,11 @@ impl BenOr {
 
     /// The first half of a round is over.
     fn propose(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
-        let count = |value: u8| process.heard.iter().count_if(|(_, other)| *other == Some(value));
+        let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
         let most = [0, 1].into_iter().find(|&value| 2 * count(value) > usize::from(self.servers));
         ctx.note(|| match most {
             Some(value) => format!("More than half reported {value}: I propose it."),
-            None => "I have heard of both values: I propose nothing.".owned(),
+            None => "I have heard of both values: I propose nothing.".to_owned(),
         });
         process.phase = Phase::Propose;
         self.say(process, most, ctx);
@@ -167,7 +168,7 @@ impl BenOr {
     /// The second half of a round is over.
     fn end_round(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
         let (round, had_decided) = (process.round, process.decision.is_some());
-        let count = |value: u8| process.heard.iter().count_if(|(_, other)| *other == Some(value));
+        let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
         let proposed = [0, 1].into_iter().find(|&value| count(value) > 0);
         match proposed {
             Some(value) if count(value) > self.f() => {
@@ -238,8 +239,8 @@ impl Protocol for BenOr {
         scenario.workload.clients = 0;
         if nodes.is_some_and(|nodes| nodes < 3) {
             // The usual inputs are for three.
-            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].owned();
-            scenario.params.insert("inputs".owned(), fewer.into());
+            let fewer = "01"[..usize::from(nodes.unwrap_or(0).min(2))].to_owned();
+            scenario.params.insert("inputs".to_owned(), fewer.into());
         }
         scenario
     }

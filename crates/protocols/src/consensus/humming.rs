@@ -24,6 +24,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -36,7 +37,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::quorum::majority;
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::{JoinOr, TextOr};
 
 /// How long a client waits for an answer.
 const PATIENCE: Ns = Ns::ms(500);
@@ -207,7 +208,7 @@ impl Protocol for Humming {
 
     fn new(params: Params, nodes: Nodes) -> Result<Humming, String> {
         if nodes.servers == 0 {
-            return Err("there must be a server".owned());
+            return Err("there must be a server".to_owned());
         }
         if params.every < Ns::ms(1) || params.every > Ns::s(3_600) {
             return Err(format!("`every` is {}; it must be from {} to an hour", params.every, Ns::ms(1)));
@@ -218,7 +219,7 @@ impl Protocol for Humming {
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
         scenario.workload.every = Ns::ms(500);
-        scenario.workload.ops = vec![WeightedOp { op: "chain".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "chain".to_owned(), weight: 1 }];
         scenario
     }
 
@@ -228,7 +229,7 @@ impl Protocol for Humming {
         let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];
         cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::s(2)), one_way: false });
         let mut available = cut.clone();
-        available.params.insert("mode".owned(), "available".into());
+        available.params.insert("mode".to_owned(), "available".into());
         vec![("Consistent mode: a minority has no chain", cut), ("Available mode: two chains", available)]
     }
 
@@ -278,7 +279,7 @@ impl Protocol for Humming {
             }
             (State::Client(calls), Event::Timer(Timer::Patience(id))) if calls.contains(&id) => {
                 calls.remove(&id);
-                ctx.reply(id, "no answer".owned());
+                ctx.reply(id, "no answer".to_owned());
             }
             (State::Server(_), Event::Op { .. }) | (State::Client(_), _) => {}
         }
@@ -310,7 +311,9 @@ impl Protocol for Humming {
 
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, epoch) = match msg {
-            Msg::Which => ("Which", "projection?".owned(), "Which projection do you keep?".owned(), None),
+            Msg::Which => {
+                ("Which", "projection?".to_owned(), "Which projection do you keep?".to_owned(), None)
+            }
             Msg::Kept(kept) => (
                 "Kept",
                 kept.epoch.to_string(),
@@ -320,11 +323,11 @@ impl Protocol for Humming {
             Msg::Write(new) => {
                 ("Write", new.to_string(), format!("Keep projection {}: {new}.", new.epoch), Some(new.epoch))
             }
-            Msg::Ask(_) => ("Ask", "chain?".owned(), "Who belongs to your chain?".owned(), None),
+            Msg::Ask(_) => ("Ask", "chain?".to_owned(), "Who belongs to your chain?".to_owned(), None),
             Msg::Chain(_, Some(kept)) => {
                 ("Chain", kept.to_string(), format!("My chain is {kept}."), Some(kept.epoch))
             }
-            Msg::Chain(_, None) => ("Chain", "no chain".owned(), "I am in no chain.".owned(), None),
+            Msg::Chain(_, None) => ("Chain", "no chain".to_owned(), "I am in no chain.".to_owned(), None),
         };
         MsgView { kind, label, sentence, epoch, routine: matches!(msg, Msg::Which | Msg::Kept(_)) }
     }
@@ -334,7 +337,7 @@ impl Protocol for Humming {
             Timer::Look => "look at the answers",
             Timer::Patience(_) => "the client's patience",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Humming>>> {
@@ -403,7 +406,7 @@ impl Modelled for Humming {
         let mode = match set("mode") {
             0 => Mode::Available,
             1 => Mode::Consistent,
-            _ => return Err("there are modes 0 and 1".owned()),
+            _ => return Err("there are modes 0 and 1".to_owned()),
         };
         let params = Params { mode, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })

@@ -3,6 +3,7 @@
 //! A protocol says what a server shows of its log ([`OneLog`]). From that follow monitors for its runs, and properties for the
 //! search through all schedules.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -10,9 +11,9 @@ use lightcone_sim::protocol::{LogItem, LogView, Protocol, SharedUpTo};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::{Map, Set};
 
-use crate::lean::IterExt;
 use crate::raft::{Digest, Index, Log, Machine, command_text};
 use crate::stack::Stack;
+use crate::words::JoinOr;
 
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";

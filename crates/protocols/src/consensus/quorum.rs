@@ -5,8 +5,6 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-use crate::lean::IterExt;
-
 /// How many of so many servers are a majority.
 pub const fn majority(servers: usize) -> usize {
     servers / 2 + 1
@@ -35,7 +33,7 @@ impl Quorum {
     pub fn is_among(self, servers: usize, takes_part: impl Fn(NodeId) -> bool) -> bool {
         let is_in = |place: usize| takes_part(NodeId::server(place as u16));
         match self {
-            Quorum::Any(size) => (0..servers).count_if(|&place| is_in(place)) >= size,
+            Quorum::Any(size) => (0..servers).filter(|&place| is_in(place)).count() >= size,
             Quorum::Row(length) => {
                 (0..servers).step_by(length).any(|first| (first..first + length).all(is_in))
             }
@@ -57,7 +55,7 @@ pub enum Vote {
 
 /// How a vote among these servers stands, where `answer` tells what each has said so far. A vote without voters is won.
 pub fn vote(voters: &Set<NodeId>, answer: impl Fn(NodeId) -> Option<bool>) -> Vote {
-    let count = |what| voters.iter().count_if(|&&voter| answer(voter) == Some(what));
+    let count = |what| voters.iter().filter(|&&voter| answer(voter) == Some(what)).count();
     let (yes, no) = (count(true), count(false));
     if voters.is_empty() || yes >= majority(voters.len()) {
         Vote::Won
@@ -94,7 +92,7 @@ pub fn reached<T: Ord>(voters: &Set<NodeId>, value: impl Fn(NodeId) -> T) -> Opt
 /// Whether every quorum of so many servers of the one group has a member in common with every quorum of the other.
 pub fn always_meet(one: (&Set<NodeId>, usize), other: (&Set<NodeId>, usize)) -> bool {
     let ((one, size), (other, other_size)) = (one, other);
-    let shared = one.iter().count_if(|server| other.contains(*server));
+    let shared = one.iter().filter(|server| other.contains(*server)).count();
     // Each quorum first takes those that the other group does not have.
     let needed = |group: &Set<NodeId>, size: usize| size.saturating_sub(group.len() - shared);
     needed(one, size) + needed(other, other_size) > shared

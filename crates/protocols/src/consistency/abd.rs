@@ -22,7 +22,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use crate::tree::TreeSet;
 
@@ -139,7 +138,7 @@ impl Protocol for Abd {
 
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {
         match nodes.servers {
-            0 => Err("there is no majority of no servers".owned()),
+            0 => Err("there is no majority of no servers".to_owned()),
             _ => Ok(Abd { params }),
         }
     }
@@ -232,7 +231,7 @@ impl Protocol for Abd {
             Msg::Ask(_, op) => return register::describe_ask(op),
             Msg::Answer(answer) => return register::describe_answer(&answer.ret),
             Msg::Query(_, key) => ("query", format!("{key}?"), format!("What do you have of {key}?")),
-            Msg::Found(_, None) => ("found", "nil".owned(), "I have nothing of it.".owned()),
+            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have nothing of it.".to_owned()),
             Msg::Found(_, Some(found)) => {
                 ("found", found.1.to_string(), format!("I have {}, with {}.", found.1, tag(found)))
             }
@@ -241,14 +240,14 @@ impl Protocol for Abd {
                 format!("{key}={}", tagged.1),
                 format!("Keep {key}={}, with {}, unless you have a greater one.", tagged.1, tag(tagged)),
             ),
-            Msg::Kept(..) => ("kept", "kept".owned(), "I have that, or something newer.".owned()),
+            Msg::Kept(..) => ("kept", "kept".to_owned(), "I have that, or something newer.".to_owned()),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Patience => register::DESCRIBE_PATIENCE.owned(),
+            Timer::Patience => register::DESCRIBE_PATIENCE.to_owned(),
             Timer::Again(id) => format!("ask again for {}", id.client),
         }
     }
@@ -298,7 +297,7 @@ impl Abd {
     fn begin(&self, running: &mut Map<OpId, Running>, id: OpId, op: &Op, ctx: &mut Ctx<'_, Abd>) {
         if matches!(op, Op::Put(..)) {
             if ctx.stable().begun.contains(&id) {
-                return ctx.note(|| "This has come before.".owned());
+                return ctx.note(|| "This has come before.".to_owned());
             }
             ctx.persist(|disk| {
                 disk.begun.insert(id);
@@ -384,7 +383,7 @@ impl Running {
 /// A write is at its writer only when B finds it there; C, which cannot hear from A, asks B next.
 fn inversion(write_back: bool) -> Scenario {
     let mut scenario = Scenario { until: Ns::ms(1_500), ..Abd::scenario(None) };
-    scenario.params.insert("write_back".owned(), write_back.into());
+    scenario.params.insert("write_back".to_owned(), write_back.into());
     scenario.workload.ops.clear();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     let [a, b, c] = [0, 1, 2].map(NodeId::server);
@@ -393,7 +392,7 @@ fn inversion(write_back: bool) -> Scenario {
     let steps =
         [(200, 0, "put x 1", a), (1_000, 0, "put x 2", a), (1_040, 1, "get x", b), (1_085, 2, "get x", c)];
     for (ms, client, op, node) in steps {
-        let op = Action::Op { client: NodeId::client(client), op: op.owned(), node: Some(node) };
+        let op = Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) };
         scenario.push(Ns::ms(ms), op);
     }
     scenario.push(Ns::ms(1_025), Action::Cut { from: a, to: b, until: Some(Ns::ms(1_050)) });

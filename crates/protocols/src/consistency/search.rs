@@ -11,6 +11,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -21,7 +22,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, StrExt};
 
 /// Who asks the shards.
 pub const AGGREGATOR: NodeId = NodeId::server(0);
@@ -208,10 +208,10 @@ impl Protocol for Search {
 
     fn new(params: Params, nodes: Nodes) -> Result<Search, String> {
         if nodes.servers < 2 {
-            return Err("there is no shard to ask: a search takes two servers at least".owned());
+            return Err("there is no shard to ask: a search takes two servers at least".to_owned());
         }
         if params.deadline < Ns::ms(1) || params.deadline > Ns::s(3_600) {
-            return Err("`deadline` must be from 1 ms to an hour".owned());
+            return Err("`deadline` must be from 1 ms to an hour".to_owned());
         }
         Ok(Search { params })
     }
@@ -223,7 +223,7 @@ impl Protocol for Search {
         scenario.network.latency = Latency::LogNormal { median: Ns::ms(20), p99: Ns::ms(120) };
         scenario.workload.clients = 2;
         scenario.workload.every = Ns::ms(150);
-        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
         scenario.workload.ops = vec![op("search consensus", 2), op("search distributed", 1)];
         scenario
     }
@@ -231,7 +231,7 @@ impl Protocol for Search {
     fn examples() -> Vec<(&'static str, Scenario)> {
         let cut = |harvest: &str| {
             let mut scenario = Self::scenario(None);
-            scenario.params.insert("harvest".owned(), harvest.into());
+            scenario.params.insert("harvest".to_owned(), harvest.into());
             scenario.network.latency = Latency::default();
             let alone = NodeId::server(4);
             let rest = scenario.node_set().iter().filter(|&node| node != alone).collect_vec();
@@ -312,7 +312,7 @@ impl Protocol for Search {
                 ("answer", ret.to_string(), sentence)
             }
             Msg::Answer(_, ret) => {
-                ("answer", ret.to_string(), "Some shards are late, and I do not answer by halves.".owned())
+                ("answer", ret.to_string(), "Some shards are late, and I do not answer by halves.".to_owned())
             }
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
@@ -323,7 +323,7 @@ impl Protocol for Search {
             Timer::Deadline(_) => "deadline",
             Timer::Patience => "the client's patience",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Search>>> {
@@ -343,7 +343,7 @@ impl Protocol for Search {
 /// How many documents of a shard have this in their titles.
 fn hits(shard: NodeId, shards: usize, query: &Query) -> u32 {
     let mine = DOCUMENTS.iter().skip(usize::from(shard.number()) - 1).step_by(shards);
-    mine.count_if(|title| title.contains(&query.0)) as u32
+    mine.filter(|title| title.contains(&query.0)).count() as u32
 }
 
 impl Search {
@@ -370,7 +370,7 @@ impl Search {
                     gathered.found += found;
                 }
                 if gathered.shards.len() == usize::from(shards) {
-                    ctx.note(|| "All shards have answered.".owned());
+                    ctx.note(|| "All shards have answered.".to_owned());
                     ctx.cancel(Timer::Deadline(*op));
                     ctx.send(gathered.client, Msg::Answer(*op, Ret::Found(shards, shards, gathered.found)));
                     searches.remove(op);
@@ -454,7 +454,7 @@ fn answered(ret: Ret) -> Option<String> {
         Ret::Refused(shards, all) => {
             Some(format!("is refused an answer, though {shards} of {all} shards had one."))
         }
-        Ret::NoAnswer => Some("has heard nothing, and gives up.".owned()),
+        Ret::NoAnswer => Some("has heard nothing, and gives up.".to_owned()),
     }
 }
 

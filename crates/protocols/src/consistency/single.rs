@@ -7,6 +7,7 @@
 //! The other servers only pass on what they are asked, or say where to ask.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
@@ -17,7 +18,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 use crate::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use crate::tree::TreeSet;
 
@@ -91,7 +91,7 @@ impl Protocol for Single {
 
     fn new(params: Params, nodes: Nodes) -> Result<Single, String> {
         match nodes.servers {
-            0 => Err("somebody must keep the copy: there is no server".owned()),
+            0 => Err("somebody must keep the copy: there is no server".to_owned()),
             _ => Ok(Single { params }),
         }
     }
@@ -128,7 +128,7 @@ impl Protocol for Single {
             (State::Copy, Event::Message { msg: Msg::Ask(id, op), .. }) => serve(*id, op, ctx),
             (State::Other, Event::Message { msg: msg @ Msg::Ask(id, _), .. }) => {
                 if self.params.forward {
-                    ctx.note(|| "I have no copy: I pass it on.".owned());
+                    ctx.note(|| "I have no copy: I pass it on.".to_owned());
                     return ctx.send(COPY, msg.clone());
                 }
                 let ret = Ret::Refused(format!("ask {COPY}").into());
@@ -169,7 +169,7 @@ impl Protocol for Single {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        register::DESCRIBE_PATIENCE.owned()
+        register::DESCRIBE_PATIENCE.to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Single>>> {
@@ -211,7 +211,7 @@ fn serve(id: OpId, op: &Op, ctx: &mut Ctx<'_, Single>) {
             (Ret::Value(value), version)
         }
         Op::Put(..) if ctx.stable().made.contains(&id) => {
-            return ctx.note(|| "This has come before: it is written, and I have said so.".owned());
+            return ctx.note(|| "This has come before: it is written, and I have said so.".to_owned());
         }
         Op::Put(key, value) => {
             let number = ctx.stable().made.len() as u64 + 1;

@@ -12,9 +12,6 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::hunted;
-use crate::lean::StrExt;
-use crate::tree::TreeSet;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::Promises;
@@ -22,6 +19,9 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
+
+use crate::hunted;
+use crate::tree::TreeSet;
 
 /// The server that counts.
 const COUNTS: NodeId = NodeId::server(0);
@@ -123,7 +123,7 @@ impl Counter {
             return ctx.send(COUNTS, Msg::Ask(id, op));
         }
         if !server.handled.insert(id) && self.params.remembers {
-            return ctx.note(|| "I have handled this call: this is a copy, and changes nothing.".owned());
+            return ctx.note(|| "I have handled this call: this is a copy, and changes nothing.".to_owned());
         }
         let before = server.value;
         server.value += u64::from(number);
@@ -164,14 +164,14 @@ impl Protocol for Counter {
         scenario.workload.clients = 2;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(150);
-        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
         scenario.workload.ops = vec![op("add {n}", 3), op("get", 1)];
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, 1) };
-        scenario.params.insert("remembers".owned(), false.into());
+        scenario.params.insert("remembers".to_owned(), false.into());
         let client = NodeId::client(0);
         scenario.push(Ns::ms(100), Action::Op { client, op: Op::Add(3).to_string(), node: Some(COUNTS) });
         scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(client, 1) });
@@ -232,7 +232,7 @@ impl Protocol for Counter {
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match *msg {
             Msg::Ask(_, Op::Add(number)) => ("ask", format!("add {number}"), format!("Please add {number}.")),
-            Msg::Ask(_, Op::Get) => ("ask", "get".owned(), "What is the count?".owned()),
+            Msg::Ask(_, Op::Get) => ("ask", "get".to_owned(), "What is the count?".to_owned()),
             Msg::Answer(_, value) => ("answer", value.to_string(), format!("The count is {value}.")),
             Msg::Value(additions, value) => (
                 "value",

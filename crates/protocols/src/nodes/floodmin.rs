@@ -15,7 +15,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::{OptionExt, StrExt};
+use crate::words::TextOr;
 
 /// The protocol.
 #[derive(Debug)]
@@ -97,8 +97,8 @@ impl Protocol for FloodMin {
 
     fn new(params: Params, nodes: Nodes) -> Result<FloodMin, String> {
         match params {
-            Params { rounds: 0, .. } => Err("`rounds` must be at least 1".owned()),
-            Params { round: Ns::ZERO, .. } => Err("`round` must be longer than nothing".owned()),
+            Params { rounds: 0, .. } => Err("`rounds` must be at least 1".to_owned()),
+            Params { round: Ns::ZERO, .. } => Err("`round` must be longer than nothing".to_owned()),
             _ => Ok(FloodMin { params, servers: nodes.servers }),
         }
     }
@@ -120,7 +120,7 @@ impl Protocol for FloodMin {
             return process;
         }
         if is_out {
-            ctx.note(|| "I have crashed. In this model whoever crashes stays out.".owned());
+            ctx.note(|| "I have crashed. In this model whoever crashes stays out.".to_owned());
             return process;
         }
         ctx.persist(|started| *started = true);
@@ -184,7 +184,7 @@ impl Protocol for FloodMin {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "end of round".owned()
+        "end of round".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<FloodMin>>> {

@@ -19,7 +19,6 @@ use lightcone_sim::time::Ns;
 
 use crate::connection::{Connected, OrDatagrams};
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::switch::Switched;
 
 /// A metric by way of a switch, over datagrams or connections.
@@ -51,7 +50,7 @@ impl FromStr for Count {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Count, String> {
-        let bad = || "write `count 20 in 400ms`".owned();
+        let bad = || "write `count 20 in 400ms`".to_owned();
         let rest = text.trim().strip_prefix("count ").ok_or_else(bad)?;
         let (times, span) = rest.split_once(" in ").unwrap_or((rest, "0s"));
         let (times, span) = (times.trim().parse().map_err(|_| bad())?, span.parse().map_err(|_| bad())?);
@@ -144,14 +143,14 @@ impl Protocol for Counting {
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(2)) };
-        scenario.names.insert(NodeId::server(0), "switch".owned());
-        scenario.names.insert(COLLECTOR, "collector".owned());
+        scenario.names.insert(NodeId::server(0), "switch".to_owned());
+        scenario.names.insert(COLLECTOR, "collector".to_owned());
         scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
         scenario.network.loss_ppm = 20_000;
         scenario.workload.every = Ns::ms(300);
         scenario.workload.ops = vec![
-            WeightedOp { op: "count 12 in 360ms".owned(), weight: 2 },
-            WeightedOp { op: "count 15 in 90ms".owned(), weight: 1 },
+            WeightedOp { op: "count 12 in 360ms".to_owned(), weight: 2 },
+            WeightedOp { op: "count 15 in 90ms".to_owned(), weight: 1 },
         ];
         scenario
     }
@@ -215,7 +214,7 @@ impl Protocol for Counting {
     }
 
     fn describe_timer(&self, _: &u32) -> String {
-        "next increment".owned()
+        "next increment".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Counting>>> {

@@ -12,6 +12,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -21,7 +22,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::TextOr;
 
 /// The protocol.
 #[derive(Debug)]
@@ -127,7 +128,7 @@ impl Oral {
             && !path.contains(&ctx.me())
             && (1..path.len()).all(|place| !path[..place].contains(&path[place]));
         if !is_fit || general.decision.is_some() || general.heard.contains_key(path) {
-            return ctx.note(|| "That comes too late, twice, or from nobody who should say it.".owned());
+            return ctx.note(|| "That comes too late, twice, or from nobody who should say it.".to_owned());
         }
         general.heard.insert(path.clone(), *value);
         if path.len() > usize::from(self.params.m) {
@@ -156,7 +157,7 @@ impl Oral {
 
 /// How often a general was told to attack, and to retreat.
 fn orders(general: &General) -> (usize, usize) {
-    let attack = general.heard.values().count_if(|&&value| value == Order::Attack);
+    let attack = general.heard.values().filter(|&&value| value == Order::Attack).count();
     (attack, general.heard.len() - attack)
 }
 
@@ -180,9 +181,9 @@ impl Protocol for Oral {
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {
         match (nodes.servers, params.m) {
-            (_, 3..) => Err("m is 0, 1 or 2".owned()),
+            (_, 3..) => Err("m is 0, 1 or 2".to_owned()),
             (2..=10, _) if params.step <= Ns::s(60) => Ok(Oral { params }),
-            (2..=10, _) => Err("a step takes at most 60 s".owned()),
+            (2..=10, _) => Err("a step takes at most 60 s".to_owned()),
             (servers, _) => Err(format!("there are 2 to 10 generals, not {servers}")),
         }
     }
@@ -279,7 +280,7 @@ impl Protocol for Oral {
             Timer::Order => "order",
             Timer::Decide => "decide",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Oral>>> {

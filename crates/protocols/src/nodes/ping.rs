@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::lean::StrExt;
-use crate::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
+
+use crate::tree::{TreeMap, TreeSet};
 
 /// The protocol.
 #[derive(Debug)]
@@ -125,9 +125,9 @@ impl Protocol for Ping {
 
     fn new(params: Params, _: Nodes) -> Result<Ping, String> {
         match params {
-            Params { every: Ns(..1_000), .. } => Err("`every` must be at least 1 µs".owned()),
+            Params { every: Ns(..1_000), .. } => Err("`every` must be at least 1 µs".to_owned()),
             Params { burst: 1..=1_000, .. } => Ok(Ping { params }),
-            _ => Err("`burst` must be from 1 to 1000".owned()),
+            _ => Err("`burst` must be from 1 to 1000".to_owned()),
         }
     }
 
@@ -216,7 +216,7 @@ impl Protocol for Ping {
             Msg::Echo(stamp) => ("echo", stamp.number, "I am here, and this is what you sent."),
         };
         let label = format!("{kind} {number}");
-        MsgView { kind, label, sentence: sentence.owned(), epoch: None, routine: false }
+        MsgView { kind, label, sentence: sentence.to_owned(), epoch: None, routine: false }
     }
 
     fn size(&self, _: &Msg) -> u32 {
@@ -224,6 +224,6 @@ impl Protocol for Ping {
     }
 
     fn describe_timer(&self, _: &u32) -> String {
-        "next ping".owned()
+        "next ping".to_owned()
     }
 }

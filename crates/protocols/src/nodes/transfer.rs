@@ -18,6 +18,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::Promises;
@@ -28,7 +29,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, StrExt};
 
 /// The protocol.
 #[derive(Debug)]
@@ -211,17 +211,17 @@ impl Transfer {
                 self.next(client, ctx);
             }
             Event::Timer(()) => {
-                ctx.note(|| "No answer: I send the order again, with the same serial number.".owned());
+                ctx.note(|| "No answer: I send the order again, with the same serial number.".to_owned());
                 self.ask(client, ctx);
             }
             Event::Message { msg: Msg::Refused, .. } if client.order.is_some() => {
-                ctx.note(|| "The bank does not believe what it read: I send it again.".owned());
+                ctx.note(|| "The bank does not believe what it read: I send it again.".to_owned());
                 self.ask(client, ctx);
             }
             Event::Message { msg: &Msg::Paid { serial, token }, .. } => {
                 let fits = token == self.params.guard.token(ctx.me(), &[serial]);
                 if !fits || client.order.is_none_or(|order| order.serial != serial) {
-                    return ctx.note(|| "That is no answer to my order, or it has been altered.".owned());
+                    return ctx.note(|| "That is no answer to my order, or it has been altered.".to_owned());
                 }
                 client.order = None;
                 ctx.cancel(());
@@ -247,7 +247,7 @@ impl Transfer {
         }
         let serial = order.serial;
         match ctx.stable().paid.contains_key(&(from, serial)) {
-            true => ctx.note(|| "I have carried that out before, and only say so again.".owned()),
+            true => ctx.note(|| "I have carried that out before, and only say so again.".to_owned()),
             false => {
                 let Order { account, amount, .. } = order;
                 ctx.note(|| format!("I pay {amount} to {account}, as {from} orders."));
@@ -284,18 +284,18 @@ impl Protocol for Transfer {
             return Err(format!("there is one bank, not {}", nodes.servers));
         }
         if !(Ns::ms(1)..=Ns::s(60)).contains(&params.patience) {
-            return Err("patience must be from 1 ms to 60 s".owned());
+            return Err("patience must be from 1 ms to 60 s".to_owned());
         }
         Ok(Transfer { params })
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
         let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(1)) };
-        scenario.names.insert(BANK, "bank".owned());
+        scenario.names.insert(BANK, "bank".to_owned());
         scenario.network.corrupt_ppm = 300_000;
         scenario.workload.every = Ns::ms(300);
         scenario.workload.start = Ns::ms(100);
-        scenario.workload.ops = vec![WeightedOp { op: "pay {n}0 to 7".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "pay {n}0 to 7".to_owned(), weight: 1 }];
         scenario
     }
 
@@ -331,7 +331,7 @@ impl Protocol for Transfer {
         };
         let order = client
             .order
-            .map_or_else(|| "none".owned(), |order| format!("{} to {}", order.amount, order.account));
+            .map_or_else(|| "none".to_owned(), |order| format!("{} to {}", order.amount, order.account));
         View::default()
             .field("order under way", order)
             .field("waiting behind it", client.calls.waiting())
@@ -352,9 +352,11 @@ impl Protocol for Transfer {
             Msg::Paid { serial, token } => {
                 ("paid", format!("paid {serial}"), format!("Order {serial} is carried out{}.", guard(*token)))
             }
-            Msg::Refused => {
-                ("refused", "refused".owned(), "What I read cannot be what you wrote: send it again.".owned())
-            }
+            Msg::Refused => (
+                "refused",
+                "refused".to_owned(),
+                "What I read cannot be what you wrote: send it again.".to_owned(),
+            ),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
@@ -390,7 +392,7 @@ impl Protocol for Transfer {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "no answer".owned()
+        "no answer".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Transfer>>> {

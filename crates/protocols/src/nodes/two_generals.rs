@@ -11,6 +11,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -21,8 +22,6 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
-
-use crate::lean::{IterExt, StrExt};
 
 /// The protocol.
 #[derive(Debug)]
@@ -186,7 +185,7 @@ impl Protocol for TwoGenerals {
     fn new(params: Params, nodes: Nodes) -> Result<TwoGenerals, String> {
         match (nodes.servers, params.messengers) {
             (2, 0..=1_000) => Ok(TwoGenerals { params }),
-            (2, _) => Err("at most 1000 messengers can be sent".owned()),
+            (2, _) => Err("at most 1000 messengers can be sent".to_owned()),
             (servers, _) => Err(format!("there are two generals, not {servers}")),
         }
     }
@@ -204,7 +203,7 @@ impl Protocol for TwoGenerals {
         let general = General { missing, heard: 0, decision: None };
         if number == 0 && self.params.messengers > 0 && self.params.plan {
             ctx.note(|| {
-                "I propose to attack at dawn. Without an answer I cannot know that B has heard.".owned()
+                "I propose to attack at dawn. Without an answer I cannot know that B has heard.".to_owned()
             });
             ctx.send(NodeId::server(1), 1);
         }
@@ -228,9 +227,9 @@ impl Protocol for TwoGenerals {
                 let decision = self.decide(ctx.me(), general.missing);
                 let missing = general.missing;
                 ctx.note(|| match (missing, decision) {
-                    (0, Decision::Attack) => "Everything came that I was to receive: I attack.".owned(),
+                    (0, Decision::Attack) => "Everything came that I was to receive: I attack.".to_owned(),
                     (0, Decision::Stay) => {
-                        "Everything came that I was to receive. I stay, as is my rule.".owned()
+                        "Everything came that I was to receive. I stay, as is my rule.".to_owned()
                     }
                     (missing, Decision::Attack) => {
                         format!("{missing} messengers have not come. I attack, as is my rule.")
@@ -258,11 +257,11 @@ impl Protocol for TwoGenerals {
 
     fn describe(&self, &number: &u32) -> MsgView {
         let (kind, label, sentence) = match number {
-            1 => ("plan", "attack at dawn".owned(), "Let us attack at dawn.".owned()),
+            1 => ("plan", "attack at dawn".to_owned(), "Let us attack at dawn.".to_owned()),
             2 => (
                 "confirmation",
-                "I have heard".owned(),
-                "I have your plan, and will attack if you know that.".owned(),
+                "I have heard".to_owned(),
+                "I have your plan, and will attack if you know that.".to_owned(),
             ),
             _ => {
                 let label = format!("confirmed, {}", number - 2);
@@ -277,7 +276,7 @@ impl Protocol for TwoGenerals {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "dawn".owned()
+        "dawn".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoGenerals>>> {

@@ -12,7 +12,6 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
 use super::{NoParams, SOON, quiet};
-use crate::lean::StrExt;
 
 /// The specification. The identity of A is 1, of B 2, and so on along the ring.
 #[derive(Debug)]
@@ -92,7 +91,7 @@ impl Protocol for ChangRoberts {
         "Ids travel around a ring, and larger ones are dropped. The node whose id returns becomes the leader";
 
     fn new(_: NoParams, nodes: Nodes) -> Result<ChangRoberts, String> {
-        if nodes.servers == 0 { Err("there must be a node".owned()) } else { Ok(ChangRoberts) }
+        if nodes.servers == 0 { Err("there must be a node".to_owned()) } else { Ok(ChangRoberts) }
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
@@ -121,7 +120,7 @@ impl Protocol for ChangRoberts {
                     } else {
                         "I do not begin, and only pass on."
                     }
-                    .owned()
+                    .to_owned()
                 });
                 state.has_begun = true;
                 if state.initiator {
@@ -162,7 +161,7 @@ impl Protocol for ChangRoberts {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "takes its first step".owned()
+        "takes its first step".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ChangRoberts>>> {

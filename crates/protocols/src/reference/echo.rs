@@ -1,6 +1,7 @@
 //! The echo algorithm: a wave through a network that leaves a spanning tree behind (Chang, *Echo Algorithms: Depth Parallel
 //! Operations on General Graphs*, 1982; Merz's specification `Echo`). Here every node is every other's neighbour.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -10,7 +11,6 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
 use super::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
-use crate::lean::{IterExt, StrExt};
 
 /// The specification. A is the initiator.
 #[derive(Debug)]
@@ -129,7 +129,7 @@ impl Protocol for Echo {
             (Event::Timer(()), At::N0) => {
                 state.at = At::N1;
                 if ctx.me() == ROOT {
-                    ctx.note(|| "I begin: a wave goes out to all.".owned());
+                    ctx.note(|| "I begin: a wave goes out to all.".to_owned());
                     for peer in ctx.peers() {
                         ctx.send(peer, Kind::M);
                     }
@@ -142,7 +142,7 @@ impl Protocol for Echo {
             (Event::Timer(()), _) => {
                 state.at = At::Done;
                 if let Some(parent) = state.parent {
-                    ctx.note(|| "I have heard from everybody, and tell my parent.".owned());
+                    ctx.note(|| "I have heard from everybody, and tell my parent.".to_owned());
                     ctx.send(parent, Kind::C);
                 }
             }
@@ -173,11 +173,11 @@ impl Protocol for Echo {
             Kind::M => ("m", "wave", "The wave: pass it on."),
             Kind::C => ("c", "child", "You are my parent, and all behind me have heard."),
         };
-        MsgView { kind, label: label.owned(), sentence: sentence.owned(), epoch: None, routine: false }
+        MsgView { kind, label: label.to_owned(), sentence: sentence.to_owned(), epoch: None, routine: false }
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "takes its next step".owned()
+        "takes its next step".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {

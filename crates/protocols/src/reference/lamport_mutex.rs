@@ -14,7 +14,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::{AT_ONCE, Rules, SOON, bits, enable, names, quiet, set};
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 /// The specification.
 #[derive(Debug)]
@@ -125,11 +125,13 @@ impl LamportMutex {
                 }
             }
             Rule::Enter => {
-                ctx.note(|| "All have acknowledged, and I know of no request before mine: I enter.".owned());
+                ctx.note(|| {
+                    "All have acknowledged, and I know of no request before mine: I enter.".to_owned()
+                });
                 process.crit = true;
             }
             Rule::Exit => {
-                ctx.note(|| "I leave, and take my request back everywhere.".owned());
+                ctx.note(|| "I leave, and take my request back everywhere.".to_owned());
                 process.ask(0);
                 (process.crit, process.ack) = (false, 0);
                 for peer in ctx.peers() {
@@ -218,8 +220,8 @@ impl Protocol for LamportMutex {
             Msg::Req(clock) => {
                 ("req", format!("req {clock}"), format!("I want to enter: my request has time {clock}."))
             }
-            Msg::Ack => ("ack", "ack".owned(), "I have your request.".owned()),
-            Msg::Rel => ("rel", "rel".owned(), "I have left: take my request out.".owned()),
+            Msg::Ack => ("ack", "ack".to_owned(), "I have your request.".to_owned()),
+            Msg::Rel => ("rel", "rel".to_owned(), "I have left: take my request out.".to_owned()),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
@@ -230,7 +232,7 @@ impl Protocol for LamportMutex {
             Rule::Enter => "enters",
             Rule::Exit => "leaves",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<LamportMutex>>> {

@@ -12,6 +12,7 @@ pub mod paxos_tla;
 pub mod tcommit;
 pub mod two_phase;
 
+use itertools::Itertools;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -20,7 +21,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
-use crate::lean::IterExt;
+use crate::words::JoinOr;
 
 /// Nothing can be set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]

@@ -4,6 +4,7 @@
 //! The first servers are the resource managers, then come the acceptors, and the last is the leader: it sees at once what
 //! the acceptors say.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -18,7 +19,6 @@ use super::{
     CONSISTENCY, Consistent, LATER, Managed, RmState, Rules, SOON, decided, enable, insert, quiet, set,
 };
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -151,7 +151,8 @@ impl PaxosCommit {
     fn may_send(&self, val: Value, bal: u16, instance: &Instance) -> bool {
         let promises = instance.promises.iter().filter(|(mbal, ..)| *mbal == bal).collect_vec();
         let with = |latest: Option<u16>| {
-            promises.iter().count_if(|(_, _, vote)| vote.map(|(bal, _)| bal) <= latest) >= self.majority()
+            promises.iter().filter(|(_, _, vote)| vote.map(|(bal, _)| bal) <= latest).count()
+                >= self.majority()
         };
         match val {
             Value::Aborted if with(None) => true,
@@ -170,7 +171,7 @@ impl PaxosCommit {
     /// Whether an instance has chosen a value.
     fn has_chosen(&self, val: Value, instance: &Instance) -> bool {
         (0..self.params.ballots).any(|ballot| {
-            instance.votes.iter().count_if(|(bal, voted, _)| (*bal, *voted) == (ballot, val))
+            instance.votes.iter().filter(|(bal, voted, _)| (*bal, *voted) == (ballot, val)).count()
                 >= self.majority()
         })
     }
@@ -282,8 +283,10 @@ impl PaxosCommit {
 /// Why a rule may be followed, in words.
 fn why(rule: Rule) -> String {
     match rule {
-        Rule::Prepare => "I can commit, and tell the acceptors of my own instance, in ballot 0.".owned(),
-        Rule::ChooseToAbort => "I have promised nothing yet, so I may abort, and say so in ballot 0.".owned(),
+        Rule::Prepare => "I can commit, and tell the acceptors of my own instance, in ballot 0.".to_owned(),
+        Rule::ChooseToAbort => {
+            "I have promised nothing yet, so I may abort, and say so in ballot 0.".to_owned()
+        }
         Rule::Phase1a { ins, bal } => {
             format!("I begin ballot {bal} of {}'s instance: perhaps nothing came of it.", NodeId::server(ins))
         }
@@ -292,8 +295,8 @@ fn why(rule: Rule) -> String {
             val.word(),
             NodeId::server(ins)
         ),
-        Rule::DecideCommit => "Of every resource manager it is chosen that it is prepared.".owned(),
-        Rule::DecideAbort => "Of one it is chosen that it has aborted.".owned(),
+        Rule::DecideCommit => "Of every resource manager it is chosen that it is prepared.".to_owned(),
+        Rule::DecideAbort => "Of one it is chosen that it has aborted.".to_owned(),
     }
 }
 
@@ -316,8 +319,8 @@ impl Protocol for PaxosCommit {
         let acceptors = nodes.servers.checked_sub(params.rms.saturating_add(1)).filter(|&count| count > 0);
         match (acceptors, params.rms, params.ballots) {
             (Some(acceptors), 1.., 1..=32) => Ok(PaxosCommit { params, acceptors }),
-            (Some(_), ..) => Err("there are 1 to 32 ballots and at least one resource manager".owned()),
-            (None, ..) => Err("there must be the resource managers, an acceptor and a leader".owned()),
+            (Some(_), ..) => Err("there are 1 to 32 ballots and at least one resource manager".to_owned()),
+            (None, ..) => Err("there must be the resource managers, an acceptor and a leader".to_owned()),
         }
     }
 
@@ -326,7 +329,7 @@ impl Protocol for PaxosCommit {
         let mut scenario = quiet::<PaxosCommit>(nodes);
         if nodes < 6 {
             // Rather fewer resource managers than fewer than three acceptors.
-            scenario.params.insert("rms".owned(), 1.into());
+            scenario.params.insert("rms".to_owned(), 1.into());
         }
         scenario
     }
@@ -375,7 +378,7 @@ impl Protocol for PaxosCommit {
         match state {
             State::Rm(state) => View::default().field("rmState", state.word()),
             State::Acceptor(parts) => (0..).zip(parts).fold(View::default(), |view, (ins, part)| {
-                let vote = part.vote.map_or("no vote".owned(), |(bal, val)| {
+                let vote = part.vote.map_or("no vote".to_owned(), |(bal, val)| {
                     format!("voted “{}” in ballot {bal}", val.word())
                 });
                 view.field("instance", format!("{}: mbal {}, {vote}", NodeId::server(ins), part.mbal))
@@ -402,7 +405,7 @@ impl Protocol for PaxosCommit {
                 Some(bal),
             ),
             Msg::Phase1b { ins, mbal, vote } => {
-                let voted = vote.map_or("I have not voted".owned(), |(bal, val)| {
+                let voted = vote.map_or("I have not voted".to_owned(), |(bal, val)| {
                     format!("my last vote was “{}”, in ballot {bal}", val.word())
                 });
                 let sentence =
@@ -421,22 +424,22 @@ impl Protocol for PaxosCommit {
                 format!("I have voted in ballot {bal} that {} is {}.", rm(ins), val.word()),
                 Some(bal),
             ),
-            Msg::Commit => ("Commit", "Commit".owned(), "All are prepared. Commit.".owned(), None),
-            Msg::Abort => ("Abort", "Abort".owned(), "One has aborted. Abort.".owned(), None),
+            Msg::Commit => ("Commit", "Commit".to_owned(), "All are prepared. Commit.".to_owned(), None),
+            Msg::Abort => ("Abort", "Abort".to_owned(), "One has aborted. Abort.".to_owned(), None),
         };
         MsgView { kind, label, sentence, epoch: epoch.map(u64::from), routine: false }
     }
 
     fn describe_timer(&self, rule: &Rule) -> String {
         match rule {
-            Rule::Prepare => "prepares".owned(),
-            Rule::ChooseToAbort => "aborts by itself".owned(),
+            Rule::Prepare => "prepares".to_owned(),
+            Rule::ChooseToAbort => "aborts by itself".to_owned(),
             Rule::Phase1a { ins, bal } => format!("begins ballot {bal} for {}", NodeId::server(*ins)),
             Rule::Phase2a { ins, bal, val } => {
                 format!("proposes “{}” for {} in ballot {bal}", val.word(), NodeId::server(*ins))
             }
-            Rule::DecideCommit => "commits".owned(),
-            Rule::DecideAbort => "aborts".owned(),
+            Rule::DecideCommit => "commits".to_owned(),
+            Rule::DecideAbort => "aborts".to_owned(),
         }
     }
 

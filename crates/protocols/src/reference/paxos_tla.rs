@@ -4,6 +4,7 @@
 //!
 //! The first servers are the acceptors; behind them stands one proposer for each ballot, ballot 0 first.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Names, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -16,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Rules, SOON, enable, insert, quiet, set};
 use crate::hunted;
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::TextOr;
 
 /// The specification.
 #[derive(Debug)]
@@ -111,7 +112,7 @@ impl PaxosTla {
     /// Whether some quorum of those who have promised leaves the value free to be proposed: none of it has voted, or the
     /// latest vote in it was for that value.
     fn may_propose(&self, value: u8, promises: &[(NodeId, Option<Vote>)]) -> bool {
-        let free = promises.iter().count_if(|(_, vote)| vote.is_none());
+        let free = promises.iter().filter(|(_, vote)| vote.is_none()).count();
         if free >= self.quorum() {
             return true;
         }
@@ -191,11 +192,11 @@ impl Protocol for PaxosTla {
     fn new(params: Params, nodes: Nodes) -> Result<PaxosTla, String> {
         let Some(acceptors) = nodes.servers.checked_sub(params.ballots).filter(|&acceptors| acceptors > 0)
         else {
-            return Err("there must be a server for each ballot and at least one acceptor".owned());
+            return Err("there must be a server for each ballot and at least one acceptor".to_owned());
         };
         if params.ballots == 0 || params.values == 0 || params.quorum > acceptors {
             return Err(
-                "ballots and values are at least 1, and a quorum is no more than the acceptors".owned()
+                "ballots and values are at least 1, and a quorum is no more than the acceptors".to_owned()
             );
         }
         Ok(PaxosTla { params, acceptors })
@@ -264,7 +265,7 @@ impl Protocol for PaxosTla {
 
     fn view(&self, state: &State, (): &()) -> View {
         let describe_vote = |vote: &Option<Vote>| {
-            vote.map_or("none".owned(), |(ballot, value)| format!("v{value} in {ballot}"))
+            vote.map_or("none".to_owned(), |(ballot, value)| format!("v{value} in {ballot}"))
         };
         match state {
             State::Acceptor { max_bal, vote } => {
@@ -305,7 +306,7 @@ impl Protocol for PaxosTla {
 
     fn describe_timer(&self, rule: &Rule) -> String {
         match rule {
-            Rule::Begin => "begins its ballot".owned(),
+            Rule::Begin => "begins its ballot".to_owned(),
             Rule::Propose(value) => format!("proposes v{value}"),
         }
     }
@@ -323,7 +324,9 @@ impl Protocol for PaxosTla {
 /// What an acceptor says that promises to vote in no lower ballot.
 fn promised(vote: Option<Vote>) -> MsgView {
     let (label, sentence) = match vote {
-        None => ("1b no vote".owned(), "I shall vote in no lower ballot, and have not voted yet.".owned()),
+        None => {
+            ("1b no vote".to_owned(), "I shall vote in no lower ballot, and have not voted yet.".to_owned())
+        }
         Some((ballot, value)) => (
             format!("1b v{value} in {ballot}"),
             format!("I shall vote in no lower ballot. My last vote was for v{value}, in ballot {ballot}."),

@@ -5,6 +5,7 @@
 //! no two decide differently. Here each tells the others by messages: so in a run, where these take time, the rules are too
 //! weak, and that is what protocols for commitment are for.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes, TimerId};
 use lightcone_sim::monitor::Monitor;
@@ -17,7 +18,6 @@ use lightcone_sim::time::Ns;
 use super::{
     CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,
 };
-use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -115,7 +115,7 @@ impl Protocol for TCommit {
                                    so they are too weak when messages take time";
 
     fn new(_: NoParams, nodes: Nodes) -> Result<TCommit, String> {
-        if nodes.servers == 0 { Err("there must be a resource manager".owned()) } else { Ok(TCommit) }
+        if nodes.servers == 0 { Err("there must be a resource manager".to_owned()) } else { Ok(TCommit) }
     }
 
     fn scenario(nodes: Option<u16>) -> Scenario {
@@ -160,7 +160,7 @@ impl Protocol for TCommit {
     }
 
     fn describe(&self, msg: &RmState) -> MsgView {
-        let label = msg.word().owned();
+        let label = msg.word().to_owned();
         let sentence = match msg {
             RmState::Prepared | RmState::Working => format!("I am {label}."),
             RmState::Committed | RmState::Aborted => format!("I have {label}."),
@@ -174,7 +174,7 @@ impl Protocol for TCommit {
             Rule::Commit => "commits",
             Rule::Abort => "aborts",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TCommit>>> {

@@ -3,6 +3,7 @@
 //!
 //! A is the transaction manager, all others are resource managers.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -16,7 +17,6 @@ use super::{
     quiet, set,
 };
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 
 /// The specification.
 #[derive(Debug)]
@@ -82,20 +82,22 @@ impl TwoPhase {
     fn follow(&self, rule: Rule, state: &mut State, ctx: &mut Ctx<'_, TwoPhase>) {
         match rule {
             Rule::TmCommit => {
-                ctx.note(|| "All have said that they are prepared, so I may commit.".owned());
+                ctx.note(|| "All have said that they are prepared, so I may commit.".to_owned());
                 self.decide(RmState::Committed, state, ctx);
             }
             Rule::TmAbort => {
-                ctx.note(|| "I have told nobody to commit, so I may abort at any moment.".owned());
+                ctx.note(|| "I have told nobody to commit, so I may abort at any moment.".to_owned());
                 self.decide(RmState::Aborted, state, ctx);
             }
             Rule::RmPrepare => {
-                ctx.note(|| "I can commit. From now on the transaction manager decides, and not I.".owned());
+                ctx.note(|| {
+                    "I can commit. From now on the transaction manager decides, and not I.".to_owned()
+                });
                 *state = State::Rm(RmState::Prepared);
                 ctx.send(TM, Msg::Prepared);
             }
             Rule::RmChooseToAbort => {
-                ctx.note(|| "I have promised nothing yet, so I may abort by myself.".owned());
+                ctx.note(|| "I have promised nothing yet, so I may abort by myself.".to_owned());
                 *state = State::Rm(RmState::Aborted);
             }
         }
@@ -194,7 +196,7 @@ impl Protocol for TwoPhase {
             Msg::Commit => ("Commit", "All are prepared. Commit."),
             Msg::Abort => ("Abort", "The transaction is off. Abort."),
         };
-        MsgView { kind, sentence: sentence.owned(), label: kind.owned(), epoch: None, routine: false }
+        MsgView { kind, sentence: sentence.to_owned(), label: kind.to_owned(), epoch: None, routine: false }
     }
 
     fn describe_timer(&self, rule: &Rule) -> String {
@@ -204,7 +206,7 @@ impl Protocol for TwoPhase {
             Rule::RmPrepare => "prepares",
             Rule::RmChooseToAbort => "aborts by itself",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhase>>> {

@@ -15,7 +15,6 @@ use crate::consensus::groups::asking::{self, Asking, GroupMsg};
 use crate::consistency::isolation::items::{Items, Seen};
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::{Outcome, Ret, Why, shown};
-use crate::lean::StrExt;
 
 /// A client's memory, but for what its protocol adds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -76,9 +75,9 @@ impl<Q> Runner<Q> {
         let view = View::default().field("waiting", self.calls.waiting());
         let Some(program) = &self.program else { return view };
         let doing = match &self.phase {
-            Phase::Think => "waits".owned(),
+            Phase::Think => "waits".to_owned(),
             Phase::Read(items) => format!("reads {items}"),
-            Phase::Commit => "commits".owned(),
+            Phase::Commit => "commits".to_owned(),
         };
         program.writes.iter().fold(view.field("transaction", doing), |view, (key, value)| {
             view.field("will write", format!("{key} = {}", shown(value.as_ref())))

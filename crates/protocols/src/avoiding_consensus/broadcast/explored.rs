@@ -6,7 +6,6 @@ use lightcone_sim::single_step::Local;
 
 use super::super::received::{self, ONCE, all_agree};
 use super::{Broadcast, Params};
-use crate::lean::StrExt;
 
 const HEARD: &str = "a server hears from another one";
 
@@ -41,6 +40,6 @@ impl Modelled for Broadcast {
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Broadcast>, String> {
         let params = Params { relay: set("relay") > 0 };
-        Ok(System { params, servers: set("nodes"), calls: vec![vec!["hello".owned()]] })
+        Ok(System { params, servers: set("nodes"), calls: vec![vec!["hello".to_owned()]] })
     }
 }

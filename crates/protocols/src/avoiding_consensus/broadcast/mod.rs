@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 
 use super::received::{self, Received};
 use crate::hunted;
-use crate::lean::StrExt;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -63,7 +62,7 @@ impl Protocol for Broadcast {
 
     fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {
         if nodes.servers == 0 {
-            return Err("there must be a server".owned());
+            return Err("there must be a server".to_owned());
         }
         Ok(Broadcast { params })
     }
@@ -77,7 +76,7 @@ impl Protocol for Broadcast {
         for (at, text, server) in [(50, "lunch at one", 0), (250, "lunch at two", 1.min(scenario.nodes - 1))]
         {
             let node = Some(NodeId::server(server));
-            scenario.push(Ns::ms(at), Action::Op { client, op: text.owned(), node });
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
         }
         scenario
     }

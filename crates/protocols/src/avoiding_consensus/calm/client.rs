@@ -7,7 +7,7 @@ use super::program::{Fact, Op, Program};
 use super::server::Disk;
 use super::{Calm, Msg, Name, Params, Ret, Timer};
 use crate::client::{Call, Calls};
-use crate::lean::OptionExt;
+use crate::words::TextOr;
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -4,7 +4,6 @@ use lightcone_sim::protocol::{MsgView, Status, Weight};
 
 use super::program::{Fact, Program};
 use super::{Msg, Ret, State};
-use crate::lean::StrExt;
 
 impl Program {
     /// A server draws a conclusion.
@@ -29,7 +28,7 @@ fn sentence(fact: &Fact) -> String {
         Fact::Link(from, to) => format!("{from} leads to {to}."),
         Fact::Money(money) if *money < 0 => format!("{} was taken.", -money),
         Fact::Money(money) => format!("{money} was added."),
-        Fact::Seal => "I have told all my facts.".owned(),
+        Fact::Seal => "I have told all my facts.".to_owned(),
     }
 }
 
@@ -39,16 +38,16 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ("tell", fact.to_string(), format!("{client} wants to take {}.", -money))
         }
         Msg::Tell(_, fact) => ("tell", fact.to_string(), sentence(fact)),
-        Msg::Read(_) => ("read", "read".owned(), "What do you conclude?".owned()),
+        Msg::Read(_) => ("read", "read".to_owned(), "What do you conclude?".to_owned()),
         Msg::Answer(_, Ret::Refused(why)) => {
-            ("answer", "refused".owned(), format!("I do not take that: {why}."))
+            ("answer", "refused".to_owned(), format!("I do not take that: {why}."))
         }
         Msg::Answer(_, ret) | Msg::Concluded(_, ret) => ("answer", ret.to_string(), format!("{ret}.")),
         Msg::Spread((client, _), Fact::Seal) => {
             ("fact", format!("{client}: seal"), format!("{client} has told all its facts."))
         }
         Msg::Spread(_, fact) => ("fact", fact.to_string(), sentence(fact)),
-        Msg::Heard(_) => ("heard", "heard".owned(), "I have that fact, too.".owned()),
+        Msg::Heard(_) => ("heard", "heard".to_owned(), "I have that fact, too.".to_owned()),
     };
     MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::Heard(_)) }
 }

@@ -1,5 +1,6 @@
 //! One answer in every order, and a small system in which all orders are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -9,7 +10,6 @@ use super::program::{Fact, Program};
 use super::server::balance;
 use super::{Calm, Name, Params};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 
 /// Servers that have the same facts have drawn the same conclusions, in whatever order the facts came (*confluence*).
 const ONE_ANSWER: &str = "one answer";
@@ -77,10 +77,10 @@ impl Modelled for Calm {
             1 => (Program::Deadlock, [&["link a b", "link c a"], &["link b c"]]),
             2 => (Program::Garbage, [&["link root a", "seal"], &["link a b", "seal"]]),
             3 => (Program::Balance, [&["add 5", "take 4"], &["take 4"]]),
-            _ => return Err("there are programs 0 to 3".owned()),
+            _ => return Err("there are programs 0 to 3".to_owned()),
         };
         let params = Params { program, coordinate: set("coordinate") > 0, ..Params::default() };
-        let calls = calls.map(|calls| calls.iter().map(|call| (*call).owned()).collect_vec()).to_vec();
+        let calls = calls.map(|calls| calls.iter().map(|call| (*call).to_owned()).collect_vec()).to_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

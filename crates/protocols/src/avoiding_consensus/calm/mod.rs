@@ -42,7 +42,6 @@ use serde::{Deserialize, Serialize};
 use self::client::Client;
 use self::program::{Fact, Op, Program};
 use self::server::Disk;
-use crate::lean::StrExt;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -149,9 +148,9 @@ impl Protocol for Calm {
 
     fn new(params: Params, nodes: Nodes) -> Result<Calm, String> {
         match params.resend {
-            _ if nodes.servers == 0 => Err("there must be a server".owned()),
+            _ if nodes.servers == 0 => Err("there must be a server".to_owned()),
             resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
-                Err("`resend` must be from 1 ms to an hour".owned())
+                Err("`resend` must be from 1 ms to an hour".to_owned())
             }
             _ => Ok(Calm { params, clients: nodes.clients }),
         }
@@ -165,7 +164,7 @@ impl Protocol for Calm {
         scenario.workload.clients = 2;
         let ask = |client, op: &str, node| {
             let node = Some(NodeId::server(node));
-            Action::Op { client: NodeId::client(client), op: op.owned(), node }
+            Action::Op { client: NodeId::client(client), op: op.to_owned(), node }
         };
         scenario.push(Ns::ms(100), ask(0, "link root a", 0));
         if servers > 1 {
@@ -178,7 +177,7 @@ impl Protocol for Calm {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut garbage = Self::scenario(None);
-        garbage.params.insert("program".owned(), "garbage".into());
+        garbage.params.insert("program".to_owned(), "garbage".into());
         vec![("For want of a link, what is in use is freed", garbage)]
     }
 
@@ -213,7 +212,7 @@ impl Protocol for Calm {
     }
 
     fn describe_timer(&self, _: &Timer) -> String {
-        "no answer yet".owned()
+        "no answer yet".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calm>>> {

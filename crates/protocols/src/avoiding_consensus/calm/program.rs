@@ -1,13 +1,12 @@
 //! Facts, and what each program concludes from them.
 
-use lightcone_sim::sorted::Set;
 use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_sim::sorted::Set;
 use serde::{Deserialize, Serialize};
-
-use crate::lean::IterExt;
 
 /// From here, objects are reachable.
 const ROOT: &str = "root";

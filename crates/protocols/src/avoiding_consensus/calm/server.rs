@@ -1,13 +1,13 @@
 //! A server: keeps facts, tells the others, and concludes.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::program::{Fact, Program};
 use super::{Calm, Msg, Name, Params, Ret, Timer};
-use crate::lean::{IterExt, StrExt};
 use crate::list::List;
 use crate::tree::TreeMap;
 
@@ -46,7 +46,7 @@ impl Disk {
         let sealed = self.facts.iter().filter(|(_, fact)| **fact == Fact::Seal).map(|(name, _)| *name);
         let has_all =
             |(client, last): Name| (1..last).all(|serial| self.facts.contains_key(&(client, serial)));
-        sealed.count_if(|name| has_all(*name)) == usize::from(clients)
+        sealed.filter(|name| has_all(*name)).count() == usize::from(clients)
     }
 
     pub(super) fn view(&self, program: Program) -> View {
@@ -145,7 +145,7 @@ impl Calm {
             }
             disk.concluded.extend(concluded);
         } else {
-            ctx.note(|| "Facts may be missing: I conclude nothing yet.".owned());
+            ctx.note(|| "Facts may be missing: I conclude nothing yet.".to_owned());
         }
         ctx.persist(|old| *old = disk);
     }

@@ -1,6 +1,7 @@
 //! The data types: how an update changes one, and how two states of one merge.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
@@ -9,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use super::latest::{Cell, LatestMap};
 use super::replica::News;
 use super::text::{Id, Place, Text};
-use crate::lean::IterExt;
 
 /// The types. `Sum`, `LastArrival` and `Mean` are wrong: each breaks one law of merging.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

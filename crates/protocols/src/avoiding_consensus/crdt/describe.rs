@@ -1,11 +1,11 @@
 //! Messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::MsgView;
 
 use super::data::{Change, Type};
 use super::replica::Update;
 use super::{Msg, Ret};
-use crate::lean::{IterExt, StrExt};
 
 pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
     match msg {
@@ -27,8 +27,8 @@ pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
             match news.since.len() {
                 0 => view("merge", value.to_string(), format!("Merge this with yours: {value}.")),
                 _ if news.data.size() == 0 => {
-                    let sentence = "Something that you know is gone.".owned();
-                    view("merge", "removal".owned(), sentence)
+                    let sentence = "Something that you know is gone.".to_owned();
+                    view("merge", "removal".to_owned(), sentence)
                 }
                 since => {
                     let sentence =
@@ -54,7 +54,7 @@ fn update(update: &Update) -> String {
         Change::Count(by) => format!("{by:+}"),
         Change::Write(_, value) => format!("={value}"),
         Change::Replace(gone, None) => match gone.is_empty() {
-            true => "−nothing".owned(),
+            true => "−nothing".to_owned(),
             false => format!("−{}", gone.iter().join(", ")),
         },
         Change::Replace(_, Some(entry)) if entry.value.is_empty() => format!("+{}", entry.key),

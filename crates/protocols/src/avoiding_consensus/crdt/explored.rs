@@ -1,5 +1,6 @@
 //! Strong convergence, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -7,7 +8,6 @@ use lightcone_sim::single_step::Local;
 use super::data::Type;
 use super::{Crdt, Form, Params, Variant};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 
 /// Replicas that have seen the same updates have the same value.
 const CONVERGENCE: &str = "strong convergence";
@@ -76,13 +76,13 @@ impl Modelled for Crdt {
             0 => Form::States,
             1 => Form::Deltas,
             2 => Form::Operations,
-            _ => return Err("there are forms 0 to 2".owned()),
+            _ => return Err("there are forms 0 to 2".to_owned()),
         };
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::AnyOrder,
             2 => Variant::CountTwice,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let calls: [&[&str]; 2] = match kind {
             Type::AddWins | Type::TwoPhase => [&["add x", "remove x"], &["add x"]],
@@ -93,7 +93,7 @@ impl Modelled for Crdt {
             Type::Map | Type::LastWriterWinsMap => [&["put x 1", "remove x"], &["put x 2"]],
             Type::Counter | Type::Sum | Type::Mean => [&["add 1", "remove 2"], &["add 4"]],
         };
-        let calls = calls.map(|calls| calls.iter().map(|call| (*call).owned()).collect_vec()).to_vec();
+        let calls = calls.map(|calls| calls.iter().map(|call| (*call).to_owned()).collect_vec()).to_vec();
         let params = Params { kind, form, variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls })
     }

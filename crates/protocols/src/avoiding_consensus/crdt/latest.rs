@@ -7,8 +7,6 @@ use ecow::EcoString;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::stamp::version::Dot;
 
-use crate::lean::IterExt;
-
 /// The latest change of a key. Of two, the greater one wins.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Cell {
@@ -77,6 +75,6 @@ impl LatestMap {
 
     /// How many tombstones it keeps.
     pub fn tombstones(&self) -> usize {
-        self.cells.values().count_if(|cell| cell.value.is_none())
+        self.cells.values().filter(|cell| cell.value.is_none()).count()
     }
 }

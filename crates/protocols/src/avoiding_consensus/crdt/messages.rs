@@ -9,7 +9,6 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::stamp::version::Dot;
 
 use super::replica::{News, Update};
-use crate::lean::StrExt;
 
 /// How much can be typed at once.
 const LONGEST: usize = 400;
@@ -79,7 +78,7 @@ fn typed(text: &str) -> Result<Op, &'static str> {
     const WRONG: &str = "it must be `type 0 hello`: before which letter, and what";
     let (index, text) = text.split_once(' ').ok_or(WRONG)?;
     let text =
-        if text.starts_with('"') { serde_json::from_str(text).map_err(|_| WRONG)? } else { text.owned() };
+        if text.starts_with('"') { serde_json::from_str(text).map_err(|_| WRONG)? } else { text.to_owned() };
     if text.len() > LONGEST {
         return Err("it must be shorter than that: 400 letters at most");
     }

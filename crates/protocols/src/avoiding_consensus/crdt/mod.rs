@@ -29,6 +29,7 @@ pub mod replica;
 mod scenarios;
 pub mod text;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
@@ -39,11 +40,11 @@ use lightcone_sim::stamp::version::Dot;
 use lightcone_sim::time::Ns;
 
 use self::data::Data;
-pub use self::messages::{Msg, Op, Ret};
-pub use self::params::{Clock, Form, Params, Variant};
 use self::replica::Replica;
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, StrExt};
+
+pub use self::messages::{Msg, Op, Ret};
+pub use self::params::{Clock, Form, Params, Variant};
 
 /// How long a client waits for an answer.
 const PATIENCE: Ns = Ns::ms(500);
@@ -87,7 +88,7 @@ impl Crdt {
                 if replica.merge(self.params.kind, news) {
                     self.keep(replica, ctx);
                 } else {
-                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".owned());
+                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".to_owned());
                 }
             }
             Event::Message { msg: Msg::Updates(updates), .. } => {
@@ -122,7 +123,7 @@ impl Crdt {
         if let Some(time) = change.time_mut() {
             *time = self.params.clock.time(*time, wall(ctx));
             if *time < replica.data.time() {
-                ctx.note(|| "I know a write with a later time than my clock shows.".owned());
+                ctx.note(|| "I know a write with a later time than my clock shows.".to_owned());
             }
         }
         let before = replica.seen.clone();
@@ -184,7 +185,7 @@ impl Crdt {
     /// Writes what has been learned.
     fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
         if ctx.stable().as_ref() == Some(&replica) {
-            ctx.note(|| "I know all that.".owned());
+            ctx.note(|| "I know all that.".to_owned());
         } else {
             ctx.persist(|disk| *disk = Some(replica));
         }
@@ -258,15 +259,15 @@ impl Protocol for Crdt {
 
     fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a replica".owned()),
-            () if params.compare_every == Ns::ZERO => Err("`compare_every` must be more than 0".owned()),
+            () if nodes.servers == 0 => Err("there must be a replica".to_owned()),
+            () if params.compare_every == Ns::ZERO => Err("`compare_every` must be more than 0".to_owned()),
             () if !params.kind.is_lawful() && params.form != Form::States => {
                 Err("the types sum, last-arrival and mean show wrong merges: they need the form `states`"
-                    .owned())
+                    .to_owned())
             }
             () if params.forget_after > Ns::ZERO && params.clock == Clock::Logical => {
                 Err("`forget_after` needs the clock `wall` or `hybrid`: a counter does not say how old a tombstone is"
-                    .owned())
+                    .to_owned())
             }
             () => Ok(Crdt { params }),
         }
@@ -342,7 +343,7 @@ impl Protocol for Crdt {
             Timer::Compare => "compare with another replica",
             Timer::Patience => "the client's patience",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Crdt>>> {

@@ -1,12 +1,12 @@
 //! Scenarios worth opening.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Crdt;
-use crate::lean::{IterExt, StrExt};
 
 /// A shopping list on three replicas. While one of them is cut off, two people change it.
 pub(super) fn usual(servers: u16) -> Scenario {
@@ -15,7 +15,7 @@ pub(super) fn usual(servers: u16) -> Scenario {
     scenario.workload.clients = 2;
     let last = NodeId::server(servers.saturating_sub(1));
     let ask = |client, text: &str, node| {
-        let op = text.owned();
+        let op = text.to_owned();
         Action::Op { client: NodeId::client(client), op, node: Some(node) }
     };
     scenario.push(Ns::ms(100), ask(0, "add milk", NodeId::server(0)));
@@ -47,7 +47,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
 /// Two people who do not hear each other write at the same place, letter by letter: from front to back, or from back to front.
 fn writing(kind: &str, backwards: bool) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Crdt::NAME, 2) };
-    scenario.params.insert("type".owned(), kind.into());
+    scenario.params.insert("type".to_owned(), kind.into());
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     scenario.workload.clients = 2;
     let (a, b) = (NodeId::server(0), NodeId::server(1));
@@ -57,7 +57,7 @@ fn writing(kind: &str, backwards: bool) -> Scenario {
         let action = Action::Op { client: NodeId::client(client), op, node: Some(NodeId::server(client)) };
         scenario.push(Ns::ms(at), action);
     };
-    write(100, 0, "type 0 \"Buy: \"".owned());
+    write(100, 0, "type 0 \"Buy: \"".to_owned());
     for (client, word) in [(0, "milk"), (1, "eggs")] {
         for (place, letter) in (0..).zip(word.chars()) {
             let letter = if backwards { word.chars().rev().nth(place).unwrap_or(letter) } else { letter };

@@ -11,12 +11,12 @@
 //! - `fugue`: a letter stands to the left or the right of another one, in a tree, so that what was typed together stays together
 //!   (Weidner and Kleppmann, *The Art of the Fugue*, 2023).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set, sort};
 use lightcone_sim::stamp::version::Dot;
 
 use super::data::Type;
-use crate::lean::IterExt;
 
 /// A letter's name: the update that typed it, and which of its letters it is.
 pub type Id = (Dot, u32);

@@ -3,13 +3,13 @@
 //! Which partner a site picks is part of a schedule, so the search tries each of them.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Epidemic, Params, STAYS_DELETED, Stamp, Variant};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 
 /// A deletion has spread.
 const SPREAD: &str = "a site hears of a deletion from another site";
@@ -80,11 +80,11 @@ impl Modelled for Epidemic {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::NoCertificates,
-            _ => return Err("there are variants 0 and 1".owned()),
+            _ => return Err("there are variants 0 and 1".to_owned()),
         };
         let anti_entropy = u64::from(set("compare") > 0);
         let params = Params { variant, anti_entropy, ..Params::default() };
-        let calls = vec![vec!["write x 1".owned(), "delete x".owned()]];
+        let calls = vec![vec!["write x 1".to_owned(), "delete x".to_owned()]];
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

@@ -31,8 +31,6 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::StrExt;
-
 pub use self::site::{Item, Site, Stamp};
 
 /// The invariant.
@@ -195,9 +193,9 @@ impl Protocol for Epidemic {
 
     fn new(params: Params, nodes: Nodes) -> Result<Epidemic, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a site".owned()),
-            () if params.cycle == Ns::ZERO => Err("`cycle` must be more than 0".owned()),
-            () if params.k == 0 => Err("`k` must be at least 1".owned()),
+            () if nodes.servers == 0 => Err("there must be a site".to_owned()),
+            () if params.cycle == Ns::ZERO => Err("`cycle` must be more than 0".to_owned()),
+            () if params.k == 0 => Err("`k` must be at least 1".to_owned()),
             () => Ok(Epidemic { params }),
         }
     }
@@ -209,7 +207,7 @@ impl Protocol for Epidemic {
         scenario.network.latency = Latency::Constant(Ns::ms(10));
         scenario.workload.clients = 1;
         let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        scenario.push(Ns::ms(85), Action::Op { client, op: "write x 1".owned(), node });
+        scenario.push(Ns::ms(85), Action::Op { client, op: "write x 1".to_owned(), node });
         scenario
     }
 
@@ -262,7 +260,7 @@ impl Protocol for Epidemic {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "next cycle".owned()
+        "next cycle".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Epidemic>>> {

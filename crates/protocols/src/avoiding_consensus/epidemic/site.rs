@@ -1,13 +1,14 @@
 //! A site: its hot rumours, and what it does in each cycle.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 /// When an item was changed: by a counter that goes beyond all that its site has seen, and by whom.
 pub type Stamp = (u64, NodeId);
@@ -228,12 +229,12 @@ pub(super) fn describe(msg: &Msg) -> MsgView {
             view("rumour", listed(items), format!("Have you heard? {}.", listed(items)), false)
         }
         Msg::Feedback { needed, .. } if needed.is_empty() => {
-            view("feedback", "old".owned(), "I have heard that already.".owned(), true)
+            view("feedback", "old".to_owned(), "I have heard that already.".to_owned(), true)
         }
-        Msg::Feedback { .. } => view("feedback", "thanks".owned(), "That was new to me.".owned(), true),
-        Msg::Pull => view("pull", "news?".owned(), "Is there anything new?".owned(), true),
+        Msg::Feedback { .. } => view("feedback", "thanks".to_owned(), "That was new to me.".to_owned(), true),
+        Msg::Pull => view("pull", "news?".to_owned(), "Is there anything new?".to_owned(), true),
         Msg::Everything(items) => {
-            view("compare", "all I have".owned(), format!("I have: {}.", listed(items)), false)
+            view("compare", "all I have".to_owned(), format!("I have: {}.", listed(items)), false)
         }
         Msg::Rest(items) => view("rest", listed(items), format!("You lack this: {}.", listed(items)), false),
         Msg::Change(key, Some(value)) => {

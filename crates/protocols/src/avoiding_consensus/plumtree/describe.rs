@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::MsgView;
 
 use super::Msg;
-use crate::lean::StrExt;
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg {
@@ -15,9 +14,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Graft(Some(text)) => {
             ("GRAFT", format!("graft, {text}?"), format!("Send me “{text}”, and all that follows."))
         }
-        Msg::Graft(None) => ("GRAFT", "graft".owned(), "From now on, send me all messages.".owned()),
+        Msg::Graft(None) => ("GRAFT", "graft".to_owned(), "From now on, send me all messages.".to_owned()),
         Msg::Prune => {
-            ("PRUNE", "prune".owned(), "I had that already. Do not send me messages any more.".owned())
+            ("PRUNE", "prune".to_owned(), "I had that already. Do not send me messages any more.".to_owned())
         }
     };
     MsgView { kind, label, sentence, epoch: None, routine: false }

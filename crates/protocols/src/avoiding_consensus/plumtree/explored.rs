@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all of them are searched: two messages among three servers.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::super::received::{self, ONCE, all_agree};
 use super::{Params, Plumtree, Variant};
-use crate::lean::{IterExt, StrExt};
 
 const PRUNED: &str = "a link becomes lazy";
 const WAITED: &str = "a server waits for a message that was announced";
@@ -48,7 +48,7 @@ impl Modelled for Plumtree {
             1 => Variant::NoPrune,
             2 => Variant::NoAnnouncements,
             3 => Variant::Forget,
-            _ => return Err("there are variants 0 to 3".owned()),
+            _ => return Err("there are variants 0 to 3".to_owned()),
         };
         let calls = (1..=set("messages")).map(|number| format!("message {number}")).collect_vec();
         let params = Params { variant, ..Params::default() };

@@ -30,7 +30,6 @@ use serde::{Deserialize, Serialize};
 use super::names;
 use super::received::{self, Received};
 use crate::hunted;
-use crate::lean::StrExt;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -265,8 +264,8 @@ impl Protocol for Plumtree {
 
     fn new(params: Params, nodes: Nodes) -> Result<Plumtree, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a server".owned()),
-            () if params.links < 2 => Err("`links` must be at least 2: a ring needs two".owned()),
+            () if nodes.servers == 0 => Err("there must be a server".to_owned()),
+            () if params.links < 2 => Err("`links` must be at least 2: a ring needs two".to_owned()),
             () => Ok(Plumtree { neighbours: overlay::draw(nodes.servers, params.links), params }),
         }
     }
@@ -279,7 +278,7 @@ impl Protocol for Plumtree {
         scenario.workload.clients = 1;
         let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
         for (at, text) in [(50, "one"), (250, "two"), (450, "three"), (750, "four")] {
-            scenario.push(Ns::ms(at), Action::Op { client, op: text.owned(), node });
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
         }
         if servers > 1 {
             scenario.push(Ns::ms(400), Action::Crash { node: NodeId::server(1) });

@@ -1,10 +1,9 @@
 //! The overlay network: each node's neighbours.
 
+use itertools::Itertools;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
-
-use crate::lean::IterExt;
 
 /// How often links are drawn again because two of them join the same servers.
 const TRIES: u32 = 200;

@@ -2,8 +2,6 @@
 
 use std::ops::{Add, Sub};
 
-use crate::lean::StrExt;
-
 /// The highest value that a node can have, and the lowest below zero.
 pub const MOST: i32 = 1_000_000;
 /// So many parts make one.
@@ -40,7 +38,7 @@ impl Mass {
     }
 
     pub(super) fn estimate_in_words(self) -> String {
-        self.estimate().map_or("not known yet".owned(), short)
+        self.estimate().map_or("not known yet".to_owned(), short)
     }
 
     pub(super) fn sum_in_words(self) -> String {
@@ -56,7 +54,7 @@ impl Mass {
 fn short(number: f64) -> String {
     let text = format!("{number:.2}");
     let text = text.trim_end_matches('0').trim_end_matches('.');
-    if text == "-0" { "0".owned() } else { text.owned() }
+    if text == "-0" { "0".to_owned() } else { text.to_owned() }
 }
 
 impl Add for Mass {

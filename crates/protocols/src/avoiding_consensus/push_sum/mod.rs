@@ -17,6 +17,7 @@ pub mod mass;
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Promises};
@@ -27,7 +28,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 
 pub use self::mass::Mass;
 
@@ -159,8 +159,8 @@ impl Protocol for PushSum {
 
     fn new(params: Params, nodes: Nodes) -> Result<PushSum, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a node".owned()),
-            () if params.round == Ns::ZERO => Err("`round` must be more than 0".owned()),
+            () if nodes.servers == 0 => Err("there must be a node".to_owned()),
+            () if params.round == Ns::ZERO => Err("`round` must be more than 0".to_owned()),
             () => Ok(PushSum { params, servers: nodes.servers }),
         }
     }
@@ -174,12 +174,12 @@ impl Protocol for PushSum {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut sum = Self::scenario(None);
-        sum.params.insert("wanted".owned(), "sum".into());
+        sum.params.insert("wanted".to_owned(), "sum".into());
         let mut change = Self::scenario(None);
         change.until = Ns::ms(4_050);
         change.workload.clients = 1;
         let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
-        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".owned(), node });
+        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".to_owned(), node });
         vec![("The sum of all values", sum), ("One value changes", change)]
     }
 
@@ -217,7 +217,7 @@ impl Protocol for PushSum {
                     return;
                 }
                 if *messages > before + 1 {
-                    ctx.note(|| "Messages were lost. This one makes up for them.".owned());
+                    ctx.note(|| "Messages were lost. This one makes up for them.".to_owned());
                 }
                 ctx.persist(|disk| {
                     disk.mass = disk.mass + (*total - had);
@@ -258,7 +258,7 @@ impl Protocol for PushSum {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "next round".owned()
+        "next round".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<PushSum>>> {
@@ -298,7 +298,7 @@ impl Monitor<PushSum> for NothingFromNothing {
         let all: u64 = self.weights.values().map(|(weight, _)| weight).sum();
         if all > u64::from(has_weight) * Mass::new(0, true).weight() {
             let last = before.map(|(_, event)| event);
-            report.violated("All weights together are more than there were at first.".owned(), last);
+            report.violated("All weights together are more than there were at first.".to_owned(), last);
         }
     }
 }

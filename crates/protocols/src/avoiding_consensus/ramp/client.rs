@@ -1,6 +1,7 @@
 //! A client: runs one transaction after another. It first reads (`GET_ALL`), and then writes (`PUT_ALL`).
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
@@ -10,8 +11,8 @@ use super::{
 };
 use crate::client::{Call, Calls};
 use crate::hat::{Did, Ret};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::items::{Items, Key};
+use crate::words::TextOr;
 
 /// How often a client asks in vain before it gives up. It never gives up a transaction that it has begun to commit.
 const TRIES: u16 = 5;
@@ -152,7 +153,7 @@ impl Client {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         self.tries += 1;
         if self.tries >= TRIES && self.phase != Phase::Commit {
-            ctx.note(|| "I give up. Nobody will see anything of this transaction.".owned());
+            ctx.note(|| "I give up. Nobody will see anything of this transaction.".to_owned());
             (self.waits, self.read) = (Map::new(), Map::new());
             return self.finish(Ret::NoAnswer, params, ctx);
         }
@@ -192,7 +193,7 @@ impl Client {
             return self.prepare(params, ctx);
         }
         if params.algorithm == Algorithm::Fast {
-            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".owned());
+            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".to_owned());
         }
         self.ask(Phase::Second, missed, params, ctx);
     }

@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::{MsgView, Status, Weight};
 
 use super::{Answer, Ask, Msg, State, Wanted};
-use crate::lean::StrExt;
 
 pub(super) fn status(state: &State) -> Status {
     let role = if let State::Client(_) = state { "client" } else { "server" };
@@ -32,14 +31,16 @@ pub(super) fn message(msg: &Msg) -> MsgView {
                 format!("I have seen {} time stamps. Send me the latest {key} of these.", stamps.len());
             ("get again", format!("{key}!"), sentence)
         }
-        Msg::Answer(_, Answer::Done) => ("done", "ok".owned(), "It is done.".owned()),
-        Msg::Answer(_, Answer::Found(None)) => ("found", "nil".owned(), "I have nothing.".owned()),
+        Msg::Answer(_, Answer::Done) => ("done", "ok".to_owned(), "It is done.".to_owned()),
+        Msg::Answer(_, Answer::Found(None)) => ("found", "nil".to_owned(), "I have nothing.".to_owned()),
         Msg::Answer(_, Answer::Found(Some(version))) => {
             ("found", version.value.to_string(), format!("It is {}.", version.value))
         }
-        Msg::Answer(_, Answer::Stamped(None)) => ("stamp", "never".owned(), "It was never written.".owned()),
+        Msg::Answer(_, Answer::Stamped(None)) => {
+            ("stamp", "never".to_owned(), "It was never written.".to_owned())
+        }
         Msg::Answer(_, Answer::Stamped(Some(_))) => {
-            ("stamp", "stamp".owned(), "This is the time stamp of my latest version.".owned())
+            ("stamp", "stamp".to_owned(), "This is the time stamp of my latest version.".to_owned())
         }
     };
     MsgView { kind, label, sentence, epoch: None, routine: false }

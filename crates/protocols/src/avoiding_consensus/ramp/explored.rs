@@ -6,7 +6,6 @@ use lightcone_sim::single_step::Local;
 
 use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
 use crate::digest::digest;
-use crate::lean::StrExt;
 use crate::transactions::items::Key;
 
 /// Read atomic isolation (§3.1): a transaction that reads one write of another reads nothing older than its other writes.
@@ -82,21 +81,21 @@ impl Modelled for Ramp {
         let algorithm = match set("algorithm") {
             0 => Algorithm::Fast,
             1 => Algorithm::Small,
-            _ => return Err("there are algorithms 0 and 1".owned()),
+            _ => return Err("there are algorithms 0 and 1".to_owned()),
         };
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::OneRound,
             2 => Variant::CommitAtOnce,
             3 => Variant::LateAnswerCounts,
-            _ => return Err("there are variants 0 to 3".owned()),
+            _ => return Err("there are variants 0 to 3".to_owned()),
         };
         let reads = match set("reads") {
-            reads @ 1..=9 => vec!["txn r x, r y".owned(); reads as usize],
-            _ => return Err("`reads` must be from 1 to 9".owned()),
+            reads @ 1..=9 => vec!["txn r x, r y".to_owned(); reads as usize],
+            _ => return Err("`reads` must be from 1 to 9".to_owned()),
         };
         let params = Params { algorithm, variant, ..Params::default() };
-        let calls = vec![vec!["txn w x 1, w y 1".owned()], vec!["txn w x 2, w y 2".owned()], reads];
+        let calls = vec![vec!["txn w x 1, w y 1".to_owned()], vec!["txn w x 2, w y 2".to_owned()], reads];
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

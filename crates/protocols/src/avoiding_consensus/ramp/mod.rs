@@ -47,7 +47,6 @@ use self::client::Client;
 use self::server::Disk;
 use crate::hat::Ret;
 use crate::hat::language::{self, Step};
-use crate::lean::StrExt;
 use crate::transactions::items::{Items, Key};
 
 /// The protocol.
@@ -190,7 +189,7 @@ impl FromStr for Op {
                     return Err(
                         "a transaction reads some items, each once, and then writes some, each once: \
                                 `txn r x, r y, w x 2`"
-                            .owned(),
+                            .to_owned(),
                     );
                 }
             }
@@ -262,9 +261,9 @@ impl Protocol for Ramp {
 
     fn new(params: Params, nodes: Nodes) -> Result<Ramp, String> {
         match params.resend {
-            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".owned()),
+            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".to_owned()),
             resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
-                Err("`resend` must be from 1 ms to an hour".owned())
+                Err("`resend` must be from 1 ms to an hour".to_owned())
             }
             _ => Ok(Ramp { params }),
         }
@@ -275,14 +274,14 @@ impl Protocol for Ramp {
         scenario.workload.clients = 3;
         scenario.workload.every = Ns::ms(200);
         let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.owned(), weight: 1 }).to_vec();
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let with = |name: &str, value: &str| {
             let mut scenario = between();
-            scenario.params.insert(name.owned(), value.into());
+            scenario.params.insert(name.to_owned(), value.into());
             scenario
         };
         vec![
@@ -319,7 +318,7 @@ impl Protocol for Ramp {
     }
 
     fn describe_timer(&self, _: &Timer) -> String {
-        "no answer yet".owned()
+        "no answer yet".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Ramp>>> {
@@ -347,7 +346,7 @@ fn between() -> Scenario {
     scenario.workload.ops.clear();
     scenario.workload.clients = 2;
     scenario.network.latency = Latency::Constant(Ns::ms(10));
-    let ask = |client, op: &str| Action::Op { client: NodeId::client(client), node: None, op: op.owned() };
+    let ask = |client, op: &str| Action::Op { client: NodeId::client(client), node: None, op: op.to_owned() };
     let commit = MsgId::new(NodeId::client(0), 4);
     scenario.push(Ns::ms(100), ask(0, "txn w x 1, w y 1"));
     scenario.push(Ns::ms(125), Action::Hold { message: commit });

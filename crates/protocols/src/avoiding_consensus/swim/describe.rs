@@ -1,14 +1,14 @@
 //! Messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::MsgView;
 
 use super::members::{Health, News};
 use super::{Kind, Msg};
-use crate::lean::{IterExt, StrExt};
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg.kind {
-        Kind::Ping => ("ping", "ping".owned(), "Are you up?".owned()),
+        Kind::Ping => ("ping", "ping".to_owned(), "Are you up?".to_owned()),
         Kind::PingReq(target) => {
             ("ping-req", format!("ping {target}?"), format!("I hear nothing from {target}: please try it."))
         }

@@ -9,7 +9,6 @@ use lightcone_sim::single_step::Local;
 
 use super::members::Health;
 use super::{Params, Swim, Variant};
-use crate::lean::StrExt;
 
 /// A member declared dead is down, or has rejoined since.
 const ACCURACY: &str = "no living member is declared dead";
@@ -62,7 +61,7 @@ impl Modelled for Swim {
             0 => Variant::Correct,
             1 => Variant::SameIncarnation,
             2 => Variant::SameLife,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let usual = Params::default();
         let suspicion = if set("suspicion") == 0 { lightcone_sim::time::Ns::ZERO } else { usual.suspicion };

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, sort};
-
-use crate::lean::IterExt;
 
 /// At most so many news travel with one message.
 const NEWS_A_MESSAGE: usize = 6;

@@ -20,6 +20,7 @@ pub mod members;
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
@@ -32,7 +33,6 @@ use serde::{Deserialize, Serialize};
 use self::members::{Health, Members, News, Standing};
 use super::names;
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 
 /// Every so many pings, one more goes to a member that is held for dead.
 const TRY_THE_DEAD_EVERY: u32 = 5;
@@ -367,10 +367,10 @@ impl Protocol for Swim {
 
     fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
         match () {
-            () if nodes.servers == 0 => Err("there must be a member".owned()),
-            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".owned()),
+            () if nodes.servers == 0 => Err("there must be a member".to_owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
             () if params.period <= params.answer_within => {
-                Err("`period` must be longer than `answer_within`: others need time to try".owned())
+                Err("`period` must be longer than `answer_within`: others need time to try".to_owned())
             }
             () => Ok(Swim { params }),
         }
@@ -381,7 +381,7 @@ impl Protocol for Swim {
         let servers = nodes.unwrap_or(MEMBERS);
         let suspicion = suspicion(servers);
         let mut scenario = Scenario { until: Ns::s(7) + suspicion, ..Scenario::new(Self::NAME, servers) };
-        scenario.params.insert("suspicion".owned(), suspicion.0.into());
+        scenario.params.insert("suspicion".to_owned(), suspicion.0.into());
         scenario.network.latency = Latency::Uniform { min: Ns::ms(20), max: Ns::ms(50) };
         scenario.workload.clients = 0;
         let last = NodeId::server(servers.saturating_sub(1));
@@ -447,8 +447,8 @@ impl Protocol for Swim {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Period => "next period".owned(),
-            Timer::NoAnswer => "no answer".owned(),
+            Timer::Period => "next period".to_owned(),
+            Timer::NoAnswer => "no answer".to_owned(),
             Timer::Suspicion(suspect) => format!("suspicion of {suspect}"),
         }
     }

@@ -1,5 +1,6 @@
 //! An account: it pays others at random, and takes part in snapshots.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -8,7 +9,6 @@ use lightcone_sim::time::Ns;
 use super::messages::{Body, Books, Part, Snapshot, Timer, Total};
 use super::{Bank, Method};
 use crate::fifo::Channels;
-use crate::lean::{IterExt, StrExt};
 
 /// The most that is paid at once.
 const PAYMENT_MAX: u64 = 30;
@@ -88,7 +88,7 @@ impl Account {
         let peers = ctx.peers().collect_vec();
         let most = self.books.balance.min(PAYMENT_MAX);
         if peers.is_empty() || most == 0 {
-            return ctx.note(|| "I have nothing to give, or nobody to give it to.".owned());
+            return ctx.note(|| "I have nothing to give, or nobody to give it to.".to_owned());
         }
         let (to, amount) = (peers[ctx.pick(peers.len() as u64) as usize], 1 + ctx.pick(most));
         self.books.balance -= amount;
@@ -138,7 +138,8 @@ impl Account {
             return;
         }
         if self.gathered.is_some() {
-            return ctx.note(|| "My last snapshot is still under way: the next one comes after it.".owned());
+            return ctx
+                .note(|| "My last snapshot is still under way: the next one comes after it.".to_owned());
         }
         self.begun += 1;
         self.gathered = Some(Map::new());

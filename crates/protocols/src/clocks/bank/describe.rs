@@ -1,11 +1,12 @@
 //! The bank: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::account::{Account, Counting, Recording};
 use super::messages::Body;
 use super::{Bank, State};
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 pub(super) fn status(bank: &Bank, state: &State) -> Status {
     let account = match state {
@@ -83,7 +84,7 @@ pub(super) fn message(bank: &Bank, body: &Body) -> MsgView {
                 Some(*snapshot),
             )
         }
-        Body::Take(_) => ("snapshot", "snapshot".owned(), "Please take a snapshot.".owned(), None),
+        Body::Take(_) => ("snapshot", "snapshot".to_owned(), "Please take a snapshot.".to_owned(), None),
         Body::Counted(_, total) => ("counted", total.to_string(), format!("I count {total}."), None),
     };
     MsgView { kind, label, sentence, epoch: snapshot.map(|snapshot| bank.number(snapshot)), routine: false }

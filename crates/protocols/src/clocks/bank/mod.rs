@@ -32,15 +32,14 @@ use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::fifo::{Channels, Packet};
+use account::Account;
+use messages::{Body, Snapshot, Take, Timer, Total};
+
 pub mod account;
 mod describe;
 pub mod messages;
 pub mod monitors;
-
-use crate::fifo::{Channels, Packet};
-use crate::lean::StrExt;
-use account::Account;
-use messages::{Body, Snapshot, Take, Timer, Total};
 
 /// The bank for one set of parameters and accounts.
 #[derive(Clone, Debug)]
@@ -172,14 +171,14 @@ impl Protocol for Bank {
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let mut naive = Bank::scenario(None);
-        naive.params.insert("snapshot".owned(), "naive".into());
+        naive.params.insert("snapshot".to_owned(), "naive".into());
         vec![("Naive: everybody writes down a balance", naive)]
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Bank>) -> State {
         if *ctx.stable() {
             ctx.note(|| {
-                "I have run before, and have forgotten my balance and my channels: I take no part.".owned()
+                "I have run before, and have forgotten my balance and my channels: I take no part.".to_owned()
             });
             return State::Gone;
         }
@@ -225,8 +224,8 @@ impl Protocol for Bank {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Pay => "pays".owned(),
-            Timer::Again => "repeats".owned(),
+            Timer::Pay => "pays".to_owned(),
+            Timer::Again => "repeats".to_owned(),
         }
     }
 

@@ -1,12 +1,12 @@
 //! Snapshot invariants, checked against the recorded state alone.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Flow, Part, Snapshot};
 use super::{Bank, State};
-use crate::lean::IterExt;
 
 /// The parts of snapshots, as accounts record them.
 #[derive(Clone, Debug, Default)]

@@ -7,8 +7,6 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::stamp::itc::Stamp;
 use lightcone_sim::stamp::version::VersionVector;
 
-use crate::lean::StrExt;
-
 /// A process by where it lives, and by the gift that began it: a node can be home to one after another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Process {
@@ -132,7 +130,10 @@ impl FromStr for Op {
             ["tell", name] => Ok(Op::Tell(to(name)?)),
             ["fork", name] => Ok(Op::Fork(to(name)?)),
             ["retire", name] => Ok(Op::Retire(to(name)?)),
-            _ => Err("write `work`, `tell B`, `fork B` or `retire B`; without a name, one is picked".owned()),
+            _ => {
+                Err("write `work`, `tell B`, `fork B` or `retire B`; without a name, one is picked"
+                    .to_owned())
+            }
         }
     }
 }

@@ -15,6 +15,7 @@
 //! - `process`: what a process does with its stamp;
 //! - [`monitors`]: stamps are ordered as what is known, and each point of the line has one owner.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
@@ -24,13 +25,11 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
+
 pub mod messages;
 pub mod monitors;
 mod process;
-
-use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
-
-use crate::lean::{IterExt, StrExt};
 
 /// What a person can set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +104,7 @@ impl Protocol for Itc {
 
     fn new(params: Params, nodes: Nodes) -> Result<Itc, String> {
         if nodes.servers == 0 {
-            return Err("the first process needs a server to live on".owned());
+            return Err("the first process needs a server to live on".to_owned());
         }
         Ok(Itc { params })
     }
@@ -115,7 +114,7 @@ impl Protocol for Itc {
         scenario.workload.mode = WorkloadMode::Open;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(120);
-        let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
         scenario.workload.ops = vec![op("work", 3), op("tell", 4), op("fork", 3), op("retire", 2)];
         scenario
     }
@@ -174,7 +173,7 @@ impl Protocol for Itc {
     }
 
     fn epoch_name(&self, _epoch: u64) -> String {
-        "a process".owned()
+        "a process".to_owned()
     }
 
     fn view(&self, state: &State, home: &Home) -> View {
@@ -198,7 +197,7 @@ impl Protocol for Itc {
         let (kind, label, sentence) = match msg {
             Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {op}.")),
             Msg::Answer { ret, .. } => {
-                let label = if matches!(ret, Ret::Stamp(_)) { "done".owned() } else { ret.to_string() };
+                let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
                 ("answer", label, format!("This came of it: {ret}."))
             }
             Msg::Tell(knows) => {
@@ -254,5 +253,5 @@ fn somebody(nodes: impl Iterator<Item = NodeId>, ctx: &mut Ctx<'_, Itc>) -> Opti
 fn short(word: &str, tree: &impl std::fmt::Display) -> String {
     const CHARS_MAX: usize = 20;
     let tree = tree.to_string();
-    if tree.len() > CHARS_MAX { word.owned() } else { format!("{word} {tree}") }
+    if tree.len() > CHARS_MAX { word.to_owned() } else { format!("{word} {tree}") }
 }

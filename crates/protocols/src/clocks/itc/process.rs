@@ -1,5 +1,6 @@
 //! A process: works, sends, invites others and goes.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::stamp::itc::Stamp;
@@ -7,7 +8,6 @@ use lightcone_sim::stamp::version::VersionVector;
 
 use super::messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 use super::{Home, Itc, Life, Params};
-use crate::lean::{IterExt, StrExt};
 
 /// Parts of the line that were given away and lost are never joined again. Who has halved what it has so often stops giving.
 const DEPTH_MAX: u32 = 60;
@@ -102,10 +102,12 @@ fn explanation(op: &Op, refused: Option<&&str>, home: &Home) -> String {
             format!("I count one event above my own part: {}.", life.knows.stamp)
         }
         (None, Op::Fork(_), _) => {
-            "I give away half of my part. Both know the same, and nobody else had to be asked.".owned()
+            "I give away half of my part. Both know the same, and nobody else had to be asked.".to_owned()
         }
-        (None, Op::Retire(_), _) => "I hand on my part and all that I know. No trace of me is left.".owned(),
-        _ => "Sending is an event. What I send tells what I know, and not who I am.".owned(),
+        (None, Op::Retire(_), _) => {
+            "I hand on my part and all that I know. No trace of me is left.".to_owned()
+        }
+        _ => "Sending is an event. What I send tells what I know, and not who I am.".to_owned(),
     }
 }
 
@@ -129,8 +131,9 @@ pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) 
 /// A part of the line: a process begins here, or the one that lives here owns more.
 pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
     if params.remember && ctx.stable().taken.contains(&gift) {
-        return ctx
-            .note(|| "This came before. Taken twice, one part of the line would have two owners.".owned());
+        return ctx.note(|| {
+            "This came before. Taken twice, one part of the line would have two owners.".to_owned()
+        });
     }
     let process = Process { node: ctx.me(), birth: Some(gift) };
     let life = match ctx.stable().life.clone() {

@@ -5,7 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::messages::Body;
 use super::process::{Process, names};
 use super::{Mutex, State};
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 pub(super) fn status(mutex: &Mutex, state: &State) -> Status {
     let (role, weight, request) = match state {
@@ -36,8 +36,8 @@ fn process_view(mutex: &Mutex, process: &Process) -> View {
         let peers = mutex.servers().filter(|&node| node != mine.process);
         let missing = process.missing(peers);
         let waits = match (process.inside, missing.is_empty()) {
-            (true, _) => "granted".owned(),
-            (false, true) => "waits for its turn".owned(),
+            (true, _) => "granted".to_owned(),
+            (false, true) => "waits for its turn".to_owned(),
             (false, false) => format!("waits to hear from {}", names(&missing)),
         };
         view = view.field("own request", format!("{mine}, {waits}"));
@@ -50,7 +50,7 @@ fn process_view(mutex: &Mutex, process: &Process) -> View {
 
 pub(super) fn message(mutex: &Mutex, body: &Body) -> MsgView {
     let (kind, label, sentence, request) = match *body {
-        Body::Enter(_) => ("enter", "enter".owned(), "Please enter for me.".owned(), None),
+        Body::Enter(_) => ("enter", "enter".to_owned(), "Please enter for me.".to_owned(), None),
         Body::Done(_, request) => (
             "done",
             format!("done {request}"),

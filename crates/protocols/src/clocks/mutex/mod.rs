@@ -35,15 +35,14 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::fifo::{Channels, Packet};
+use messages::{Body, Enter, Request, Served, Timer};
+use process::Process;
+
 mod describe;
 pub mod messages;
 pub mod monitors;
 pub mod process;
-
-use crate::fifo::{Channels, Packet};
-use crate::lean::StrExt;
-use messages::{Body, Enter, Request, Served, Timer};
-use process::Process;
 
 /// The algorithm for one set of parameters and processes.
 #[derive(Clone, Debug)]
@@ -159,7 +158,7 @@ impl Protocol for Mutex {
         scenario.workload.clients = 2;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(200);
-        scenario.workload.ops = vec![WeightedOp { op: "enter".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "enter".to_owned(), weight: 1 }];
         scenario
     }
 
@@ -171,7 +170,7 @@ impl Protocol for Mutex {
         if *ctx.stable() {
             ctx.note(|| {
                 "I have run before, and have forgotten my clock, my queue and my channels: I take no part."
-                    .owned()
+                    .to_owned()
             });
             return State::Gone;
         }
@@ -217,8 +216,8 @@ impl Protocol for Mutex {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Leave => "leaves".owned(),
-            Timer::Again => "repeats".owned(),
+            Timer::Leave => "leaves".to_owned(),
+            Timer::Again => "repeats".to_owned(),
         }
     }
 
@@ -247,7 +246,7 @@ fn examples() -> Vec<(&'static str, Scenario)> {
     let with = |variant: Variant| {
         let mut scenario = two_ask();
         let value = serde_json::to_value(variant).unwrap_or_default();
-        scenario.params.insert("variant".owned(), value);
+        scenario.params.insert("variant".to_owned(), value);
         scenario
     };
     let mut stopped = two_ask();

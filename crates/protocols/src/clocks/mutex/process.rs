@@ -1,5 +1,6 @@
 //! A process: Lamport's five rules, each under its number.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -7,7 +8,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Body, Request, Timer};
 use super::{Mutex, Variant};
 use crate::fifo::Channels;
-use crate::lean::IterExt;
 
 /// A process's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,6 +1,7 @@
 //! The client: reads values and overwrites them.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
@@ -9,7 +10,6 @@ use super::messages::{Msg, Op, Read, Ret, Timer, Written};
 use super::object::listed;
 use super::{Params, Versions};
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, StrExt};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -54,7 +54,7 @@ impl Client {
                 self.put(call.id, key, value, read, ctx);
             }
             Op::Blind(key, value) => {
-                ctx.note(|| "I say nothing of what I have read: I mean to overwrite nothing.".owned());
+                ctx.note(|| "I say nothing of what I have read: I mean to overwrite nothing.".to_owned());
                 self.put(call.id, key, value, Read::default(), ctx);
             }
         }
@@ -102,7 +102,7 @@ impl Client {
     /// Asking again could store a value twice, as two writes: a client gives up instead.
     pub(super) fn on_patience(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
         ctx.note(|| {
-            "No answer. My write may be stored or not, and asking again could store it twice.".owned()
+            "No answer. My write may be stored or not, and asking again could store it twice.".to_owned()
         });
         self.number += 1; // What comes now is no answer to anything.
         self.done(params, Ret::NoAnswer, ctx);

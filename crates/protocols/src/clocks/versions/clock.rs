@@ -2,12 +2,11 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, sort_by_key};
 use lightcone_sim::stamp::version::{Dot, VersionVector};
 use lightcone_sim::time::LocalNs;
-
-use crate::lean::IterExt;
 
 /// A version vector, and for each entry when it was last counted up, by the wall clock of the server that did it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -5,7 +5,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 use super::messages::Msg;
 use super::object::{Object, listed};
 use super::{Disk, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::{JoinOr, TextOr};
 
 /// The most values that stand beside one another for one key.
 fn siblings(disk: &Disk) -> usize {
@@ -71,7 +71,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ),
             false,
         ),
-        Msg::Done { .. } => ("done", "ok".owned(), "It is stored.".owned(), false),
+        Msg::Done { .. } => ("done", "ok".to_owned(), "It is stored.".to_owned(), false),
         Msg::Replicate { key, object, routine } => {
             let values = object.values();
             (

@@ -10,7 +10,6 @@ use lightcone_sim::ids::OpId;
 
 use super::clock::Clock;
 use super::object::Object;
-use crate::lean::StrExt;
 
 /// A value that a client has written. Two are equal if they are the same write: what its client had read is no part of it.
 #[derive(Clone, Debug)]
@@ -154,7 +153,7 @@ impl FromStr for Op {
             ["update", key, value] => Ok(Op::Update(key.into(), value.into())),
             _ => Err("write `get x`, `put x a`, `update x a` (get, then put) or `blind x a` (put without what was \
                       read)"
-                .owned()),
+                .to_owned()),
         }
     }
 }

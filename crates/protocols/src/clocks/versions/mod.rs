@@ -31,6 +31,10 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use client::Client;
+use messages::{Msg, Op, Ret, Timer, Written};
+use object::{Object, Rule};
+
 pub mod client;
 pub mod clock;
 mod describe;
@@ -38,12 +42,6 @@ pub mod messages;
 pub mod monitors;
 pub mod object;
 mod server;
-
-use client::Client;
-use messages::{Msg, Op, Ret, Timer, Written};
-use object::{Object, Rule};
-
-use crate::lean::StrExt;
 
 /// What a person can set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -122,20 +120,20 @@ impl Protocol for Versions {
 
     fn new(params: Params, nodes: Nodes) -> Result<Versions, String> {
         if nodes.servers == 0 {
-            return Err("somebody must keep the values: there is no server".owned());
+            return Err("somebody must keep the values: there is no server".to_owned());
         }
         if params.clock == Rule::Dvv && params.prune > 0 {
             return Err(
                 "dotted version vectors have an entry for each server and are not pruned: `prune` goes with \
                         another `clock`"
-                    .owned(),
+                    .to_owned(),
             );
         }
         if params.patience < SHORTEST {
-            return Err("`patience` is at least a millisecond: a client must wait for its answer".owned());
+            return Err("`patience` is at least a millisecond: a client must wait for its answer".to_owned());
         }
         if params.exchange > Ns::ZERO && params.exchange < SHORTEST {
-            return Err("`exchange` is 0 (never) or at least a millisecond".owned());
+            return Err("`exchange` is 0 (never) or at least a millisecond".to_owned());
         }
         Ok(Versions { params })
     }
@@ -145,14 +143,14 @@ impl Protocol for Versions {
         scenario.workload.clients = 3;
         scenario.workload.start = Ns::ms(100);
         scenario.workload.every = Ns::ms(90);
-        scenario.workload.ops = vec![WeightedOp { op: "update x {c}.{n}".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "update x {c}.{n}".to_owned(), weight: 1 }];
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let explosion = |clock: &str| {
             let mut scenario = Scenario { until: Ns::s(4), ..Versions::scenario(Some(1)) };
-            scenario.params.insert("clock".owned(), clock.into());
+            scenario.params.insert("clock".to_owned(), clock.into());
             scenario.workload.clients = 8;
             scenario.workload.every = Ns::ms(50);
             scenario
@@ -200,7 +198,7 @@ impl Protocol for Versions {
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        if epoch == 1 { "1 value".owned() } else { format!("{epoch} values") }
+        if epoch == 1 { "1 value".to_owned() } else { format!("{epoch} values") }
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {
@@ -213,8 +211,8 @@ impl Protocol for Versions {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Patience => "the client's patience".owned(),
-            Timer::Exchange => "exchange with another server".owned(),
+            Timer::Patience => "the client's patience".to_owned(),
+            Timer::Exchange => "exchange with another server".to_owned(),
         }
     }
 

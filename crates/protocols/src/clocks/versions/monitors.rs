@@ -10,8 +10,8 @@ use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::Written;
 use super::{Disk, Versions};
-use crate::lean::IterExt;
 use crate::tree::{TreeMap, TreeSet};
+use crate::words::JoinOr;
 
 /// The writes that a write's client knew of, each with all that came before it.
 type Past = TreeSet<OpId>;

@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::stamp::Relation;
 use lightcone_sim::stamp::dotted::DvvSet;
@@ -12,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
 use super::messages::{Read, Written};
-use crate::lean::{IterExt, StrExt};
 
 /// Whose events a clock counts, and what it is attached to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -209,7 +209,7 @@ fn few(mut words: Vec<String>, between: &str) -> String {
 /// A few values, and how many more there are.
 pub fn listed<'a>(values: impl IntoIterator<Item = &'a Written>) -> String {
     let shown = few(values.into_iter().map(|written| written.value.to_string()).collect_vec(), ", ");
-    if shown.is_empty() { "nothing".owned() } else { shown }
+    if shown.is_empty() { "nothing".to_owned() } else { shown }
 }
 
 /// The values with their clocks, as the papers write them: `{A:3[c,b], B:1[]}`, `a{A:1} b{B:1}`, `[a,b]{A:2}`.

@@ -1,6 +1,7 @@
 //! The server: accepts writes, answers reads locally, and replicates to the others.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::time::Ns;
@@ -9,7 +10,6 @@ use super::clock::Clock;
 use super::messages::{Msg, Read, Timer, Written};
 use super::object::{Object, Outcome, Put, listed};
 use super::{Params, Versions};
-use crate::lean::{IterExt, StrExt};
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Versions>) {
     if params.exchange > Ns::ZERO && ctx.server_count() > 1 {
@@ -34,7 +34,7 @@ pub(super) fn on_put(
     if let Some((known, before)) = known.filter(|(known, _)| number <= *known) {
         // A client that has lost its memory may use a number again.
         let is_same = number == *known && before.id == written.id;
-        ctx.note(|| "I have seen this request, or a later one.".owned());
+        ctx.note(|| "I have seen this request, or a later one.".to_owned());
         if is_same {
             ctx.send(from, Msg::Done { number });
         }

@@ -103,7 +103,6 @@ impl<M: Clone> End<M> {
     }
 
     /// How many messages wait to be sent.
-    #[inline(never)]
     pub fn waiting(&self) -> u32 {
         (self.queue.len() as u32).saturating_sub(self.in_flight())
     }

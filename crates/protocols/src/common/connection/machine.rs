@@ -11,7 +11,6 @@ use super::end::{End, Phase, Refused};
 use super::segment::{Number, Pair, Segment};
 use super::usual::{Transport, Usual};
 use super::{Connected, Host, Timer};
-use crate::lean::StrExt;
 use crate::list::List;
 
 /// The retransmission time-out doubles up to so many times what it was at first.
@@ -22,7 +21,6 @@ type EndOf<P> = End<<P as Protocol>::Msg>;
 type SegmentOf<P> = Segment<<P as Protocol>::Msg>;
 
 /// Adds a note. All notes share this closure, because this file is compiled once for each protocol.
-#[inline(never)]
 fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
     ctx.note(|| format!("{text}"));
 }
@@ -30,7 +28,7 @@ fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
 /// Says what happens to the unacknowledged messages of a broken connection.
 fn fate(count: usize, resend: bool) -> String {
     match (count, resend) {
-        (0, _) => "Nothing was unacknowledged.".owned(),
+        (0, _) => "Nothing was unacknowledged.".to_owned(),
         (_, true) => format!("{count} not acknowledged: I send them on a new connection."),
         (_, false) => format!("{count} not acknowledged: I give them up. They may have come or not."),
     }

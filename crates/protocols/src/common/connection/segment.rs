@@ -4,8 +4,6 @@ use std::fmt;
 
 use lightcone_sim::protocol::MsgView;
 
-use crate::lean::StrExt;
-
 /// What one end calls a connection: a number that it draws afresh for every attempt, so that what is left of an older
 /// connection is known as such. It does what the initial sequence number does in TCP (RFC 9293 §3.4.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -138,7 +136,7 @@ impl Segment<MsgView> {
             }
             Segment::Rst(pair) => {
                 let sentence = format!("I know of no connection that you call {}.", pair.yours);
-                make_view("RST", "RST".owned(), sentence, colour(pair), false)
+                make_view("RST", "RST".to_owned(), sentence, colour(pair), false)
             }
         }
     }

@@ -7,8 +7,6 @@ use lightcone_sim::layer::Meaning;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::lean::StrExt;
-
 /// What carries messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -42,10 +40,10 @@ impl Options {
     pub(super) fn check(&self) -> Result<(), String> {
         let most = Ns::s(3_600);
         if self.rto < Ns::us(1) || self.rto > most || self.read > most {
-            return Err("`rto` must be from 1 µs to an hour, and `read` at most an hour".owned());
+            return Err("`rto` must be from 1 µs to an hour, and `read` at most an hour".to_owned());
         }
         if !(1..=1_000).contains(&self.window) || self.retries > 100 {
-            return Err("`window` must be from 1 to 1000, and `retries` at most 100".owned());
+            return Err("`window` must be from 1 to 1000, and `retries` at most 100".to_owned());
         }
         Ok(())
     }

@@ -3,14 +3,13 @@
 use lightcone_sim::protocol::MsgView;
 
 use super::{Msg, Procedure, colour, names};
-use crate::lean::StrExt;
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     match msg {
         Msg::Call(procedure) => call(procedure),
         Msg::Return(procedure, is_normal) => answer(procedure, *is_normal),
-        Msg::Who(_) => view("who", "who leads?", "Who is your coordinator?".owned()),
-        Msg::Follows(_, None) => view("follows", "nobody", "I have no coordinator.".owned()),
+        Msg::Who(_) => view("who", "who leads?", "Who is your coordinator?".to_owned()),
+        Msg::Follows(_, None) => view("follows", "nobody", "I have no coordinator.".to_owned()),
         Msg::Follows(_, Some(node)) => {
             let epoch = Some(colour(*node));
             MsgView { epoch, ..view("follows", &node.to_string(), format!("My coordinator is {node}.")) }
@@ -19,15 +18,15 @@ pub(super) fn message(msg: &Msg) -> MsgView {
 }
 
 fn view(kind: &'static str, label: &str, sentence: String) -> MsgView {
-    MsgView { kind, label: label.owned(), sentence, epoch: None, routine: false }
+    MsgView { kind, label: label.to_owned(), sentence, epoch: None, routine: false }
 }
 
 fn call(procedure: &Procedure) -> MsgView {
     match procedure {
-        Procedure::AreYouThere => view("AreYouThere", "up?", "Are you up?".owned()),
+        Procedure::AreYouThere => view("AreYouThere", "up?", "Are you up?".to_owned()),
         Procedure::AreYouNormal => MsgView {
             routine: true,
-            ..view("AreYouNormal", "normal?", "Are you at work on your task?".owned())
+            ..view("AreYouNormal", "normal?", "Are you at work on your task?".to_owned())
         },
         Procedure::Halt(by) => {
             let sentence =
@@ -47,14 +46,14 @@ fn call(procedure: &Procedure) -> MsgView {
 
 fn answer(procedure: &Procedure, is_normal: bool) -> MsgView {
     match procedure {
-        Procedure::AreYouThere => view("answer", "yes", "I am up.".owned()),
+        Procedure::AreYouThere => view("answer", "yes", "I am up.".to_owned()),
         Procedure::AreYouNormal if is_normal => {
-            MsgView { routine: true, ..view("answer", "yes", "I am at work on my task.".owned()) }
+            MsgView { routine: true, ..view("answer", "yes", "I am at work on my task.".to_owned()) }
         }
-        Procedure::AreYouNormal => view("answer", "no", "I have no task.".owned()),
-        Procedure::Halt(_) => view("answer", "halted", "I have halted.".owned()),
+        Procedure::AreYouNormal => view("answer", "no", "I have no task.".to_owned()),
+        Procedure::Halt(_) => view("answer", "halted", "I have halted.".to_owned()),
         Procedure::NewCoordinator(_) | Procedure::Ready(..) => {
-            view("answer", "ok", "I have heard you.".owned())
+            view("answer", "ok", "I have heard you.".to_owned())
         }
     }
 }

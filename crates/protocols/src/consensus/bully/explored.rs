@@ -3,13 +3,13 @@
 //! It assumes that every message arrives in time (Assumption 8), so its system is synchronous. Where messages may take for ever
 //! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Set;
 
 use super::{Bully, Params, Standing, StateVector, Variant, names};
-use crate::lean::{IterExt, StrExt};
 
 /// (a) Two nodes that are up and follow a coordinator follow the same one.
 const ONE_COORDINATOR: &str = "one coordinator";
@@ -70,7 +70,7 @@ impl Modelled for Bully {
             0 => Variant::Correct,
             1 => Variant::FollowAnybody,
             2 => Variant::NoHalt,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })

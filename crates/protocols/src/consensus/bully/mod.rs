@@ -34,7 +34,7 @@ use serde::{Deserialize, Serialize};
 use self::election::Waits;
 use crate::client::{Call, Calls};
 use crate::hunted;
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::{JoinOr, TextOr};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -277,7 +277,7 @@ impl Protocol for Bully {
             ("silence", params.silence),
         ];
         match spans.iter().find(|(_, span)| *span == Ns::ZERO) {
-            _ if nodes.servers == 0 => Err("there must be a server to elect".owned()),
+            _ if nodes.servers == 0 => Err("there must be a server to elect".to_owned()),
             Some((name, _)) => Err(format!("`{name}` must be more than 0")),
             None => Ok(Bully { params, servers: nodes.servers }),
         }
@@ -368,7 +368,7 @@ impl Protocol for Bully {
             Timer::Check => "check the others",
             Timer::Timeout => "coordinator timeout",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {

@@ -1,12 +1,13 @@
 //! Chain replication: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 use lightcone_sim::sorted::Map;
 
 use super::{Config, Msg, Stable, State, Update};
-use crate::lean::{IterExt, StrExt};
 use crate::register;
+use crate::words::JoinOr;
 
 /// How many entries of a long history are shown.
 const SHOWN: u64 = 20;
@@ -97,14 +98,14 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Which(_, key) => {
             ("Which", format!("{key}?"), format!("Which version of {key} is the last that counts?"), None)
         }
-        Msg::Version(_, 0) => ("Version", "none".owned(), "It was never written.".owned(), None),
+        Msg::Version(_, 0) => ("Version", "none".to_owned(), "It was never written.".to_owned(), None),
         Msg::Version(_, number) => (
             "Version",
             format!("version {number}"),
             format!("Update {number} is the last that counts."),
             None,
         ),
-        Msg::Alive { epoch, .. } => ("Alive", "here".owned(), "I am up.".owned(), Some(*epoch)),
+        Msg::Alive { epoch, .. } => ("Alive", "here".to_owned(), "I am up.".to_owned(), Some(*epoch)),
         Msg::Chain { config, .. } => {
             ("Chain", chain(config), format!("The chain is {}.", chain(config)), Some(config.epoch))
         }

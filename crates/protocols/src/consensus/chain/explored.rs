@@ -1,12 +1,13 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use super::{Chain, Params, Stable, State, Variant};
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 /// A server has whatever its successor has, in the same order (§3.1).
 const PROPAGATION: &str = "update propagation";
@@ -87,7 +88,7 @@ impl Modelled for Chain {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::NoResend,
-            _ => return Err("there are variants 0 and 1".owned()),
+            _ => return Err("there are variants 0 and 1".to_owned()),
         };
         // Where clocks stand still, a lease would never end.
         let params = Params { variant, lease: Ns::ZERO, ..Params::default() };

@@ -3,9 +3,9 @@
 use std::hash::{Hash, Hasher};
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::OpId;
 
-use crate::lean::IterExt;
 use crate::raft::Digest;
 use crate::stack::Stack;
 

@@ -1,10 +1,10 @@
 //! The master: it decides who belongs to the chain (§3.3).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Chain, Config, Member, Msg, Timer};
-use crate::lean::IterExt;
 use crate::register::Op;
 
 impl Chain {

@@ -55,6 +55,7 @@ mod reads;
 mod scenarios;
 mod server;
 
+use itertools::Itertools;
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -66,8 +67,8 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
+
 pub use history::{History, Update};
 pub use server::Server;
 
@@ -319,7 +320,7 @@ impl Protocol for Chain {
 
     fn new(params: Params, nodes: Nodes) -> Result<Chain, String> {
         if nodes.servers < 2 {
-            return Err("there must be a master and a server: at least 2 nodes".owned());
+            return Err("there must be a master and a server: at least 2 nodes".to_owned());
         }
         let least = params.lease.max(Ns(BEAT.0 * 2));
         if params.fail_after <= least {
@@ -390,9 +391,9 @@ impl Protocol for Chain {
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Patience => crate::register::DESCRIBE_PATIENCE.owned(),
-            Timer::Beat => "sign of life".owned(),
-            Timer::Resend => "send again".owned(),
+            Timer::Patience => crate::register::DESCRIBE_PATIENCE.to_owned(),
+            Timer::Beat => "sign of life".to_owned(),
+            Timer::Resend => "send again".to_owned(),
             Timer::Silent(node) => format!("{node} is silent"),
         }
     }

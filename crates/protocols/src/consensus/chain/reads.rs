@@ -5,7 +5,6 @@ use lightcone_sim::ids::{NodeId, OpId};
 
 use super::server::Step;
 use super::{Msg, Reads, Update, Variant};
-use crate::lean::StrExt;
 use crate::register::{Answer, Op, Ret};
 
 impl Step<'_, '_> {
@@ -30,7 +29,7 @@ impl Step<'_, '_> {
         }
         match tail {
             Some(tail) if !is_passed_on => self.ctx.send(tail, Msg::PassedOn(id, Op::Get(key.clone()))),
-            _ => self.ctx.note(|| "I am not the tail, and do not know who is.".owned()),
+            _ => self.ctx.note(|| "I am not the tail, and do not know who is.".to_owned()),
         }
     }
 

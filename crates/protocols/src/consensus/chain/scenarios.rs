@@ -6,7 +6,6 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Chain;
-use crate::lean::StrExt;
 use crate::register;
 
 /// Three servers, their master, and two clients.
@@ -25,7 +24,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
         scenario
     };
     let mut craq = usual(None);
-    craq.params.insert("reads".owned(), "any".into());
+    craq.params.insert("reads".to_owned(), "any".into());
     vec![
         ("The head crashes", crash(0)),
         ("A middle server crashes", crash(1)),

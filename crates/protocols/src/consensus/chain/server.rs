@@ -1,12 +1,12 @@
 //! One server of the chain: it takes updates from its predecessor and hands them on.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::Ns;
 
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Op, Ret};
 
 /// What a crash takes away.
@@ -115,7 +115,7 @@ impl Step<'_, '_> {
             // Servers join as the tail of a later chain. Staying in epoch 0 tells the master what has happened.
             return self
                 .ctx
-                .note(|| "This chain counts on the disk that I have lost. I stay out of it.".owned());
+                .note(|| "This chain counts on the disk that I have lost. I stay out of it.".to_owned());
         }
         let had = self.config().successor(me);
         // The deviation: a new tail takes itself to be complete.
@@ -129,7 +129,7 @@ impl Step<'_, '_> {
             }
         });
         if joins {
-            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".owned());
+            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".to_owned());
         }
         let successor = self.config().successor(me);
         self.server.is_heard = false;
@@ -155,13 +155,13 @@ impl Step<'_, '_> {
             }
             Some(head) if head == me && self.disk().is_complete => {
                 if self.disk().history.has(id) {
-                    return self.ctx.note(|| "I was asked for this before.".owned());
+                    return self.ctx.note(|| "I was asked for this before.".to_owned());
                 }
                 let number = self.disk().history.last() + 1;
                 let update = Update { number, id, key: key.clone(), value: value.clone() };
                 self.add(vec![update]);
             }
-            _ => self.ctx.note(|| "I am not the head, and do not know who is.".owned()),
+            _ => self.ctx.note(|| "I am not the head, and do not know who is.".to_owned()),
         }
     }
 
@@ -177,7 +177,7 @@ impl Step<'_, '_> {
             return self.ctx.send(from, Msg::Missing { epoch, last });
         }
         if !self.disk().is_complete {
-            self.ctx.note(|| "I have all that my predecessor has.".owned());
+            self.ctx.note(|| "I have all that my predecessor has.".to_owned());
             self.ctx.persist(|disk| disk.is_complete = true);
         }
         let fresh = updates.iter().filter(|update| update.number > last).cloned().collect_vec();

@@ -1,12 +1,13 @@
 //! Paxos Commit: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Txn, Votes, name};
 use super::{Ballots, Server, Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::tree::TreeMap;
 use crate::two_phase_commit::messages::{Decision, Vote};
+use crate::words::{JoinOr, TextOr};
 
 /// A node is dashed if it has voted and does not know the outcome.
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -72,7 +73,7 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     }
     for (txn, acceptor) in latest(&stable.instances) {
         let accepted = acceptor.accepted.as_ref().map_or_else(
-            || "nothing".owned(),
+            || "nothing".to_owned(),
             |(ballot, votes)| format!("{} in ballot {}", list(votes), name(*ballot)),
         );
         view = view.durable("accepted", format!("{txn}: {accepted}"));
@@ -101,7 +102,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ),
         ),
         Msg::Promise { ballot, accepted, .. } => {
-            let accepted = accepted.as_ref().map_or_else(|| "nothing".owned(), |(_, votes)| list(votes));
+            let accepted = accepted.as_ref().map_or_else(|| "nothing".to_owned(), |(_, votes)| list(votes));
             (
                 "promise",
                 format!("promise {}", name(*ballot)),

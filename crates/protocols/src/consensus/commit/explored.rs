@@ -1,11 +1,11 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Commit, Params, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::two_phase_commit::messages::{Decision, Vote};
 
 /// No two managers end a transaction differently (*consistency*, §2).
@@ -93,11 +93,11 @@ impl Modelled for Commit {
             1 => Variant::IgnoreAccepted,
             2 => Variant::AcceptOldBallot,
             3 => Variant::QuorumTooSmall,
-            _ => return Err("there are variants 0 to 3".owned()),
+            _ => return Err("there are variants 0 to 3".to_owned()),
         };
         let count = |name: &str| u16::try_from(set(name)).map_err(|_| format!("`{name}` is too large"));
         let params =
             Params { variant, managers: count("managers")?, faults: count("faults")?, ..Params::default() };
-        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".owned()]] })
+        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".to_owned()]] })
     }
 }

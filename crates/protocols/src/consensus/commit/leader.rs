@@ -1,11 +1,11 @@
 //! The leader: gets a transaction to its end. Anybody may take over at any time (§4).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Ballot, Msg, Timer, Txn, Votes, name};
 use super::{Commit, Step, Variant};
-use crate::lean::IterExt;
 use crate::paxos;
 use crate::two_phase_commit::messages::Vote;
 
@@ -116,7 +116,7 @@ impl Step<'_, '_> {
             .collect();
         self.ctx.note(|| {
             let silent = Commit::all(&self.commit.managers).filter(|manager| of(*manager).is_none());
-            let silent = silent.join(", ");
+            let mut silent = silent.join(", ");
             match silent.is_empty() {
                 true => format!("The acceptors know what all managers said of {txn}: I propose that again."),
                 false => format!("No acceptor knows what {silent} said of {txn}: I propose no."),

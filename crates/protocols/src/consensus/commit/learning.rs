@@ -5,14 +5,13 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::{Ballot, Msg, Txn, Votes};
 use super::{Commit, Step};
-use crate::lean::IterExt;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
 impl Commit {
     /// It commits if a quorum has accepted *prepared* in each instance, and aborts if one has accepted *no* in any (§4).
     pub(super) fn outcome(&self, accepted: &Map<NodeId, Votes>) -> Option<Decision> {
         let is_chosen = |manager: NodeId, vote: Vote| {
-            let same = accepted.values().count_if(|votes| votes.get(&manager) == Some(&vote));
+            let same = accepted.values().filter(|votes| votes.get(&manager) == Some(&vote)).count();
             same >= self.quorum()
         };
         let managers = || Commit::all(&self.managers);

@@ -1,10 +1,10 @@
 //! The resource manager: prepares, says so in its own instance of Paxos, and waits for the end.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
 use super::messages::{Msg, Timer, Txn};
 use super::{Commit, Step};
-use crate::lean::IterExt;
 use crate::two_phase_commit::messages::{Decision, Vote};
 
 impl Step<'_, '_> {

@@ -5,9 +5,9 @@ use std::fmt;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
-use crate::lean::OptionExt;
 use crate::paxos;
 use crate::two_phase_commit::messages::{Decision, Vote};
+use crate::words::TextOr;
 
 /// A ballot; `None`: ballot 0, which belongs to the managers themselves.
 pub type Ballot = Option<paxos::messages::Ballot>;

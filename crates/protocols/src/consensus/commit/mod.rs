@@ -55,9 +55,9 @@ use serde::{Deserialize, Serialize};
 
 use super::synod::Acceptor;
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::tree::TreeMap;
 use crate::two_phase_commit::messages::{Decision, Op, Vote};
+
 pub use client::Client;
 pub use leader::Ballots;
 pub use messages::{Ballot, Msg, Ret, Timer, Txn, Votes};
@@ -359,7 +359,7 @@ impl Protocol for Commit {
         match timer {
             Timer::Decide(txn) => format!("{txn} takes too long"),
             Timer::Uncertain(txn) => format!("how did {txn} end?"),
-            Timer::Retry => "client timeout".owned(),
+            Timer::Retry => "client timeout".to_owned(),
         }
     }
 

@@ -6,7 +6,6 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, W
 use lightcone_sim::time::Ns;
 
 use super::Commit;
-use crate::lean::StrExt;
 
 /// A transaction every second, and now and then one to which B says no. With fewer than three servers, no acceptor may fail.
 pub(super) fn usual(nodes: Option<u16>) -> Scenario {
@@ -18,12 +17,12 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
         start: Ns::ms(100),
         count: None,
         ops: vec![
-            WeightedOp { op: "run".owned(), weight: 3 },
-            WeightedOp { op: "run no=B".owned(), weight: 1 },
+            WeightedOp { op: "run".to_owned(), weight: 3 },
+            WeightedOp { op: "run no=B".to_owned(), weight: 1 },
         ],
     };
     if scenario.nodes < 3 {
-        scenario.params.insert("faults".owned(), 0.into());
+        scenario.params.insert("faults".to_owned(), 0.into());
     }
     scenario
 }
@@ -31,7 +30,7 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
 /// All examples, by title.
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let mut blocked = leader_crashes();
-    blocked.params.insert("faults".owned(), 0.into());
+    blocked.params.insert("faults".to_owned(), 0.into());
     vec![
         ("The leader crashes, and another finishes", leader_crashes()),
         ("One acceptor: two-phase commit blocks", blocked),
@@ -43,7 +42,7 @@ fn leader_crashes() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(2), ..usual(None) };
     scenario.workload.ops.clear();
     scenario.network.latency = Latency::Constant(Ns::ms(10));
-    scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: "run".owned(), node: None });
+    scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: None });
     scenario.push(Ns::ms(125), Action::Crash { node: NodeId::server(0) });
     scenario
 }

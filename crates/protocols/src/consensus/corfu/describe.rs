@@ -1,18 +1,19 @@
 //! CORFU: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Projection};
 use super::{Client, Phase, Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::multi::command_text;
 use crate::raft::{Command, Index};
+use crate::words::{JoinOr, TextOr};
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
 
 fn text(command: &Command) -> String {
-    if *command == Command::NoOp { "junk".owned() } else { command_text(command) }
+    if *command == Command::NoOp { "junk".to_owned() } else { command_text(command) }
 }
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
@@ -47,12 +48,12 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
 
 fn client_view(client: &Client, stable: &Stable) -> View {
     let phase = match &client.phase {
-        Phase::Idle => "–".owned(),
-        Phase::Position => "a position".owned(),
+        Phase::Idle => "–".to_owned(),
+        Phase::Position => "a position".to_owned(),
         Phase::Write { position, fills: true, .. } => format!("position {position} to be filled"),
         Phase::Write { position, .. } => format!("position {position} to be written"),
         Phase::Play => format!("the entry at position {}", client.played.last_index().next()),
-        Phase::Ask { .. } | Phase::Confirm => "a newer projection".owned(),
+        Phase::Ask { .. } | Phase::Confirm => "a newer projection".to_owned(),
         Phase::Seal { epoch, .. } => format!("servers to be sealed with epoch {epoch}"),
         Phase::Propose(new, _) => format!("projection {} to be kept", new.epoch),
     };
@@ -92,10 +93,10 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, epoch) = match msg {
         Msg::Next { epoch, takes: true, .. } => {
-            ("Next", "next?".owned(), "Which position is free?".owned(), Some(*epoch))
+            ("Next", "next?".to_owned(), "Which position is free?".to_owned(), Some(*epoch))
         }
         Msg::Next { epoch, .. } | Msg::Tail { epoch, .. } => {
-            ("Next", "last?".owned(), "Which position was handed out last?".owned(), Some(*epoch))
+            ("Next", "last?".to_owned(), "Which position was handed out last?".to_owned(), Some(*epoch))
         }
         Msg::Position { epoch, position } | Msg::TailIs { epoch, position, .. } => {
             ("Position", format!("{position}"), format!("Position {position}."), Some(*epoch))
@@ -116,7 +117,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Entries { epoch, position, commands } => {
             let listed = commands.iter().map(text).join(", ");
             let (label, sentence) = if commands.is_empty() {
-                ("nothing".owned(), format!("Nothing is at position {position}."))
+                ("nothing".to_owned(), format!("Nothing is at position {position}."))
             } else {
                 (listed.clone(), format!("From position {position} on: {listed}."))
             };
@@ -124,14 +125,14 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Refused { epoch, sealed } => {
             let sentence = format!("I take nothing of epoch {epoch}. I was sealed with epoch {sealed}.");
-            ("Refused", "sealed".owned(), sentence, Some(*sealed))
+            ("Refused", "sealed".to_owned(), sentence, Some(*sealed))
         }
-        Msg::Which => ("Which", "projection?".owned(), "Which projection do you keep?".owned(), None),
+        Msg::Which => ("Which", "projection?".to_owned(), "Which projection do you keep?".to_owned(), None),
         Msg::Kept(Some(kept)) => {
             let sentence = format!("I keep projection {}.", projection(kept));
             ("Kept", format!("projection {}", kept.epoch), sentence, Some(kept.epoch))
         }
-        Msg::Kept(None) => ("Kept", "none".owned(), "I keep no projection.".owned(), None),
+        Msg::Kept(None) => ("Kept", "none".to_owned(), "I keep no projection.".to_owned(), None),
         Msg::Seal(epoch) => {
             let sentence = format!("From now on, take nothing of epochs before {epoch}.");
             ("Seal", format!("seal {epoch}"), sentence, Some(*epoch))

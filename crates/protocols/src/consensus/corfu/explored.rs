@@ -1,11 +1,11 @@
 //! State invariants for the explorer.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Corfu, Params, State, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Index, store};
 
@@ -56,7 +56,7 @@ impl Modelled for Corfu {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::Overwrite,
-            _ => return Err("there are variants 0 and 1".owned()),
+            _ => return Err("there are variants 0 and 1".to_owned()),
         };
         let params = Params { variant, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
-use crate::lean::IterExt;
 use crate::raft::{Command, Index, Serial};
 
 /// Who does what (§3.1).

@@ -42,6 +42,7 @@ mod projection;
 mod scenarios;
 mod server;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
@@ -52,9 +53,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::common::waits;
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 use crate::multi::OneCommandASlot;
 use crate::raft::{Index, Op, Ret};
+
 pub use client::{Client, Phase};
 pub use messages::{Msg, Projection, Timer};
 pub use server::{Server, Stable};
@@ -171,7 +172,7 @@ impl Protocol for Corfu {
 
     fn new(params: Params, nodes: Nodes) -> Result<Corfu, String> {
         if nodes.servers < 3 {
-            return Err("there must be a sequencer, storage, and somebody who keeps the projection: at least 3 servers".owned());
+            return Err("there must be a sequencer, storage, and somebody who keeps the projection: at least 3 servers".to_owned());
         }
         waits::check(&[("timeout", params.timeout), ("hole_timeout", params.hole_timeout)])?;
         Ok(Corfu { params, servers: nodes.servers })
@@ -233,7 +234,7 @@ impl Protocol for Corfu {
             Timer::Answer => "no answer",
             Timer::Hole => "fill the hole",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Corfu>>> {

@@ -1,12 +1,12 @@
 //! Another projection (§3.3): ask for it, or make it. Seal first, then propose.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::client::{Phase, Step};
 use super::messages::{Msg, Projection, Timer};
-use crate::lean::{IterExt, StrExt};
 use crate::raft::Index;
 
 /// How often a client asks again before it takes a server to be down.
@@ -34,7 +34,7 @@ impl Step<'_, '_> {
                 self.repeat()
             }
             Phase::Position | Phase::Write { .. } | Phase::Play => {
-                self.ctx.note(|| "No answer. Is there another projection?".owned());
+                self.ctx.note(|| "No answer. Is there another projection?".to_owned());
                 self.ask();
             }
             Phase::Ask { is_known: true } => {
@@ -66,7 +66,7 @@ impl Step<'_, '_> {
         let Phase::Seal { epoch, before, sealed } = &mut self.client.phase else { return };
         if by > *epoch {
             self.ctx.note(|| {
-                "Somebody else has sealed it with a later epoch. I wait for that projection.".owned()
+                "Somebody else has sealed it with a later epoch. I wait for that projection.".to_owned()
             });
             return self.ask();
         }
@@ -87,7 +87,7 @@ impl Step<'_, '_> {
         let storage = before.storage.iter().copied().filter(is_sealed).collect_vec();
         let old = Some(before.sequencer).filter(is_sealed);
         let Some(sequencer) = old.or(sealed.keys().next().copied()).filter(|_| !storage.is_empty()) else {
-            self.ctx.note(|| "No storage answers that has all entries. I try again.".owned());
+            self.ctx.note(|| "No storage answers that has all entries. I try again.".to_owned());
             return self.ask();
         };
         let start = storage.iter().filter_map(|node| sealed.get(node)).max().copied().unwrap_or_default();

@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload, WorkloadMo
 use lightcone_sim::time::Ns;
 
 use super::Corfu;
-use crate::lean::StrExt;
 
 /// Two clients that write and read.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         until: Ns::s(4),
         workload: Workload {

@@ -1,11 +1,11 @@
 //! Servers: write-once storage, a sequencer that counts, and the auxiliary, which keeps the projection.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::messages::{Msg, Projection};
 use super::{Corfu, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::raft::{Command, Index, Serial};
 use crate::tree::TreeMap;
 
@@ -100,7 +100,7 @@ impl Corfu {
                 Some(*last)
             }
             _ => {
-                ctx.note(|| "I have lost count.".owned());
+                ctx.note(|| "I have lost count.".to_owned());
                 let sealed = ctx.stable().epoch;
                 ctx.send(from, Msg::Refused { epoch, sealed });
                 None

@@ -1,10 +1,11 @@
 //! Fast Paxos: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Vote};
 use super::{Coordinator, Fast, Server, Stable, State};
-use crate::lean::{IterExt, OptionExt};
+use crate::words::TextOr;
 
 pub(super) fn status(fast: &Fast, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {

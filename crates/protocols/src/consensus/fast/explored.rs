@@ -1,5 +1,6 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -7,7 +8,6 @@ use lightcone_sim::sorted::Map;
 
 use super::{Fast, Params, Recovery, State, Variant};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Value;
 
 /// *Only a single value is chosen*, and learned.
@@ -105,7 +105,7 @@ impl Modelled for Fast {
             1 => Variant::QuorumTooSmall,
             2 => Variant::ClassicRule,
             3 => Variant::VoteTwice,
-            _ => return Err("there are variants 0 to 3".owned()),
+            _ => return Err("there are variants 0 to 3".to_owned()),
         };
         let recovery =
             if set("uncoordinated") == 0 { Recovery::Coordinated } else { Recovery::Uncoordinated };

@@ -4,7 +4,6 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::round::Round;
-use crate::lean::IterExt;
 use crate::paxos::messages::Value;
 
 /// An acceptor's vote: its *vrnd* and *vval*.
@@ -81,7 +80,7 @@ impl Votes {
     pub fn add(&mut self, from: NodeId, vote: &Vote) -> usize {
         let votes = self.0.or_default(vote.round);
         votes.insert(from, vote.value.clone());
-        votes.values().count_if(|value| **value == vote.value)
+        votes.values().filter(|value| **value == vote.value).count()
     }
 
     /// Who has voted how in a round.

@@ -40,6 +40,7 @@ pub mod round;
 mod scenarios;
 mod server;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
@@ -50,12 +51,12 @@ use serde::{Deserialize, Serialize};
 
 use super::quorum::{fast_quorum, majority};
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::{Op, Ret};
+use round::Quorums;
+
 pub use client::Client;
 pub use coordinator::Coordinator;
 pub use messages::{Msg, Timer, Vote, Votes};
-use round::Quorums;
 pub use server::{Server, Stable};
 
 /// What a person can set. All times are those of the node's own clock.
@@ -189,7 +190,7 @@ impl Protocol for Fast {
 
     fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {
         if nodes.servers == 0 {
-            return Err("Fast Paxos needs at least one server".owned());
+            return Err("Fast Paxos needs at least one server".to_owned());
         }
         for (name, span) in [("timeout", params.timeout), ("client_timeout", params.client_timeout)] {
             if span < Ns::ms(1) {
@@ -253,7 +254,7 @@ impl Protocol for Fast {
             Timer::Progress => "nothing chosen",
             Timer::Retry => "propose again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {

@@ -6,7 +6,6 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp, W
 use lightcone_sim::time::Ns;
 
 use super::Fast;
-use crate::lean::StrExt;
 
 /// One client proposes first. Later calls only hear what was chosen.
 pub(super) fn usual(nodes: u16) -> Scenario {
@@ -17,7 +16,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
             every: Ns::s(1),
             start: Ns::ms(200),
             count: Some(2),
-            ops: vec![WeightedOp { op: "propose v{c}".owned(), weight: 1 }],
+            ops: vec![WeightedOp { op: "propose v{c}".to_owned(), weight: 1 }],
         },
         until: Ns::s(3),
         ..Scenario::new(Fast::NAME, nodes)
@@ -28,7 +27,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let uncoordinated = {
         let mut scenario = collision();
-        scenario.params.insert("recovery".owned(), "uncoordinated".into());
+        scenario.params.insert("recovery".to_owned(), "uncoordinated".into());
         scenario
     };
     vec![("Two proposals collide", collision()), ("The acceptors recover by themselves", uncoordinated)]

@@ -1,5 +1,6 @@
 //! The server: votes as an acceptor, and counts votes as a learner.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Set;
@@ -8,7 +9,6 @@ use super::coordinator::Coordinator;
 use super::messages::{Msg, Timer, Vote, Votes};
 use super::round::Round;
 use super::{Fast, Recovery, Variant, peers};
-use crate::lean::IterExt;
 use crate::paxos::messages::Value;
 
 /// What survives a crash.

@@ -3,11 +3,11 @@
 //! A history is chosen once a quorum has accepted histories that all begin with it. Keys do not touch each other, so all of this is
 //! asked of each key by itself.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, sort_by};
 
 use super::history::{History, Key, Sequence, common};
-use crate::lean::IterExt;
 
 /// Acceptors, and how many of them are a quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,11 +67,11 @@ impl Quorums {
         let chosen = Self::shared(&sequences, self.fast).len();
         let goes_on = |sequence: &&Sequence| sequence.len() > chosen;
         // Those that have not come so far yet may still accept anything.
-        let waiting = self.acceptors - sequences.iter().count_if(goes_on);
+        let waiting = self.acceptors - sequences.iter().filter(goes_on).count();
         let next = sequences
             .iter()
             .filter(goes_on)
-            .map(|one| sequences.iter().count_if(|other| common(one, other) > chosen));
+            .map(|one| sequences.iter().filter(|other| common(one, other) > chosen).count());
         next.max().is_some_and(|most| most + waiting < self.fast)
     }
 }

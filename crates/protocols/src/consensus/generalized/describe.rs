@@ -1,11 +1,12 @@
 //! Generalized Paxos: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::history::{History, Sequence};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Leader, Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::{JoinOr, TextOr};
 
 pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -72,7 +73,7 @@ pub(super) fn message(protocol: &Generalized, msg: &Msg) -> MsgView {
         ),
         Msg::Promise { ballot, accepted } => {
             let history =
-                accepted.as_ref().map_or_else(|| "nothing".owned(), |accepted| text(&accepted.history));
+                accepted.as_ref().map_or_else(|| "nothing".to_owned(), |accepted| text(&accepted.history));
             (
                 "promise",
                 format!("promise {ballot}"),

@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Generalized, Params, State, Variant};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 use crate::raft::store;
 
 /// Learners agree on the order of commands that do not commute.
@@ -57,7 +57,7 @@ impl Modelled for Generalized {
             0 => Variant::Correct,
             1 => Variant::QuorumTooSmall,
             2 => Variant::AnyHistory,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let keys = set("keys").max(1);
         let calls =

@@ -43,9 +43,9 @@ use serde::{Deserialize, Serialize};
 
 use super::quorum::{fast_quorum, majority};
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Op, Ret};
+
 pub use choosing::Quorums;
 pub use client::Client;
 pub use history::{History, Key, Sequence};
@@ -139,7 +139,7 @@ impl Protocol for Generalized {
 
     fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {
         if nodes.servers == 0 {
-            return Err("Generalized Paxos needs at least one server".owned());
+            return Err("Generalized Paxos needs at least one server".to_owned());
         }
         if params.client_timeout < Ns::ms(1) {
             return Err(format!(
@@ -205,7 +205,7 @@ impl Protocol for Generalized {
     }
 
     fn describe_timer(&self, _: &Timer) -> String {
-        "client timeout".owned()
+        "client timeout".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Generalized>>> {

@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp, W
 use lightcone_sim::time::Ns;
 
 use super::Generalized;
-use crate::lean::StrExt;
 
 /// Two clients, each with a key of its own most of the time.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         workload: Workload {
             clients: 2,
@@ -42,7 +41,7 @@ fn at_once(ops: [&str; 2]) -> Scenario {
             latency: Some(Latency::Constant(Ns::ms(12))),
             ..LinkSpec::usual(client, NodeId::server(server))
         }));
-        scenario.push(Ns::ms(100), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(100), Action::Op { client, op: op.to_owned(), node: None });
     }
     scenario
 }

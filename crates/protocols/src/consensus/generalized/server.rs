@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -9,7 +10,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::history::{History, Key};
 use super::messages::{Accepted, Msg};
 use super::{Generalized, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::Request;
 
@@ -247,7 +247,7 @@ impl Step<'_, '_> {
         let quorums = self.protocol.quorums;
         if let Some(key) = longer.into_iter().find(|key| quorums.have_collided(accepted, key)) {
             self.ctx.note(|| match key.is_empty() {
-                true => "Commands have come in different orders: they collide.".owned(),
+                true => "Commands have come in different orders: they collide.".to_owned(),
                 false => format!("Commands on {key} have come in different orders: they collide."),
             });
             self.begin_ballot();

@@ -1,5 +1,6 @@
 //! Sends requests to groups. Only a group's leader answers, so it must be found first.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
 use lightcone_sim::sorted::Map;
@@ -7,7 +8,6 @@ use lightcone_sim::sorted::Map;
 use super::Groups;
 use crate::consensus::multi;
 use crate::consistency::isolation::messages::Txn;
-use crate::lean::{IterExt, StrExt};
 
 /// Which question an answer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -199,7 +199,7 @@ impl<Q, A> GroupMsg<Q, A> {
                 (call, ("redirect", format!("ask {leader}"), format!("{leader} leads, not I.")))
             }
             GroupMsg::NotLeader(call, None) => {
-                (call, ("redirect", "no leader".owned(), "I know of no leader.".owned()))
+                (call, ("redirect", "no leader".to_owned(), "I know of no leader.".to_owned()))
             }
         };
         MsgView { kind, label, sentence, epoch: Some(colour(call.client)), routine: false }

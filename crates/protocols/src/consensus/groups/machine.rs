@@ -12,7 +12,6 @@ use super::asking::{Call, GroupMsg, colour};
 use super::{Grouped, Logged, Replica};
 use crate::consensus::multi;
 use crate::consensus::record::Record;
-use crate::lean::StrExt;
 
 /// A protocol with such groups. Clients ask a `Q`, and hear an `A`.
 pub trait Serves<Q, A>: Grouped + Protocol<Msg = GroupMsg<Q, A>> {
@@ -137,7 +136,7 @@ impl<I, A: Clone> Server<I, A> {
             let answer = protocol.run(&mut items, question, ctx);
             if items == self.items {
                 ctx.note(|| {
-                    "This changes nothing, and nobody else leads: it needs no place in the log.".owned()
+                    "This changes nothing, and nobody else leads: it needs no place in the log.".to_owned()
                 });
                 return ctx.send(call.client, GroupMsg::Answer(call, answer));
             }

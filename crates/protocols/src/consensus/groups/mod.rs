@@ -9,6 +9,7 @@ pub mod machine;
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::layer::Done;
@@ -22,7 +23,6 @@ use crate::common::waits;
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::Txn;
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Index};
 
@@ -102,7 +102,7 @@ pub fn scenario(protocol: &str, servers: u16) -> Scenario {
     let mut scenario = Scenario::new(protocol, servers);
     let replicas = if servers.is_multiple_of(3) { 3 } else { 1 };
     if replicas != 3 {
-        scenario.params.insert("replicas".owned(), replicas.into());
+        scenario.params.insert("replicas".to_owned(), replicas.into());
     }
     let count = servers / replicas;
     for node in (0..servers).map(NodeId::server) {

@@ -1,12 +1,13 @@
 //! Multi-Paxos: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::raft::{Command, Index, Outcome};
+use crate::words::{JoinOr, TextOr};
 
 /// How many entries of a long log, and how many keys, are shown.
 const SHOWN: usize = 20;
@@ -72,7 +73,7 @@ pub(crate) fn text(command: &Command) -> String {
     match command {
         Command::Client(request) => request.op.short(),
         Command::Record(record) => record.to_string(),
-        Command::NoOp | Command::Members(_) => "no-op".owned(),
+        Command::NoOp | Command::Members(_) => "no-op".to_owned(),
     }
 }
 
@@ -108,7 +109,7 @@ pub(crate) fn message(multi: &Multi, msg: &Msg) -> MsgView {
         ),
         Msg::Promise { ballot, promise } => (
             "Promise",
-            "promise".owned(),
+            "promise".to_owned(),
             format!("I promise ballot {ballot}; {}.", promise_text(promise)),
             Some(*ballot),
         ),
@@ -124,15 +125,15 @@ pub(crate) fn message(multi: &Multi, msg: &Msg) -> MsgView {
             Some(*ballot),
         ),
         Msg::Nack { promised } => {
-            ("Nack", "no".owned(), format!("I have promised ballot {promised}."), Some(*promised))
+            ("Nack", "no".to_owned(), format!("I have promised ballot {promised}."), Some(*promised))
         }
         Msg::Heartbeat { ballot, chosen, .. } => {
             let sentence = format!("I lead with ballot {ballot}; all up to slot {chosen} is chosen.");
-            ("Heartbeat", "heartbeat".owned(), sentence, Some(*ballot))
+            ("Heartbeat", "heartbeat".to_owned(), sentence, Some(*ballot))
         }
         Msg::Following { ballot, .. } => {
             let sentence = format!("I follow ballot {ballot}, and help nobody else to lead for a while.");
-            ("Following", "following".owned(), sentence, Some(*ballot))
+            ("Following", "following".to_owned(), sentence, Some(*ballot))
         }
         Msg::Ask { from } => {
             ("Ask", format!("{from}?"), format!("What was chosen in slot {from} and after it?"), None)
@@ -150,11 +151,11 @@ fn answer(answer: &Answer) -> (String, String) {
     match answer {
         Answer::Outcome(Outcome::Done(ret)) => (ret.to_string(), format!("chosen and executed: {ret}.")),
         Answer::Outcome(Outcome::Stale { latest }) => {
-            ("stale".owned(), format!("too old, {latest} were executed."))
+            ("stale".to_owned(), format!("too old, {latest} were executed."))
         }
         Answer::NotLeader { hint: Some(leader) } => {
             (format!("ask {leader}"), format!("{leader} leads, not I."))
         }
-        Answer::NotLeader { hint: None } => ("no leader".owned(), "I know of no leader.".owned()),
+        Answer::NotLeader { hint: None } => ("no leader".to_owned(), "I know of no leader.".to_owned()),
     }
 }

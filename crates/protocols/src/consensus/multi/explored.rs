@@ -2,13 +2,13 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Object};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::describe::text;
 use super::{Multi, Role, State};
-use crate::lean::IterExt;
 use crate::raft::{Index, store};
 
 /// Only one command is chosen in each slot (§2.1).

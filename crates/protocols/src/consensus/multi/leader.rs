@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::Variant;
 use super::messages::{Answer, Msg, Promise, Proposal, Timer};
 use super::server::Step;
-use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Index, Request, Sent, Serial};
 

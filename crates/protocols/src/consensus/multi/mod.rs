@@ -54,6 +54,7 @@ mod server;
 
 use std::ops::Range;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
@@ -66,9 +67,9 @@ use serde::{Deserialize, Serialize};
 use super::quorum::{Quorum, majority};
 use crate::consensus::record::Record;
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Op, Ret};
+
 pub use client::Client;
 pub(crate) use describe::text as command_text;
 pub use leader::{Pending, Role};
@@ -254,7 +255,7 @@ impl Multi {
             ("client_timeout", params.client_timeout),
         ];
         if servers == 0 {
-            return Err("Multi-Paxos needs at least one server".owned());
+            return Err("Multi-Paxos needs at least one server".to_owned());
         }
         if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
             return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
@@ -290,7 +291,7 @@ impl Multi {
     fn check_grid(&self) -> Result<(), String> {
         let (params, servers) = (&self.params, self.servers);
         if params.prepare_quorum > 0 || params.accept_quorum > 0 {
-            return Err("grid says who is a quorum: leave prepare_quorum and accept_quorum out".owned());
+            return Err("grid says who is a quorum: leave prepare_quorum and accept_quorum out".to_owned());
         }
         if !servers.is_multiple_of(usize::from(params.grid)) {
             return Err(format!("{servers} servers do not fill a grid with {} in each row", params.grid));
@@ -405,7 +406,7 @@ impl Protocol for Multi {
             Timer::Heartbeat => "heartbeat",
             Timer::Retry => "ask again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Multi>>> {

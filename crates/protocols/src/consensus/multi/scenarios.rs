@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload, WorkloadMo
 use lightcone_sim::time::Ns;
 
 use super::Multi;
-use crate::lean::StrExt;
 
 /// One client that writes and reads.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         workload: Workload {
             clients: 1,
@@ -44,14 +43,14 @@ fn leader_crashes() -> Scenario {
 /// Two of five choose a command, so that it survives only if four take part in the next change of leaders.
 fn flexible() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..usual(5) };
-    scenario.params.insert("accept_quorum".owned(), 2.into());
-    scenario.params.insert("prepare_quorum".owned(), 4.into());
+    scenario.params.insert("accept_quorum".to_owned(), 2.into());
+    scenario.params.insert("prepare_quorum".to_owned(), 4.into());
     scenario
 }
 
 /// Two rows of three: A B C and D E F. One server of each row chooses a command, if they stand in one column.
 fn grid() -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..usual(6) };
-    scenario.params.insert("grid".owned(), 3.into());
+    scenario.params.insert("grid".to_owned(), 3.into());
     scenario
 }

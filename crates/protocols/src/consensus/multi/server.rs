@@ -1,12 +1,12 @@
 //! The server: accepts as an acceptor, and executes as a replica what was chosen.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 use super::{Lease, Multi, Variant};
-use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Sent, Serial, Term};
 use crate::tree::TreeMap;

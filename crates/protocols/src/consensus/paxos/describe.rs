@@ -1,11 +1,12 @@
 //! Paxos: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Proposal};
 use super::proposer::Phase;
 use super::{Paxos, Server, Stable, State, Variant};
-use crate::lean::{IterExt, OptionExt, StrExt};
+use crate::words::TextOr;
 
 pub(super) fn status(paxos: &Paxos, state: &State, stable: &Stable) -> Status {
     let State::Server(server) = state else {
@@ -45,14 +46,14 @@ fn server_view(paxos: &Paxos, server: &Server, stable: &Stable) -> View {
     let mut view = View::default();
     if let Some(proposer) = &server.proposer {
         let phase = match &proposer.phase {
-            Phase::Idle => "idle".owned(),
+            Phase::Idle => "idle".to_owned(),
             Phase::Prepare { ballot, promises } => {
                 format!("phase 1 of {ballot}: promises from [{}]", promises.keys().join(" "))
             }
             Phase::Accept { proposal: Proposal { ballot, value } } => {
                 format!("phase 2 of {ballot}: proposed {value}")
             }
-            Phase::BackOff => "backing off".owned(),
+            Phase::BackOff => "backing off".to_owned(),
         };
         view = view
             .durable("round", stable.round)
@@ -119,7 +120,7 @@ pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {
             format!("Too late for {ballot}: I have promised {promised} to accept nothing below it."),
         ),
         Msg::Ask => {
-            ("ask", "chosen?".owned(), "What have you accepted? I do not know what is chosen.".owned())
+            ("ask", "chosen?".to_owned(), "What have you accepted? I do not know what is chosen.".to_owned())
         }
         Msg::Chosen { value } => {
             ("chosen", format!("chosen {value}"), format!("{value} is chosen, for good."))

@@ -1,5 +1,6 @@
 //! State invariants for the explorer: agreement (§2.1).
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Contents, Explored, Milestone, Names, Object, World};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::single_step::Local;
@@ -9,7 +10,6 @@ use super::messages::{Op, Ret, Value};
 use super::proposer::Phase;
 use super::{Paxos, State};
 use crate::digest::digest;
-use crate::lean::IterExt;
 
 /// *Only a single value is chosen.*
 const AGREEMENT: &str = "agreement";
@@ -105,8 +105,9 @@ impl Explored for Paxos {
     fn always(&self, world: &World<'_, Paxos>) -> Result<(), Broken> {
         let accepted = || world.milestones.iter().filter(|milestone| milestone.about != LEARNED);
         // A proposal is chosen once a majority has accepted it, whatever becomes of these acceptors.
-        let is_chosen =
-            |proposal: &&&Milestone| accepted().count_if(|other| other.is == proposal.is) >= self.majority();
+        let is_chosen = |proposal: &&&Milestone| {
+            accepted().filter(|other| other.is == proposal.is).count() >= self.majority()
+        };
         let mut chosen = accepted().filter(is_chosen);
         let Some(first) = chosen.next() else { return Ok(()) };
         match chosen.find(|other| other.text != first.text) {

@@ -13,7 +13,6 @@ use lightcone_sim::time::Ns;
 
 use super::messages::{Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Stable};
-use crate::lean::StrExt;
 use crate::tree::TreeMap;
 
 /// A learner's memory. Nothing of it need be on disk: acceptors remember.
@@ -33,7 +32,7 @@ impl Paxos {
             return self.ask_later(ctx);
         }
         ctx.note(|| {
-            "My disk says that I was here before. Something may have been chosen meanwhile: I ask.".owned()
+            "My disk says that I was here before. Something may have been chosen meanwhile: I ask.".to_owned()
         });
         self.ask(server, ctx);
     }
@@ -69,7 +68,7 @@ impl Paxos {
         let accepted = ctx.stable().accepted.clone().filter(|_| server.acceptor.is_some());
         match accepted {
             Some(proposal) => self.send(server, from, Msg::Accepted { proposal }, ctx),
-            None => ctx.note(|| "I have accepted nothing, so there is nothing to tell.".owned()),
+            None => ctx.note(|| "I have accepted nothing, so there is nothing to tell.".to_owned()),
         }
     }
 

@@ -4,9 +4,8 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
-
-use crate::lean::{IterExt, StrExt};
 
 /// A proposal's number: rounds first, and the proposer to make it no one else's (§2.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -177,7 +176,7 @@ impl FromStr for Op {
     fn from_str(text: &str) -> Result<Op, String> {
         let value = text.trim().strip_prefix("propose ").map(str::trim).unwrap_or_default();
         if value.is_empty() {
-            return Err("write `propose` and a value, such as `propose tea`".owned());
+            return Err("write `propose` and a value, such as `propose tea`".to_owned());
         }
         if value.chars().count() > VALUE_CHARS_MAX {
             return Err(format!("the value to propose is longer than {VALUE_CHARS_MAX} characters"));

@@ -46,6 +46,13 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::hunted;
+use acceptor::Acceptor;
+use client::Client;
+use learner::Learner;
+use messages::{Ballot, Msg, Op, Proposal, Ret, Timer};
+use proposer::Proposer;
+
 pub mod acceptor;
 pub mod client;
 mod describe;
@@ -55,15 +62,6 @@ pub mod messages;
 pub mod monitors;
 pub mod proposer;
 mod scenarios;
-
-use acceptor::Acceptor;
-use client::Client;
-use learner::Learner;
-use messages::{Ballot, Msg, Op, Proposal, Ret, Timer};
-use proposer::Proposer;
-
-use crate::hunted;
-use crate::lean::StrExt;
 
 /// What a person can set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -275,7 +273,7 @@ impl Protocol for Paxos {
     fn new(params: Params, nodes: Nodes) -> Result<Paxos, String> {
         let servers = nodes.servers;
         if servers == 0 {
-            return Err("Paxos needs at least one server".owned());
+            return Err("Paxos needs at least one server".to_owned());
         }
         let proposers = role("proposers", params.proposers, 0, servers)?;
         let acceptors = role("acceptors", params.acceptors, proposers.end, servers)?;
@@ -362,7 +360,7 @@ impl Protocol for Paxos {
             Timer::Ask => "inquiry",
             Timer::Resend => "client timeout",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Paxos>>> {

@@ -1,12 +1,12 @@
 //! Invariant monitors: agreement and validity (§2.1).
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Op, Proposal, Value};
 use super::{Paxos, Stable, State};
-use crate::lean::IterExt;
 
 /// *Only a single value is chosen*: at most one value is ever accepted by a majority in one ballot, or learned.
 ///

@@ -12,7 +12,6 @@ use lightcone_sim::time::Ns;
 
 use super::messages::{Ballot, Msg, Proposal, Timer, Value};
 use super::{Paxos, Server, Variant};
-use crate::lean::StrExt;
 
 /// A proposer's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -157,14 +156,14 @@ impl Paxos {
             // Broken: nobody asked for this.
             (Variant::InventValue, None) => {
                 ctx.note(|| {
-                    "By now a majority has promised and I am free to choose: I make something up.".owned()
+                    "By now a majority has promised and I am free to choose: I make something up.".to_owned()
                 });
                 Value::new("zero")
             }
             (_, Some(Proposal { ballot, value })) => {
                 ctx.note(|| {
                     let own = if *value == *wish {
-                        "which I want anyway".owned()
+                        "which I want anyway".to_owned()
                     } else {
                         format!("not my own {wish}")
                     };

@@ -3,13 +3,13 @@
 //! Where a story hangs on who hears what first, every message takes 20 ms: then a proposer that is asked at 100 ms
 //! prepares at 120, has its promises at 160, proposes, and everybody has heard of it by 200.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, WorkloadMode};
 use lightcone_sim::time::Ns;
 
 use super::{Paxos, Variant};
-use crate::lean::{IterExt, StrExt};
 
 const A: NodeId = NodeId::server(0);
 const B: NodeId = NodeId::server(1);
@@ -25,7 +25,7 @@ pub(super) fn default(nodes: Option<u16>) -> Scenario {
         mode: WorkloadMode::Open,
         every: Ns::s(3),
         start: Ns::s(3),
-        ops: vec![WeightedOp { op: "propose v{c}".owned(), weight: 1 }],
+        ops: vec![WeightedOp { op: "propose v{c}".to_owned(), weight: 1 }],
         ..scenario.workload
     };
     scenario
@@ -52,7 +52,7 @@ fn steady(tea_ms: u64, coffee_ms: u64, until: Ns) -> Scenario {
 }
 
 fn set(scenario: &mut Scenario, name: &str, value: impl Into<serde_json::Value>) {
-    scenario.params.insert(name.owned(), value.into());
+    scenario.params.insert(name.to_owned(), value.into());
 }
 
 fn with(mut scenario: Scenario, variant: Variant) -> Scenario {

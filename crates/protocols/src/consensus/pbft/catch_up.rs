@@ -1,11 +1,11 @@
 //! Checkpoints (§4.3), and messages that were lost. The paper assumes that messages are repeated until they arrive (§2). Here a
 //! replica that misses something says how far it is, and the others repeat what it lacks.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
 use super::messages::{Msg, Proposal, digest};
 use super::replica::Step;
-use crate::lean::IterExt;
 use crate::raft::{Command, Digest, Index};
 
 /// So many numbers at most are repeated at a time.
@@ -25,7 +25,7 @@ impl Step<'_, '_> {
             return;
         }
         self.replica.checkpoints.insert(from, (n, digest));
-        let same = self.replica.checkpoints.values().count_if(|known| **known == (n, digest));
+        let same = self.replica.checkpoints.values().filter(|known| **known == (n, digest)).count();
         if n <= self.disk().checkpoint || same < self.pbft.quorum() {
             return;
         }
@@ -127,7 +127,7 @@ impl Step<'_, '_> {
     pub(super) fn vouched(&self, n: Index) -> Option<Command> {
         let reports = self.replica.reports.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
         let reports = reports.map(|(_, command)| command).collect_vec();
-        let count = |command: &Command| reports.iter().count_if(|other| **other == command);
+        let count = |command: &Command| reports.iter().filter(|other| **other == command).count();
         reports.iter().find(|command| count(command) > self.pbft.faulty()).map(|command| (*command).clone())
     }
 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
@@ -11,7 +12,6 @@ use super::messages::{Msg, Timer};
 use super::{Pbft, Variant};
 use crate::client::{Call, Calls};
 use crate::consensus::quorum::reached_by;
-use crate::lean::{IterExt, StrExt};
 use crate::raft::{Op, Outcome, Request, Serial};
 
 /// A client's memory.
@@ -62,7 +62,9 @@ impl Client {
     /// Too few replies: the primary may be down, or lie.
     pub(super) fn on_timeout(&mut self, pbft: &Pbft, ctx: &mut Ctx<'_, Pbft>) {
         let Some(request) = self.request.clone() else { return };
-        ctx.note(|| "Too few replies: I ask all replicas. Then the others know of the request, too.".owned());
+        ctx.note(|| {
+            "Too few replies: I ask all replicas. Then the others know of the request, too.".to_owned()
+        });
         for server in ctx.servers().collect_vec() {
             ctx.send(server, Msg::Request(request.clone()));
         }

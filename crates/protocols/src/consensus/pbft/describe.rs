@@ -1,13 +1,14 @@
 //! PBFT: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::messages::Msg;
 use super::{Pbft, Proposal, Replica, Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Digest, Index, Outcome};
 use crate::tree::TreeMap;
+use crate::words::TextOr;
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
@@ -58,7 +59,7 @@ fn join(parts: impl Iterator<Item = String>) -> Option<String> {
 }
 
 fn or_dash(text: Option<String>) -> String {
-    text.unwrap_or_else(|| "–".owned())
+    text.unwrap_or_else(|| "–".to_owned())
 }
 
 /// A stretch of what a replica has executed.
@@ -80,7 +81,7 @@ fn short(digest: Digest) -> String {
 fn answer(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Done(ret) => ret.to_string(),
-        Outcome::Stale { .. } => "stale".owned(),
+        Outcome::Stale { .. } => "stale".to_owned(),
     }
 }
 
@@ -122,7 +123,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::ViewChange(change) => {
             let prepared =
                 change.prepared.iter().map(|(n, proposal)| format!("{n}: {}", text(&proposal.command)));
-            let prepared = join(prepared).map_or("I have prepared nothing.".owned(), |prepared| {
+            let prepared = join(prepared).map_or("I have prepared nothing.".to_owned(), |prepared| {
                 format!("I have prepared {prepared}.")
             });
             let sentence = format!("I want view {}. {prepared}", change.view);
@@ -130,7 +131,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::NewView(new) => {
             let commands = join(new.commands.iter().map(|(n, command)| format!("{n}: {}", text(command))));
-            let commands = commands.map_or("No number is taken over.".owned(), |commands| {
+            let commands = commands.map_or("No number is taken over.".to_owned(), |commands| {
                 format!("These numbers are taken over: {commands}.")
             });
             let sentence = format!("View {} begins. {} want it. {commands}", new.view, new.proofs.len());

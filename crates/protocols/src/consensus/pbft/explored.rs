@@ -1,11 +1,11 @@
 //! State invariants for the explorer.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, Pbft, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::multi::command_text as text;
 use crate::raft::{Index, store};
 
@@ -51,9 +51,9 @@ impl Modelled for Pbft {
             0 => Variant::Correct,
             1 => Variant::NoCommit,
             2 => Variant::TrustNewPrimary,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
-        let faulty = u16::try_from(set("faulty")).map_err(|_| "so many replicas cannot lie".owned())?;
+        let faulty = u16::try_from(set("faulty")).map_err(|_| "so many replicas cannot lie".to_owned())?;
         let params = Params { variant, faulty, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
-use crate::lean::IterExt;
 use crate::raft::{Command, Digest, Entry, Index, Outcome, Request, Ret, Serial, Term};
 
 /// The digest of a request.

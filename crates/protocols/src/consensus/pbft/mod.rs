@@ -62,9 +62,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::common::waits;
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::multi::OneCommandASlot;
 use crate::raft::{Op, Ret};
+
 pub use client::Client;
 pub use messages::{Msg, NewView, Prepared, Proposal, Timer, ViewChange};
 pub use replica::{Replica, Stable};
@@ -177,7 +177,7 @@ impl Protocol for Pbft {
     fn new(params: Params, nodes: Nodes) -> Result<Pbft, String> {
         let servers = nodes.servers;
         if servers == 0 {
-            return Err("PBFT needs at least one replica".owned());
+            return Err("PBFT needs at least one replica".to_owned());
         }
         if 2 * u32::from(params.faulty) >= u32::from(servers) && params.faulty > 0 {
             return Err(format!(
@@ -260,7 +260,7 @@ impl Protocol for Pbft {
             Timer::Repeat => "say it again",
             Timer::Retry => "ask all",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Pbft>>> {

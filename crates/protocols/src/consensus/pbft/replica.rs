@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::{CHECKPOINT, Pbft, Variant, WINDOW};
-use crate::lean::{IterExt, StrExt};
 use crate::raft::{Command, Digest, Entry, Index, Log, Machine, Outcome, Request, Serial, Term};
 use crate::tree::TreeMap;
 
@@ -233,7 +233,7 @@ impl Step<'_, '_> {
             if !self.is_in_window(n) {
                 return self
                     .ctx
-                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".owned());
+                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".to_owned());
             }
             let command = Command::Client(request);
             let proposal = Proposal { view, digest: digest(&command), command };
@@ -249,7 +249,7 @@ impl Step<'_, '_> {
     fn pre_prepare(&mut self, from: NodeId, n: Index, proposal: Proposal) {
         let view = proposal.view;
         if self.view() != Some(view) || from != self.pbft.primary(view) || !self.is_in_window(n) {
-            return self.ctx.note(|| "That is not for this view, or not from its primary.".owned());
+            return self.ctx.note(|| "That is not for this view, or not from its primary.".to_owned());
         }
         if digest(&proposal.command) != proposal.digest {
             return self.ctx.note(|| format!("{from} lies: the digest does not fit the request."));
@@ -284,7 +284,8 @@ impl Step<'_, '_> {
         let is_known = disk.prepared.get(&n).is_some_and(|known| known.view == proposal.view);
         let (view, digest) = (proposal.view, proposal.digest);
         let primary = self.pbft.primary(view);
-        let others = self.votes(&self.replica.prepares, n, (view, digest)).count_if(|node| *node != primary);
+        let others =
+            self.votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
         // What it has executed is committed, and no view can change it. It may be the only one that others can ask.
         let is_done =
             disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);

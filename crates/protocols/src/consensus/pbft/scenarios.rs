@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, How, Scenario, WeightedOp, Workload, Workl
 use lightcone_sim::time::Ns;
 
 use super::Pbft;
-use crate::lean::StrExt;
 
 /// One client that writes and reads.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         until: Ns::s(3),
         workload: Workload {
@@ -31,7 +30,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
         node: NodeId::server(0),
         how: How::Lie,
         to: Some(NodeId::server(to)),
-        field: Some("n".owned()),
+        field: Some("n".to_owned()),
         value: Some(n),
         until: None,
     };

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -10,7 +11,6 @@ use super::Variant;
 use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
 use super::replica::Step;
 use crate::consensus::quorum::reached_by;
-use crate::lean::IterExt;
 use crate::raft::{Command, Index};
 
 /// The longest that waiting is doubled.
@@ -34,7 +34,7 @@ pub(super) fn outcome(proofs: &[(NodeId, Arc<ViewChange>)]) -> (Index, Vec<(Inde
 impl Step<'_, '_> {
     /// How many replicas want this view, or a later one.
     fn wanting(&self, view: u64) -> usize {
-        self.replica.view_changes.values().count_if(|change| change.view >= view)
+        self.replica.view_changes.values().filter(|change| change.view >= view).count()
     }
 
     /// Whether one replica has executed what this one cannot, and another has left the view. Backups that have executed never time

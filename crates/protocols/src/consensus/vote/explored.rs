@@ -1,12 +1,12 @@
 //! State invariants.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::monitors::{AGREEMENT, DECIDABLE, NONTRIVIALITY, split};
 use super::{Client, State, Vote};
-use crate::lean::IterExt;
 
 fn client(local: &Local<Vote>) -> Option<&Client> {
     match &local.state {

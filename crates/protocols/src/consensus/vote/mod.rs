@@ -15,6 +15,7 @@ mod monitors;
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
@@ -24,7 +25,7 @@ use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::lean::{IterExt, StrExt};
+use crate::words::JoinOr;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -124,7 +125,7 @@ impl FromStr for Op {
         match known {
             Some(value) => Ok(Op::Propose(value)),
             None if text == "recover" => Ok(Op::Recover),
-            None => Err("write `propose` and tea, coffee, milk or water; or `recover`".owned()),
+            None => Err("write `propose` and tea, coffee, milk or water; or `recover`".to_owned()),
         }
     }
 }
@@ -242,7 +243,7 @@ impl Vote {
 
     fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
         if !ctx.stable().is_closed {
-            ctx.note(|| "From now on I vote no more, so that what I report stays true.".owned());
+            ctx.note(|| "From now on I vote no more, so that what I report stays true.".to_owned());
             ctx.persist(|disk| disk.is_closed = true);
         }
         let vote = ctx.stable().votes.first().copied();
@@ -256,7 +257,8 @@ impl Vote {
         client.votes.push((from, value));
         // In an order that says nothing of when they came.
         sort(&mut client.votes);
-        let (votes, quorum) = (client.votes.iter().count_if(|(_, other)| *other == value), self.quorum());
+        let (votes, quorum) =
+            (client.votes.iter().filter(|(_, other)| *other == value).count(), self.quorum());
         if votes < quorum {
             return ctx.note(|| format!("{votes} of {quorum} votes for {value}."));
         }
@@ -280,7 +282,7 @@ impl Vote {
             return;
         }
         let unheard = usize::from(self.nodes.servers) - reports.len();
-        let votes = |value: Value| reports.iter().count_if(|(_, vote)| **vote == Some(value));
+        let votes = |value: Value| reports.iter().filter(|(_, vote)| **vote == Some(value)).count();
         let may_be = |value: &Value| votes(*value) > 0 && votes(*value) + unheard >= self.quorum();
         let candidates = Value::ALL.into_iter().filter(may_be).collect_vec();
         let any = Value::ALL.into_iter().find(|value| votes(*value) > 0);
@@ -450,9 +452,12 @@ impl Protocol for Vote {
                 ("propose", format!("{value}?"), format!("I propose {value}."), Some(value))
             }
             Msg::Vote(value) => ("vote", value.to_string(), format!("I voted for {value}."), Some(value)),
-            Msg::Ask => {
-                ("ask", "how did you vote?".owned(), "Vote no more, and tell me how you voted.".owned(), None)
-            }
+            Msg::Ask => (
+                "ask",
+                "how did you vote?".to_owned(),
+                "Vote no more, and tell me how you voted.".to_owned(),
+                None,
+            ),
             Msg::Report(Some(value)) => (
                 "report",
                 format!("voted {value}"),
@@ -460,7 +465,7 @@ impl Protocol for Vote {
                 Some(value),
             ),
             Msg::Report(None) => {
-                ("report", "did not vote".owned(), "I have not voted, and shall not.".owned(), None)
+                ("report", "did not vote".to_owned(), "I have not voted, and shall not.".to_owned(), None)
             }
         };
         MsgView { kind, label, sentence, epoch: value.map(|value| value as u64 + 1), routine: false }

@@ -1,11 +1,11 @@
 //! Consensus properties: learners agree, learn only proposed values, and can still learn a value.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Op, State, Value, Variant, Vote};
-use crate::lean::IterExt;
 
 /// No two learners learn different values.
 pub(super) const AGREEMENT: &str = "agreement";

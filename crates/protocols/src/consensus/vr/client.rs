@@ -8,7 +8,6 @@ use lightcone_sim::protocol::Ctx;
 use super::Vr;
 use super::messages::{Msg, Timer};
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::raft::{Op, Outcome, Request, Serial};
 
 /// A client's memory.
@@ -51,7 +50,7 @@ impl Client {
     pub(super) fn on_timeout(&mut self, vr: &Vr, ctx: &mut Ctx<'_, Vr>) {
         let Some(request) = self.request.clone() else { return };
         ctx.note(|| {
-            "No answer: there may be another primary. The request goes to all replicas (§4.1).".owned()
+            "No answer: there may be another primary. The request goes to all replicas (§4.1).".to_owned()
         });
         for server in ctx.servers() {
             ctx.send(server, Msg::Request(request.clone()));

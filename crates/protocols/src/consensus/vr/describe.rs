@@ -1,13 +1,14 @@
 //! Viewstamped Replication: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{MsgView, View, Weight};
 
 use super::messages::{Body, Held, Msg};
 use super::{Stable, State, Status};
 use crate::consensus::one_log;
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::raft::{Index, Outcome, command_text};
+use crate::words::{JoinOr, TextOr};
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
@@ -49,7 +50,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
         .field("commit-number", replica.commit);
     let view = match &replica.status {
         Status::Normal if replica.is_primary() => {
-            let prepared = replica.prepared.iter().map(|(node, op)| format!("{node}:{op}"));
+            let mut prepared = replica.prepared.iter().map(|(node, op)| format!("{node}:{op}"));
             view.field("prepared", prepared.join(" "))
         }
         Status::Normal => view,
@@ -75,7 +76,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Reply { view, serial, outcome: Outcome::Stale { latest } } => {
             let sentence = format!("Request {serial} is too old: {latest} were executed.");
-            ("Reply", "stale".owned(), sentence, Some(*view))
+            ("Reply", "stale".to_owned(), sentence, Some(*view))
         }
         Msg::Replica { body, .. } => between_replicas(body),
     };
@@ -134,17 +135,17 @@ fn change_or_recovery(body: &Body) -> Words {
         }
         Body::AskRestarts { .. } => {
             let sentence = "I have lost my memory. How often has that happened, as far as you know?";
-            ("AskRestarts", "how often?".owned(), sentence.owned(), None)
+            ("AskRestarts", "how often?".to_owned(), sentence.to_owned(), None)
         }
         Body::KnownRestarts { .. } => (
             "KnownRestarts",
-            "known".owned(),
-            "This is what I know of who has lost its memory.".owned(),
+            "known".to_owned(),
+            "This is what I know of who has lost its memory.".to_owned(),
             None,
         ),
         Body::Recovery { .. } => {
             let sentence = "I have lost my memory. What is the view, and what has its primary?";
-            ("Recovery", "recover?".owned(), sentence.owned(), None)
+            ("Recovery", "recover?".to_owned(), sentence.to_owned(), None)
         }
         Body::RecoveryResponse { view, state, .. } => {
             let (label, sentence) = match state {

@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Object, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, State, Status, Variant, Vr};
 use crate::consensus::one_log::{self, NOTHING_LOST, ONE_ORDER};
-use crate::lean::IterExt;
 use crate::raft::{Index, store};
 
 /// Some schedule executes an operation.

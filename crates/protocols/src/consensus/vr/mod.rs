@@ -59,8 +59,8 @@ use serde::{Deserialize, Serialize};
 
 use super::one_log::{self, OneLog, Shown};
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::raft::{Op, Ret, Serial};
+
 pub use client::Client;
 pub use messages::{Body, Held, Msg, Nonce, Restarts, Timer};
 pub use recovery::Recovering;
@@ -172,7 +172,7 @@ impl Vr {
             ("client_timeout", params.client_timeout),
         ];
         if self.servers == 0 {
-            return Err("Viewstamped Replication needs at least one replica".owned());
+            return Err("Viewstamped Replication needs at least one replica".to_owned());
         }
         if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
             return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
@@ -305,7 +305,7 @@ impl Protocol for Vr {
             Timer::Recovery => "ask again to recover",
             Timer::Retry => "ask again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Vr>>> {

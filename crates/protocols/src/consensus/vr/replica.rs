@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -10,7 +11,6 @@ use super::messages::{Body, Held, Msg, Restarts, Timer};
 use super::recovery::Recovering;
 use super::{Variant, Vr};
 use crate::consensus::quorum::{majority, reached_by};
-use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Term};
 
 /// All that a replica knows (Figure 2). None of it is on a disk.

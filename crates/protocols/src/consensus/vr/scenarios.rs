@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload, WorkloadMo
 use lightcone_sim::time::Ns;
 
 use super::Vr;
-use crate::lean::StrExt;
 
 /// One client that writes and reads.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         workload: Workload {
             clients: 1,

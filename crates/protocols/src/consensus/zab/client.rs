@@ -10,7 +10,6 @@ use super::messages::{Answer, Ask, Msg, Timer};
 use super::op::Op;
 use super::{Zab, first_server};
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::raft::{self, Index, Outcome, Request, Ret, Serial};
 
 /// A client's memory.
@@ -128,6 +127,6 @@ pub(super) fn text(ask: &Ask) -> String {
     match ask {
         Ask::Write(request) => text(&request.op),
         Ask::Read(op) => text(op),
-        Ask::Sync => "sync".owned(),
+        Ask::Sync => "sync".to_owned(),
     }
 }

@@ -1,15 +1,15 @@
 //! Zab: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogView, MsgView, SharedUpTo, Status, View, Weight};
 
-use super::client;
 use super::leader::{Leading, Phase};
 use super::messages::{Answer, Held, Msg};
-use super::{Role, Server, Stable, State};
+use super::{Role, Server, Stable, State, client};
 use crate::consensus::one_log;
-use crate::lean::{IterExt, StrExt};
 use crate::raft::{Index, Outcome, command_text};
+use crate::words::JoinOr;
 
 /// How many entries of a long history are shown.
 const SHOWN: u64 = 20;
@@ -37,7 +37,7 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     match state {
         State::Server(server) => server_view(server, stable),
         State::Client(client) => {
-            let request = client.asked.as_ref().map_or_else(|| "–".owned(), |(_, ask)| client::text(ask));
+            let request = client.asked.as_ref().map_or_else(|| "–".to_owned(), |(_, ask)| client::text(ask));
             View::default()
                 .durable("number", stable.serial)
                 .field("request", request)
@@ -60,7 +60,7 @@ fn server_view(server: &Server, stable: &Stable) -> View {
             .field("followers", names(leading.promised.keys()))
             .field("histories", names(leading.held.keys())),
         Role::Leading(leading) => {
-            let accepted = leading.accepted.iter().map(|(node, upto)| format!("{node}:{upto}"));
+            let mut accepted = leading.accepted.iter().map(|(node, upto)| format!("{node}:{upto}"));
             view.field("accepted", accepted.join(" "))
         }
     };
@@ -96,7 +96,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Sync(syncing) => {
             let sentence = format!("{} wants to see all that is committed. How far is that?", syncing.client);
-            ("Sync", "sync".owned(), sentence, None)
+            ("Sync", "sync".to_owned(), sentence, None)
         }
         Msg::Synced { syncing, upto } => {
             let sentence = format!("{} sees all if you have delivered number {upto}.", syncing.client);
@@ -112,16 +112,18 @@ fn reply(answer: &Answer) -> Words {
     let (label, sentence) = match answer {
         Answer::Done(Outcome::Done(ret)) => (ret.to_string(), format!("{ret}.")),
         Answer::Done(Outcome::Stale { latest }) => {
-            ("stale".owned(), format!("Too old: {latest} were executed."))
+            ("stale".to_owned(), format!("Too old: {latest} were executed."))
         }
-        Answer::Elsewhere => ("not here".owned(), "I cannot help: ask another server.".owned()),
+        Answer::Elsewhere => ("not here".to_owned(), "I cannot help: ask another server.".to_owned()),
     };
     ("Reply", label, sentence, None)
 }
 
 fn between_servers(msg: &Msg) -> Words {
     match msg {
-        Msg::Lead => ("Lead", "I can lead".owned(), "I hear no leader. I am ready to lead.".owned(), None),
+        Msg::Lead => {
+            ("Lead", "I can lead".to_owned(), "I hear no leader. I am ready to lead.".to_owned(), None)
+        }
         Msg::CEpoch { promised } => {
             let sentence = format!("I follow you. The last epoch that I have promised is {promised}.");
             ("CEpoch", format!("epoch {promised}"), sentence, None)
@@ -159,11 +161,14 @@ fn between_servers(msg: &Msg) -> Words {
         }
         Msg::Ping { epoch, upto } => {
             let sentence = format!("I lead epoch {epoch}. Deliver all up to {upto}.");
-            ("Ping", "ping".owned(), sentence, Some(*epoch))
+            ("Ping", "ping".to_owned(), sentence, Some(*epoch))
         }
-        Msg::Pong { epoch, upto } => {
-            ("Pong", "pong".owned(), format!("I am here, and have accepted all up to {upto}."), Some(*epoch))
-        }
+        Msg::Pong { epoch, upto } => (
+            "Pong",
+            "pong".to_owned(),
+            format!("I am here, and have accepted all up to {upto}."),
+            Some(*epoch),
+        ),
         _ => ("Message", String::new(), String::new(), None),
     }
 }

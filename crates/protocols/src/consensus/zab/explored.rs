@@ -1,5 +1,6 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -8,7 +9,6 @@ use lightcone_sim::sorted::Set;
 
 use super::{Params, Role, Stable, State, Variant, Zab};
 use crate::consensus::one_log::{self, NOTHING_LOST, ONE_ORDER, OneLog};
-use crate::lean::IterExt;
 use crate::raft::Index;
 
 /// A primary delivers all of earlier epochs before it broadcasts (*primary integrity*).

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set};
 
@@ -9,7 +10,6 @@ use super::Variant;
 use super::messages::{Held, Msg, Syncing, Timer};
 use super::server::{Role, Step};
 use crate::consensus::quorum::{majority, reached_by};
-use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Request, Term};
 
 /// So many proposals at most are sent again at a time.

@@ -58,8 +58,8 @@ use serde::{Deserialize, Serialize};
 
 use super::one_log::{self, OneLog, Shown};
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::raft::Ret;
+
 pub use client::Client;
 pub use leader::{Leading, Phase};
 pub use messages::{Answer, Ask, Held, Msg, Syncing, Timer};
@@ -164,7 +164,7 @@ impl Zab {
             ("client_timeout", params.client_timeout),
         ];
         if self.servers == 0 {
-            return Err("Zab needs at least one server".owned());
+            return Err("Zab needs at least one server".to_owned());
         }
         if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
             return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
@@ -316,7 +316,7 @@ impl Protocol for Zab {
             Timer::Ping => "ping",
             Timer::Retry => "ask again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Zab>>> {

@@ -3,7 +3,6 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::lean::StrExt;
 use crate::raft;
 
 /// What clients call.
@@ -34,7 +33,7 @@ impl FromStr for Op {
         match text.parse() {
             // Who serves the store never changes here.
             Ok(raft::Op::Members(_) | raft::Op::LeaveJoint) => {
-                Err("write `get x`, `put x 1`, `append x 1`, `cas x 1 2` or `sync`".owned())
+                Err("write `get x`, `put x 1`, `append x 1`, `cas x 1 2` or `sync`".to_owned())
             }
             op => op.map(Op::Store),
         }

@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp, Workload, WorkloadMo
 use lightcone_sim::time::Ns;
 
 use super::Zab;
-use crate::lean::StrExt;
 
 /// Two clients, each at a server of its own. They write and read.
 pub(super) fn usual(nodes: u16) -> Scenario {
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     Scenario {
         workload: Workload {
             clients: 2,

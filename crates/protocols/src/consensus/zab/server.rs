@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -10,7 +11,6 @@ use lightcone_sim::time::Ns;
 use super::leader::Leading;
 use super::messages::{Answer, Ask, Held, Msg, Syncing, Timer};
 use super::{Variant, Zab};
-use crate::lean::IterExt;
 use crate::raft::{Command, Entry, Index, Log, Machine, Outcome, Request, Ret, Serial};
 
 /// What survives a crash.

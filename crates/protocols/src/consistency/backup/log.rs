@@ -3,10 +3,10 @@
 use std::fmt;
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{LogItem, LogView, SharedUpTo};
 
-use crate::lean::IterExt;
 use crate::list::List;
 use crate::register::{Answer, Ret};
 use crate::tree::TreeSet;

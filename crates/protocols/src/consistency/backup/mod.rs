@@ -28,17 +28,16 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
+use crate::list::List;
 use crate::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use crate::words::JoinOr;
+use log::{Disk, Log, Version};
+use primary::{Primary, primary_of};
 
 pub mod log;
 pub mod monitors;
 mod primary;
 mod scenarios;
-
-use crate::lean::{IterExt, StrExt};
-use crate::list::List;
-use log::{Disk, Log, Version};
-use primary::{Primary, primary_of};
 
 /// How often a primary tells its backups that it is there.
 const BEAT: Ns = Ns::ms(100);
@@ -155,7 +154,7 @@ impl Protocol for Backup {
     fn new(params: Params, nodes: Nodes) -> Result<Backup, String> {
         let (least, failover) = (Ns(BEAT.0 * 2), params.failover);
         if nodes.servers == 0 {
-            return Err("somebody must be the primary: there is no server".owned());
+            return Err("somebody must be the primary: there is no server".to_owned());
         }
         if failover > Ns::ZERO && failover < least || failover > Ns::s(3_600) {
             return Err(format!("`failover` is 0 (by hand), or from {least} to an hour"));
@@ -196,7 +195,7 @@ impl Protocol for Backup {
             (_, Event::Message { msg: Msg::Ask(id, Op::Put(..)) | Msg::PassedOn(id, Op::Put(..)), .. })
                 if ctx.stable().asked.contains(id) =>
             {
-                ctx.note(|| "I was asked for this before.".owned());
+                ctx.note(|| "I was asked for this before.".to_owned());
             }
             (State::Primary(primary), Event::Message { from, msg }) => match msg {
                 Msg::Ask(id, Op::Get(key)) | Msg::PassedOn(id, Op::Get(key)) => {
@@ -260,7 +259,9 @@ impl Protocol for Backup {
                 Some(entry) => {
                     ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
                 }
-                None => ("beat", "here".owned(), "I am here, and this is all I have.".owned(), log.epoch),
+                None => {
+                    ("beat", "here".to_owned(), "I am here, and this is all I have.".to_owned(), log.epoch)
+                }
             },
             Msg::Has(epoch, count) => {
                 ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
@@ -276,7 +277,7 @@ impl Protocol for Backup {
             Timer::Beat => "sign of life",
             Timer::TakeOver => "take over",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Backup>>> {
@@ -349,7 +350,7 @@ impl Backup {
     fn on_backup(&self, msg: &Msg, ctx: &mut Ctx<'_, Backup>) {
         match msg {
             Msg::Ask(id, Op::Get(key)) if self.params.reads == Reads::Any => {
-                ctx.note(|| "I answer from my own copy, which may lag behind.".owned());
+                ctx.note(|| "I answer from my own copy, which may lag behind.".to_owned());
                 ctx.send(id.client, Msg::Answer(ctx.stable().log.read(*id, key)));
             }
             Msg::Ask(id, op) => {
@@ -358,7 +359,7 @@ impl Backup {
                 remember(*id, op, ctx);
                 ctx.send(to, Msg::PassedOn(*id, op.clone()));
             }
-            Msg::PassedOn(id, op) => refuse(*id, op, "I am not the primary".owned(), ctx),
+            Msg::PassedOn(id, op) => refuse(*id, op, "I am not the primary".to_owned(), ctx),
             Msg::Copy(..) | Msg::Has(..) | Msg::Answer(_) => {}
         }
     }

@@ -1,13 +1,13 @@
 //! Monitors for the guarantees that clients expect of a primary.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 
 use super::log::{Log, Version};
 use super::{Backup, State};
-use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// *No acknowledged write is lost*: who becomes primary has every write that a client was told is written, and nobody who was

@@ -7,7 +7,6 @@ use lightcone_sim::sorted::Map;
 
 use super::log::{Entry, Version};
 use super::{BEAT, Backup, MISSED, Msg, Params, Replication, Timer, refuse};
-use crate::lean::StrExt;
 use crate::list::List;
 use crate::register::{Answer, Op, Ret};
 
@@ -99,10 +98,10 @@ impl Primary {
         let place = ctx.stable().log.len();
         let answer = Answer { id, ret: Ret::Ok, version: Some((epoch, place)) };
         if is_sync {
-            ctx.note(|| "I answer when every backup has it.".owned());
+            ctx.note(|| "I answer when every backup has it.".to_owned());
             self.waiting.push_back((place, answer));
         } else {
-            ctx.note(|| "I have it, and say so. The backups will get it.".owned());
+            ctx.note(|| "I have it, and say so. The backups will get it.".to_owned());
             ctx.send(id.client, Msg::Answer(answer));
         }
         for peer in ctx.peers() {
@@ -118,10 +117,10 @@ impl Primary {
             return ctx.send(id.client, Msg::Answer(answer));
         }
         if self.away().next().is_some() {
-            let why = "not every backup has what I would tell".owned();
+            let why = "not every backup has what I would tell".to_owned();
             return refuse(id, &Op::Get(key.clone()), why, ctx);
         }
-        ctx.note(|| "Not every backup has this value yet: I tell it when they do.".owned());
+        ctx.note(|| "Not every backup has this value yet: I tell it when they do.".to_owned());
         self.waiting.push_back((place, answer));
     }
 }

@@ -6,7 +6,6 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Backup;
-use crate::lean::StrExt;
 
 pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     let [a, b, c] = [0, 1, 2].map(NodeId::server);
@@ -17,17 +16,17 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     lost.push(Ns::ms(900), Action::Partition { groups, until: Some(Ns::s(3)), one_way: false });
     let steps = [(200, "put x 1", a), (1_000, "put x 2", a), (2_500, "get x", b), (3_500, "get x", a)];
     for (ms, op, node) in steps {
-        let op = Action::Op { client: NodeId::client(0), op: op.owned(), node: Some(node) };
+        let op = Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(node) };
         lost.push(Ns::ms(ms), op);
     }
 
     let mut refusing = Backup::scenario(None);
-    refusing.params.insert("replication".owned(), "sync".into());
+    refusing.params.insert("replication".to_owned(), "sync".into());
     let groups = vec![vec![a, b], vec![c]];
     refusing.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
 
     let mut stale = Backup::scenario(None);
-    stale.params.insert("reads".owned(), "any".into());
+    stale.params.insert("reads".to_owned(), "any".into());
     let latency = Some(Latency::Constant(Ns::ms(300)));
     stale.network.links =
         [b, c].map(|to| LinkSpec { latency: latency.clone(), ..LinkSpec::usual(a, to) }).to_vec();

@@ -5,7 +5,6 @@ use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Causal, Context, Msg, Params, Timer, WriteId};
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::register::{Op, PATIENCE, Ret};
 
 /// A client's memory.
@@ -37,7 +36,7 @@ impl Client {
             }
             Event::Message { .. } => return,
             Event::Timer(_) => {
-                ctx.note(|| "No answer: I give up, and do not know whether it is done.".owned());
+                ctx.note(|| "No answer: I give up, and do not know whether it is done.".to_owned());
                 self.done(Ret::NoAnswer, None, ctx);
             }
         }

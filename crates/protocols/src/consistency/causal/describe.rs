@@ -3,8 +3,8 @@
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Context, Disk, Msg, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::register::{describe_answer, describe_ask};
+use crate::words::{JoinOr, TextOr};
 
 /// What something depends on: `question (A:1)`.
 fn listed(context: &Context) -> String {
@@ -61,7 +61,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         },
         Msg::Heard(id) => MsgView {
             kind: "heard",
-            label: "heard".owned(),
+            label: "heard".to_owned(),
             sentence: format!("I have heard of {id}."),
             epoch: None,
             routine: true,

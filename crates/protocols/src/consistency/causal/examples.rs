@@ -6,11 +6,10 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Causal;
-use crate::lean::StrExt;
 
 pub(super) fn all() -> Vec<(&'static str, Scenario)> {
     let without = |name: &str, mut scenario: Scenario| {
-        scenario.params.insert(name.owned(), false.into());
+        scenario.params.insert(name.to_owned(), false.into());
         scenario
     };
     vec![
@@ -32,7 +31,7 @@ fn scenario(asked: &[(u64, u16, &str, u16)]) -> Scenario {
         .push(LinkSpec { latency, ..LinkSpec::usual(NodeId::server(0), NodeId::server(2)) });
     for &(ms, client, op, node) in asked {
         let (client, node) = (NodeId::client(client), Some(NodeId::server(node)));
-        scenario.push(Ns::ms(ms), Action::Op { client, op: op.owned(), node });
+        scenario.push(Ns::ms(ms), Action::Op { client, op: op.to_owned(), node });
     }
     scenario
 }

@@ -37,18 +37,17 @@ use lightcone_sim::stamp::version::{Dot, VersionVector};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::hunted;
+use crate::register::{Op, Ret};
+use crate::tree::TreeSet;
+use client::Client;
+use replica::WaitingRequest;
+
 pub mod client;
 mod describe;
 mod examples;
 pub mod monitors;
 pub mod replica;
-
-use crate::hunted;
-use crate::lean::StrExt;
-use crate::register::{Op, Ret};
-use crate::tree::TreeSet;
-use client::Client;
-use replica::WaitingRequest;
 
 /// The store.
 #[derive(Debug)]
@@ -224,10 +223,10 @@ impl Protocol for Causal {
 
     fn new(params: Params, nodes: Nodes) -> Result<Causal, String> {
         if nodes.servers == 0 {
-            return Err("somebody must keep the values: there is no server".owned());
+            return Err("somebody must keep the values: there is no server".to_owned());
         }
         if params.resend < Ns::ms(1) {
-            return Err("`resend` is a millisecond at least".owned());
+            return Err("`resend` is a millisecond at least".to_owned());
         }
         Ok(Causal { params })
     }
@@ -238,7 +237,7 @@ impl Protocol for Causal {
         scenario.network.latency = Latency::LogNormal { median: Ns::ms(15), p99: Ns::ms(250) };
         scenario.workload.clients = 3;
         scenario.workload.every = Ns::ms(120);
-        let op = |op: &str| WeightedOp { op: op.owned(), weight: 1 };
+        let op = |op: &str| WeightedOp { op: op.to_owned(), weight: 1 };
         scenario.workload.ops = ["put x {c}.{n}", "put y {c}.{n}", "get x", "get y"].map(op).to_vec();
         scenario
     }
@@ -279,7 +278,7 @@ impl Protocol for Causal {
             Timer::Patience => "the client's patience",
             Timer::Resend => "time to tell again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Causal>>> {

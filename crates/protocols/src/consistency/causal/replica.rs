@@ -1,11 +1,11 @@
 //! The replica: it answers at once, and buffers writes that arrive before their dependencies.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::stamp::version::Dot;
 
 use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId};
-use crate::lean::{IterExt, StrExt};
 use crate::register::{Op, Ret};
 
 /// A client's request that waits for what it depends on.
@@ -84,7 +84,7 @@ fn answer(
         }
     };
     if ctx.stable().taken.contains(&id) {
-        return ctx.note(|| "I have written that already.".owned());
+        return ctx.note(|| "I have written that already.".to_owned());
     }
     let (me, disk) = (ctx.me(), ctx.stable());
     let number = Dot { by: me, count: disk.applied.all.count(me) + 1 };

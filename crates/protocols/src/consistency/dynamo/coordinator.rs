@@ -1,13 +1,13 @@
 //! The coordinator: picks replicas, waits for a quorum, and substitutes for unresponsive ones.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::{Dynamo, Msg, Params, Stamp, Timer, Written, replica};
-use crate::lean::{IterExt, StrExt};
 use crate::register::{Answer, Op, Ret};
 
 /// All servers, beginning with the key's place on the ring. The first n are its preference list.
@@ -102,7 +102,7 @@ impl Coordinator {
             Op::Put(_, value) => Some(Written { stamp: Stamp(ctx.now(), id), value: value.clone() }),
         };
         if ctx.stable().taken.contains(&id) || self.requests.contains_key(&id) {
-            return ctx.note(|| "I was asked for that before.".owned());
+            return ctx.note(|| "I was asked for that before.".to_owned());
         }
         if written.is_some() {
             ctx.persist(|disk| {

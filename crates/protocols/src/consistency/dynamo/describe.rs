@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, State, Timer, Written};
-use crate::lean::StrExt;
 use crate::readings::ms;
 use crate::register::{describe_answer, describe_ask};
 
@@ -52,9 +51,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let sentence = format!("Store {what}: it is {home}'s copy.");
             view("write", what, sentence)
         }
-        Msg::Stored(_) => view("stored", "stored".owned(), "I have stored it.".owned()),
+        Msg::Stored(_) => view("stored", "stored".to_owned(), "I have stored it.".to_owned()),
         Msg::Read(_, key) => view("read", format!("{key}?"), format!("What do you have of {key}?")),
-        Msg::Value(_, None) => view("value", "nil".owned(), "I have nothing of it.".owned()),
+        Msg::Value(_, None) => view("value", "nil".to_owned(), "I have nothing of it.".to_owned()),
         Msg::Value(_, Some(written)) => {
             let sentence = format!("I have {}, of {}.", written.value, ms(written.stamp.0));
             view("value", written.value.to_string(), sentence)
@@ -68,9 +67,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let sentence = format!("You were away, and I have kept {what} for you.");
             view("hinted handoff", what, sentence)
         }
-        Msg::Taken(key, _) => view("taken", "taken".owned(), format!("I have {key} now.")),
+        Msg::Taken(key, _) => view("taken", "taken".to_owned(), format!("I have {key} now.")),
         Msg::Exchange(ours) => {
-            view("exchange", "all".owned(), format!("This is what I have for you: {} keys.", ours.len()))
+            view("exchange", "all".to_owned(), format!("This is what I have for you: {} keys.", ours.len()))
         }
         Msg::Hashes(hashes) => {
             let count = counted(hashes.len(), "hash", "hashes");
@@ -96,5 +95,5 @@ pub(super) fn timer(timer: &Timer) -> String {
         Timer::HandOver => "time to hand over",
         Timer::Exchange => "exchange with another server",
     }
-    .owned()
+    .to_owned()
 }

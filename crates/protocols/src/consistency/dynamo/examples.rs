@@ -1,12 +1,12 @@
 //! Scenarios worth opening.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 
 use super::Dynamo;
-use crate::lean::{IterExt, StrExt};
 
 const A: NodeId = NodeId::server(0);
 const C1: NodeId = NodeId::client(0);
@@ -30,7 +30,7 @@ fn quiet(until: Ns) -> Scenario {
 
 fn ask(scenario: &mut Scenario, at: Ns, client: NodeId, op: &str, node: u16) {
     let node = Some(NodeId::server(node));
-    scenario.push(at, Action::Op { client, op: op.owned(), node });
+    scenario.push(at, Action::Op { client, op: op.to_owned(), node });
 }
 
 /// A keeps x and is down: D takes its copy, and hands it over.
@@ -60,9 +60,9 @@ fn sloppy() -> Scenario {
 fn overtaken() -> Scenario {
     let mut scenario = quiet(Ns::ms(400));
     for (name, value) in [("r", 1), ("w", 1)] {
-        scenario.params.insert(name.owned(), value.into());
+        scenario.params.insert(name.to_owned(), value.into());
     }
-    scenario.params.insert("sloppy".owned(), false.into());
+    scenario.params.insert("sloppy".to_owned(), false.into());
     let (d, e) = (NodeId::server(3), NodeId::server(4));
     let slow = |from, to| {
         let latency = Some(Latency::Constant(Ns::ms(80)));

@@ -7,12 +7,12 @@
 //! A server builds its trees when it compares them. Dynamo keeps them up to date instead, which changes its work but no message.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::coordinator::ring;
 use super::{Stamp, Written};
-use crate::lean::IterExt;
 use crate::raft::Digest;
 
 /// How many children a place has that is no leaf.

@@ -35,20 +35,19 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
+use crate::hunted;
+use crate::raft::Digest;
+use crate::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
+use crate::tree::TreeSet;
+use coordinator::Coordinator;
+use merkle::Place;
+
 pub mod coordinator;
 mod describe;
 mod examples;
 pub mod merkle;
 pub mod monitors;
 pub mod replica;
-
-use crate::hunted;
-use crate::lean::StrExt;
-use crate::raft::Digest;
-use crate::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
-use crate::tree::TreeSet;
-use coordinator::Coordinator;
-use merkle::Place;
 
 /// The store.
 #[derive(Debug)]
@@ -247,7 +246,7 @@ impl Protocol for Dynamo {
             return Err(format!("`r` is {r} and `w` is {w}: each is from 1 to `n`, which is {n}"));
         }
         if timeout < Ns::ms(1) || retry < Ns::ms(1) || exchange > Ns::ZERO && exchange < Ns::ms(1) {
-            return Err("`timeout`, `retry` and `exchange` are a millisecond at least".owned());
+            return Err("`timeout`, `retry` and `exchange` are a millisecond at least".to_owned());
         }
         Ok(Dynamo { params })
     }

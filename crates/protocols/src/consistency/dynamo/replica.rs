@@ -1,6 +1,7 @@
 //! A server's side as one that keeps values: its own, and those of others until they are back.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
@@ -9,7 +10,6 @@ use lightcone_sim::time::Ns;
 use super::coordinator::ring;
 use super::merkle::{Place, Trees};
 use super::{Dynamo, Msg, Params, Timer, Written};
-use crate::lean::{IterExt, StrExt};
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Dynamo>) {
     if params.exchange > Ns::ZERO {
@@ -50,10 +50,10 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
         Msg::Hashes(theirs) => {
             let (below, leaves) = Trees::of(&ctx.stable().store, ctx.server_count()).differences(theirs);
             if below.is_empty() && leaves.is_empty() {
-                ctx.note(|| "All hashes are equal, so we have the same.".owned());
+                ctx.note(|| "All hashes are equal, so we have the same.".to_owned());
             }
             if !below.is_empty() {
-                ctx.note(|| "Our hashes differ: I compare those below.".owned());
+                ctx.note(|| "Our hashes differ: I compare those below.".to_owned());
                 ctx.send(from, Msg::Hashes(below));
             }
             if !leaves.is_empty() {

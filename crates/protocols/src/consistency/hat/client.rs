@@ -1,6 +1,7 @@
 //! A client: does one transaction after another, each at one server. One that is silent is left for the next.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
@@ -8,9 +9,9 @@ use lightcone_sim::sorted::Map;
 use super::language::{Op, Step};
 use super::{Did, Guarantee, Hat, Msg, Params, Ret, Stamp, Timer, Version, Write};
 use crate::client::{Call, Calls};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::register::PATIENCE;
 use crate::transactions::items::{Items, Key};
+use crate::words::TextOr;
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -180,7 +181,7 @@ impl Client {
         let Some(running) = &mut self.running else { return };
         running.silent += 1;
         let all = running.silent >= ctx.server_count();
-        ctx.note(|| "No answer: I ask the next server.".owned());
+        ctx.note(|| "No answer: I ask the next server.".to_owned());
         self.calls.try_next_server(ctx.server_count());
         let is_reading = matches!(running.waits, Waits::Read(_));
         if all {

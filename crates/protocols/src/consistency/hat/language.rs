@@ -4,9 +4,9 @@ use std::fmt;
 use std::str::FromStr;
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::time::Ns;
 
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::{Items, Key};
 use crate::transactions::language::{self, Amount, How};
 
@@ -48,7 +48,7 @@ impl FromStr for Op {
                 let steps = text.parse::<language::Op>()?.steps.into_iter().map(Step::of);
                 Ok(Op { steps: steps.collect::<Result<_, String>>()?, is_single: false })
             }
-            _ => Err("write `get x`, `put x 1`, or a transaction such as `txn r x, w y 2`".owned()),
+            _ => Err("write `get x`, `put x 1`, or a transaction such as `txn r x, w y 2`".to_owned()),
         }
     }
 }

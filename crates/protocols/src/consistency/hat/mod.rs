@@ -24,6 +24,7 @@
 use std::fmt;
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -33,16 +34,16 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-pub mod client;
-pub mod language;
-pub mod replica;
-
 use crate::hunted;
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::items::{Items, Key};
+use crate::words::{JoinOr, TextOr};
 use client::Client;
 use language::Op;
 use replica::Replica;
+
+pub mod client;
+pub mod language;
+pub mod replica;
 
 /// The protocol.
 #[derive(Debug)]
@@ -176,7 +177,7 @@ impl fmt::Display for Ret {
             },
             Ret::Done(did, false) if did.is_empty() => f.write_str("ok"),
             Ret::Done(did, false) => {
-                let words = did.iter().map(|(items, did)| match did {
+                let mut words = did.iter().map(|(items, did)| match did {
                     Did::Read(seen) => format!("r {items} {}", read(items, seen)),
                     Did::Write(value) => format!("w {items} {value}"),
                 });
@@ -214,9 +215,9 @@ impl Protocol for Hat {
 
     fn new(params: Params, nodes: Nodes) -> Result<Hat, String> {
         match params.resend {
-            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".owned()),
+            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".to_owned()),
             resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
-                Err("`resend` must be from 1 ms to an hour".owned())
+                Err("`resend` must be from 1 ms to an hour".to_owned())
             }
             _ => Ok(Hat { params }),
         }
@@ -227,14 +228,14 @@ impl Protocol for Hat {
         scenario.workload.clients = 3;
         scenario.workload.every = Ns::ms(200);
         let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
-        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.owned(), weight: 1 }).to_vec();
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
         scenario
     }
 
     fn examples() -> Vec<(&'static str, Scenario)> {
         let cut = |guarantee: &str| {
             let mut cut = Self::scenario(None);
-            cut.params.insert("guarantee".owned(), guarantee.into());
+            cut.params.insert("guarantee".to_owned(), guarantee.into());
             let [a, b, c] = [0, 1, 2].map(NodeId::server);
             let [c1, c2, c3] = [0, 1, 2].map(NodeId::client);
             let groups = vec![vec![a, c1], vec![b, c2], vec![c, c3]];
@@ -282,11 +283,11 @@ impl Protocol for Hat {
                 ("found", text.clone(), format!("I have {text}."))
             }
             Msg::Install(write) => ("install", write.to_string(), format!("Please keep {write}.")),
-            Msg::Installed(_) => ("installed", "ok".owned(), "I have it.".owned()),
+            Msg::Installed(_) => ("installed", "ok".to_owned(), "I have it.".to_owned()),
             Msg::Tell(write) => ("tell", write.to_string(), format!("I have {write}.")),
-            Msg::Heard(_) => ("heard", "heard".owned(), "I have it, too.".owned()),
+            Msg::Heard(_) => ("heard", "heard".to_owned(), "I have it, too.".to_owned()),
             Msg::Everywhere(_) => {
-                ("everywhere", "everywhere".owned(), "All servers have that write.".owned())
+                ("everywhere", "everywhere".to_owned(), "All servers have that write.".to_owned())
             }
         };
         MsgView {
@@ -304,7 +305,7 @@ impl Protocol for Hat {
             Timer::Patience => crate::register::DESCRIBE_PATIENCE,
             Timer::Resend => "tell it again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Hat>>> {
@@ -346,10 +347,10 @@ impl fmt::Display for Write {
 /// A server hears of one half of a transaction, and misses the other for a while.
 fn half() -> Scenario {
     let mut half = Scenario { until: Ns::s(1), ..Hat::scenario(None) };
-    half.params.insert("guarantee".owned(), "read-committed".into());
+    half.params.insert("guarantee".to_owned(), "read-committed".into());
     half.network.latency = Latency::Constant(Ns::ms(10));
     half.workload.ops.clear();
-    let ask = |client, node, op: &str| Action::Op { client, node: Some(node), op: op.owned() };
+    let ask = |client, node, op: &str| Action::Op { client, node: Some(node), op: op.to_owned() };
     half.push(Ns::ms(200), ask(NodeId::client(0), NodeId::server(0), "txn w x 1, w y 1"));
     half.push(Ns::ms(215), Action::Drop { message: MsgId::new(NodeId::server(0), 4) });
     half.push(Ns::ms(300), ask(NodeId::client(1), NodeId::server(1), "txn r x, r y"));

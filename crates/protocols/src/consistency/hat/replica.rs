@@ -1,11 +1,11 @@
 //! A server: stores every write, exposes those that its guarantee allows, and replicates to the others.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::{Map, Set};
 
 use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
-use crate::lean::IterExt;
 use crate::transactions::items::{Items, Key};
 
 /// What a server has, on its disk.
@@ -150,7 +150,7 @@ impl Replica {
         match guarantee {
             Guarantee::MonotonicReads => false,
             Guarantee::MonotonicAtomicView => {
-                self.hidden.keys().count_if(|other| other.0 == write.version.0) == write.beside.len()
+                self.hidden.keys().filter(|other| other.0 == write.version.0).count() == write.beside.len()
             }
             _ => write
                 .after

@@ -1,5 +1,6 @@
 //! Nodes and messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
@@ -10,7 +11,6 @@ use super::language::How;
 use super::levels::Mode;
 use super::messages::{Answer, Body, Msg, Outcome, Request, Timer, listed, shown};
 use super::store::{Open, Store};
-use crate::lean::{IterExt, StrExt};
 
 /// A client has one transaction at a time: its colour is its client's.
 fn epoch(client: NodeId) -> u64 {
@@ -77,8 +77,8 @@ fn label(request: &Request) -> String {
         Request::Read(how, items) => format!("{} {items}", how.verb()),
         Request::Write(key, value) => format!("w {key} {value}"),
         Request::Append(key, element) => format!("append {key} {element}"),
-        Request::Commit => "commit".owned(),
-        Request::Abort => "abort".owned(),
+        Request::Commit => "commit".to_owned(),
+        Request::Abort => "abort".to_owned(),
     }
 }
 
@@ -101,8 +101,8 @@ pub(super) fn message(msg: &Msg) -> MsgView {
                 Request::Read(_, items) => ("read", format!("What is {items}?")),
                 Request::Write(key, value) => ("write", format!("Let {key} be {value}.")),
                 Request::Append(key, element) => ("write", format!("Put {element} at the end of {key}.")),
-                Request::Commit => ("commit", "I am done: keep what I wrote.".owned()),
-                Request::Abort => ("abort", "I give up: take back what I wrote.".owned()),
+                Request::Commit => ("commit", "I am done: keep what I wrote.".to_owned()),
+                Request::Abort => ("abort", "I give up: take back what I wrote.".to_owned()),
             };
             (kind, label(request), sentence)
         }
@@ -115,13 +115,13 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             ("value", text.clone(), format!("It is {text}."))
         }
         Body::Answer(Answer::Written) => {
-            ("written", "ok".owned(), "It is written, until you commit or abort.".owned())
+            ("written", "ok".to_owned(), "It is written, until you commit or abort.".to_owned())
         }
         Body::Answer(Answer::Ended(Outcome::Committed)) => {
-            ("committed", "committed".owned(), "It is committed.".owned())
+            ("committed", "committed".to_owned(), "It is committed.".to_owned())
         }
         Body::Answer(Answer::Ended(Outcome::Aborted(why))) => {
-            ("aborted", "aborted".owned(), format!("Your transaction is aborted: {why}."))
+            ("aborted", "aborted".to_owned(), format!("Your transaction is aborted: {why}."))
         }
     };
     MsgView { kind, label, sentence, epoch: Some(epoch(msg.txn.client)), routine: false }
@@ -129,8 +129,8 @@ pub(super) fn message(msg: &Msg) -> MsgView {
 
 pub(super) fn timer(timer: &Timer) -> String {
     match timer {
-        Timer::Think => "thinking".owned(),
-        Timer::Again => "ask again".owned(),
+        Timer::Think => "thinking".to_owned(),
+        Timer::Again => "ask again".to_owned(),
         Timer::Silence(client) => format!("silence of {client}"),
     }
 }

@@ -1,5 +1,6 @@
 //! State invariants for the explorer.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -7,7 +8,6 @@ use lightcone_sim::single_step::Local;
 use super::messages::Outcome;
 use super::monitors::CONSTRAINT;
 use super::{STORE, State, TxnStore};
-use crate::lean::IterExt;
 
 /// Some schedule commits a transaction.
 const COMMITTED: &str = "a transaction commits";

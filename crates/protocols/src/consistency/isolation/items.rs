@@ -3,11 +3,12 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::lean::IterExt;
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_sim::sorted::Map;
+
 use crate::list::List;
 use crate::tree::TreeMap;
-use ecow::EcoString;
-use lightcone_sim::sorted::Map;
 
 /// How long a key is at most.
 const KEY_LENGTH: usize = 16;

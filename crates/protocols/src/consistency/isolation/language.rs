@@ -19,10 +19,10 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::time::Ns;
 
 use super::items::{Constraint, Items, Key};
-use crate::lean::IterExt;
 
 /// How long the text of a transaction is at most.
 const LONGEST: usize = 400;

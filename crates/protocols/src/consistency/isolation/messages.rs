@@ -2,12 +2,13 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
 use super::items::{Items, Key, Seen, Value};
 use super::language::How;
-use crate::lean::{IterExt, OptionExt};
 use crate::tree::TreeMap;
+use crate::words::TextOr;
 
 /// What a transaction asks the store for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

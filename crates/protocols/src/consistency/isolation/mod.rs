@@ -29,6 +29,14 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::hunted;
+use client::Client;
+use disk::Disk;
+use items::Constraint;
+use language::Op;
+use messages::{Body, Msg, Ret, Timer};
+use store::Store;
+
 pub mod client;
 mod describe;
 pub mod disk;
@@ -42,16 +50,7 @@ pub mod progress;
 mod scenarios;
 pub mod store;
 
-use client::Client;
-use disk::Disk;
-use items::Constraint;
-use language::Op;
 pub use levels::Level;
-use messages::{Body, Msg, Ret, Timer};
-use store::Store;
-
-use crate::hunted;
-use crate::lean::StrExt;
 
 /// The store.
 pub const STORE: NodeId = NodeId::server(0);
@@ -145,7 +144,7 @@ impl Protocol for TxnStore {
 
     fn new(params: Params, nodes: Nodes) -> Result<TxnStore, String> {
         if nodes.servers == 0 {
-            return Err("somebody must be the store: there is no server".owned());
+            return Err("somebody must be the store: there is no server".to_owned());
         }
         let constraint = match params.constraint.trim() {
             "" => None,

@@ -3,20 +3,20 @@
 //! Every message takes 10 ms, so that a step takes 20. c1 begins at 100 ms and thinks for 100 ms in the middle; c2 begins at
 //! 150 ms and is done by then, unless it has to wait.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
 use super::{Level, TxnStore};
-use crate::lean::{IterExt, StrExt};
 
 /// Three clients read one of two items and write the other, each time another value, so that a checker can tell who saw what.
 pub(super) fn default(nodes: Option<u16>) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(TxnStore::NAME, nodes.unwrap_or(1)) };
     scenario.workload.clients = 3;
     scenario.workload.every = Ns::ms(100);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops =
         vec![op("txn r x, w y {c}{n}", 2), op("txn r y, w x {c}{n}", 2), op("txn r x, r y", 1)];
     scenario
@@ -90,13 +90,13 @@ impl Phenomenon {
         let mut scenario = Scenario { until: Ns::ms(600), ..Scenario::new(TxnStore::NAME, 1) };
         scenario.workload.clients = 2;
         scenario.network.latency = Latency::Constant(Ns::ms(10));
-        scenario.params.insert("level".owned(), serde_json::to_value(self.level).unwrap_or_default());
-        scenario.params.insert("constraint".owned(), self.constraint.into());
+        scenario.params.insert("level".to_owned(), serde_json::to_value(self.level).unwrap_or_default());
+        scenario.params.insert("constraint".to_owned(), self.constraint.into());
         let [first, second] = self.both;
         for (at, client, op) in [(0, 0, self.before), (100, 0, first), (150, 1, second)] {
             if !op.is_empty() {
                 let client = NodeId::client(client);
-                scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+                scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
             }
         }
         scenario

@@ -1,5 +1,6 @@
 //! The store: locks or versions, whichever the isolation level is made of.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
@@ -9,7 +10,6 @@ use super::language::How;
 use super::levels::{Duration, Level, Mode, Need};
 use super::messages::{Answer, Body, Msg, Outcome, Request, Timer, Txn, Why};
 use super::{Params, TxnStore};
-use crate::lean::IterExt;
 
 /// The store's memory. A crash ends all transactions that are open.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

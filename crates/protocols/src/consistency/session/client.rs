@@ -8,8 +8,8 @@ use lightcone_sim::time::Ns;
 use super::database::{Vector, Wid, in_words, join};
 use super::{Msg, Params, Session, Timer, Which};
 use crate::client::{Call, Calls};
-use crate::lean::{OptionExt, StrExt};
 use crate::register::{Op, PATIENCE, Ret};
+use crate::words::TextOr;
 
 /// When no server was far enough, a client waits so long before it asks them again.
 const PAUSE: Ns = Ns::ms(50);
@@ -103,7 +103,7 @@ impl Client {
         self.calls.try_next_server(servers);
         self.asked.1 = false;
         if self.asked.0.is_multiple_of(servers as u32) {
-            ctx.note(|| "No server has all that I have seen: I give them time.".owned());
+            ctx.note(|| "No server has all that I have seen: I give them time.".to_owned());
             return ctx.set_timer(Timer::Again, PAUSE, PAUSE);
         }
         ctx.note(|| format!("{from} is behind what I have seen: I ask {}.", self.calls.server()));

@@ -1,14 +1,15 @@
 //! A server's database, and how it acquires writes.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
 use super::{Msg, Session, Which};
-use crate::lean::{IterExt, StrExt};
 use crate::register::{Op, Ret};
 use crate::tree::TreeSet;
+use crate::words::JoinOr;
 
 /// Which writes somebody has: of those that each server has accepted, the first so many.
 pub type Vector = Map<NodeId, u32>;
@@ -70,7 +71,7 @@ pub(super) fn in_words(vector: &Vector) -> String {
 pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
     let is_write = matches!(op, Op::Put(..));
     if is_write && ctx.stable().settled.contains(&which) {
-        return ctx.note(|| "This has come before.".owned());
+        return ctx.note(|| "This has come before.".to_owned());
     }
     let had = ctx.stable().has.clone();
     if !has_all(&had, needs) {

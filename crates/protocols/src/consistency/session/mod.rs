@@ -29,15 +29,13 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::register::{self, Op, Ret};
+use client::Client;
+use database::{Database, Vector, Wid, in_words};
 
 pub mod client;
 pub mod database;
 pub mod monitors;
-
-use client::Client;
-use database::{Database, Vector, Wid, in_words};
 
 /// The protocol.
 #[derive(Debug)]
@@ -137,9 +135,9 @@ impl Protocol for Session {
 
     fn new(params: Params, nodes: Nodes) -> Result<Session, String> {
         match params.exchange {
-            _ if nodes.servers == 0 => Err("somebody must keep the values: there is no server".owned()),
+            _ if nodes.servers == 0 => Err("somebody must keep the values: there is no server".to_owned()),
             exchange if exchange < Ns::ms(1) || exchange > Ns::s(3_600) => {
-                Err("`exchange` must be from 1 ms to an hour".owned())
+                Err("`exchange` must be from 1 ms to an hour".to_owned())
             }
             _ => Ok(Session { params }),
         }
@@ -153,7 +151,7 @@ impl Protocol for Session {
         let with = |names: &[&str]| {
             let mut scenario = Self::scenario(None);
             for name in names {
-                scenario.params.insert((*name).owned(), true.into());
+                scenario.params.insert((*name).to_owned(), true.into());
             }
             scenario
         };
@@ -211,8 +209,8 @@ impl Protocol for Session {
                 return view;
             }
             Msg::Done(_, ret, ..) => return register::describe_answer(ret),
-            Msg::Behind(_) => ("behind", "behind".owned(), "I do not have all that yet.".owned()),
-            Msg::All(all) => ("all", "all".owned(), format!("I have {}.", in_words(&all.has))),
+            Msg::Behind(_) => ("behind", "behind".to_owned(), "I do not have all that yet.".to_owned()),
+            Msg::All(all) => ("all", "all".to_owned(), format!("I have {}.", in_words(&all.has))),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }
     }
@@ -223,7 +221,7 @@ impl Protocol for Session {
             Timer::Again => "ask the servers again",
             Timer::Exchange => "exchange with another server",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Session>>> {

@@ -1,12 +1,12 @@
 //! The four guarantees, watched from outside: are they kept, whether or not somebody makes sure of it?
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 
 use super::client::Done;
 use super::{Session, State};
-use crate::lean::IterExt;
 use crate::register::Op;
 
 /// All four.

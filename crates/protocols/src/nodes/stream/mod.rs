@@ -11,6 +11,7 @@ mod monitors;
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
@@ -21,8 +22,8 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::connection::Connected;
-use crate::lean::{IterExt, StrExt};
 use crate::list::List;
+use crate::words::JoinOr;
 
 /// Deposits, over connections or datagrams.
 pub type Stream = Connected<Deposits>;
@@ -63,7 +64,7 @@ impl FromStr for Deposit {
     fn from_str(text: &str) -> Result<Deposit, String> {
         let amount =
             text.trim().strip_prefix("deposit ").and_then(|amount| amount.trim().parse::<u32>().ok());
-        amount.map(|amount| Deposit(amount.into())).ok_or_else(|| "write `deposit 10`".owned())
+        amount.map(|amount| Deposit(amount.into())).ok_or_else(|| "write `deposit 10`".to_owned())
     }
 }
 
@@ -176,7 +177,7 @@ impl Protocol for Deposits {
         scenario.workload.every = Ns::ms(150);
         scenario.workload.mode = WorkloadMode::Open;
         scenario.workload.count = Some(20);
-        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".owned(), weight: 1 }];
+        scenario.workload.ops = vec![WeightedOp { op: "deposit 10".to_owned(), weight: 1 }];
         scenario.network.loss_ppm = 50_000;
         // Deposit 6 has come by then, and that it has come is cut off.
         let groups = vec![vec![NodeId::server(0)], vec![NodeId::client(0)]];

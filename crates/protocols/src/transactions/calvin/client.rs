@@ -10,7 +10,6 @@ use crate::client::{Call, Calls};
 use crate::consensus::groups::asking::{Asking, GroupMsg};
 use crate::consistency::isolation::language::{self, Op};
 use crate::consistency::isolation::messages::{Ret, Why};
-use crate::lean::StrExt;
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -68,7 +67,7 @@ impl Step<'_, '_> {
         let Some(call) = self.client.calls.start_next() else { return };
         let op = call.op.clone();
         if let Some(why) = obstacle(&op) {
-            return self.end(Ret::Aborted(Why::Other(why.owned())));
+            return self.end(Ret::Aborted(Why::Other(why.to_owned())));
         }
         // A transaction without any item has nothing to do.
         let Some(group) = self.calvin.sequencer(self.ctx.me(), &op) else {

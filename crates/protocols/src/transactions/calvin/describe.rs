@@ -1,5 +1,6 @@
 //! Nodes and messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::schedule::Waiting;
@@ -7,8 +8,8 @@ use super::server::{Answer, Question};
 use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::messages::{Ret, listed};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::transactions::shards::items;
+use crate::words::TextOr;
 
 pub(super) fn status(state: &State) -> Status {
     match state {
@@ -43,14 +44,14 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 
 pub(super) fn question(question: &Question) -> Words {
     match question {
-        Question::Run(op) => ("run", "run".owned(), format!("Put this in order, and run it: {op}.")),
+        Question::Run(op) => ("run", "run".to_owned(), format!("Put this in order, and run it: {op}.")),
         Question::Open(epoch) => (
             "open",
             format!("epoch {epoch}"),
             format!("There will be transactions in epoch {epoch}. Close it in time."),
         ),
         Question::Batches(_, batches) => {
-            let label = batches.first().map_or("batch".owned(), |batch| format!("epoch {}", batch.epoch));
+            let label = batches.first().map_or("batch".to_owned(), |batch| format!("epoch {}", batch.epoch));
             ("batch", label, format!("My group has agreed on this order. {}.", batches.iter().join("; ")))
         }
         Question::Reads(seen) => {
@@ -59,18 +60,18 @@ pub(super) fn question(question: &Question) -> Words {
         }
         Question::MissBatches(known) => (
             "missing",
-            "batches?".owned(),
+            "batches?".to_owned(),
             format!("I know {known} batches of your group. What has it agreed on since?"),
         ),
         Question::MissReads => {
-            ("missing", "reads?".owned(), "What has your group read for this transaction?".owned())
+            ("missing", "reads?".to_owned(), "What has your group read for this transaction?".to_owned())
         }
     }
 }
 
 pub(super) fn answer(Answer(ret): &Answer) -> Words {
     match ret {
-        Ret::Committed(_) => ("done", "done".owned(), format!("It has run: {ret}.")),
-        Ret::Aborted(_) => ("done", "gave up".owned(), format!("It has run, and was {ret}.")),
+        Ret::Committed(_) => ("done", "done".to_owned(), format!("It has run: {ret}.")),
+        Ret::Aborted(_) => ("done", "gave up".to_owned(), format!("It has run, and was {ret}.")),
     }
 }

@@ -1,5 +1,6 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -7,7 +8,6 @@ use lightcone_sim::single_step::Local;
 use super::{Calvin, Params, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 
 /// All servers put all transactions in the same order.
 const ONE_ORDER: &str = "one order";
@@ -59,7 +59,7 @@ impl Modelled for Calvin {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::AsTheyCome,
-            _ => return Err("there are variants 0 and 1".owned()),
+            _ => return Err("there are variants 0 and 1".to_owned()),
         };
         let params = Params { variant, replicas: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 2 {

@@ -38,7 +38,9 @@ use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::hunted;
-use crate::lean::StrExt;
+use client::Client;
+use schedule::Schedule;
+use server::{Answer, Question, Server};
 
 pub mod client;
 mod describe;
@@ -46,10 +48,6 @@ mod explored;
 mod scenarios;
 pub mod schedule;
 pub mod server;
-
-use client::Client;
-use schedule::Schedule;
-use server::{Answer, Question, Server};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -255,7 +253,7 @@ impl Protocol for Calvin {
             Timer::Epoch => "the epoch ends",
             Timer::Patience => "no answer",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Calvin>>> {

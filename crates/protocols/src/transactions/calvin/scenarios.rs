@@ -7,7 +7,6 @@ use lightcone_sim::time::Ns;
 
 use super::Calvin;
 use crate::consensus::groups;
-use crate::lean::StrExt;
 
 /// Two clients move money between accounts in two groups, and a third one looks at both.
 pub(super) fn usual(nodes: u16) -> Scenario {
@@ -16,7 +15,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     // By then, each group has a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops = vec![op("txn r x, r y, w x -1, w y +1", 2), op("txn r x, r y", 1)];
     scenario
 }
@@ -29,7 +28,7 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     for &(at, client, op) in ops {
         let client = NodeId::client(client);
-        scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
     }
     scenario
 }

@@ -1,14 +1,13 @@
 //! The order in which a server runs transactions, and its items. Every server of a group does the same.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, Set, sort_by_key};
 
 use crate::consensus::groups::asking::Call;
-use crate::consistency::isolation::items::Items;
-use crate::consistency::isolation::items::{Key, Seen, Value};
+use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::language::{Op, Step};
 use crate::consistency::isolation::messages::Ret;
-use crate::lean::IterExt;
 use crate::list::List;
 use crate::tree::TreeMap;
 

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
@@ -14,8 +15,8 @@ use crate::consistency::isolation::items::{Key, Seen, Value};
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::{Outcome, Request, Ret, Txn, Why};
 use crate::consistency::isolation::progress::{Next, Progress};
-use crate::lean::IterExt;
 use crate::tree::TreeMap;
+use crate::words::JoinOr;
 
 /// What nodes ask and tell one another.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

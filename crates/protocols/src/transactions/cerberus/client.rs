@@ -1,6 +1,7 @@
 //! A client runs its transaction. It begins by asking what there is, and ends by telling what it has written.
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -11,7 +12,6 @@ use super::{Cerberus, Timer};
 use crate::consensus::groups::asking::GroupMsg;
 use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::messages::{Outcome, Why};
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::program::Program;
 use crate::transactions::runner::{self, Parts, Phase, Runner, Runs};
 
@@ -90,7 +90,7 @@ impl<'c> Runs<'c, Cerberus, Question, Answer> for Step<'_, 'c> {
         let mut writes = program.flat_map(|program| program.writes.iter());
         let write = writes.next().map(|(key, value)| (key.clone(), value.clone()));
         if writes.next().is_some() {
-            return self.give_up(Why::Other("it may write one item only".owned()));
+            return self.give_up(Why::Other("it may write one item only".to_owned()));
         }
         let Some((key, value)) = write else { return self.committed() };
         if let Some(known) = self.known(key.part().0) {
@@ -127,7 +127,7 @@ impl Step<'_, '_> {
             txn.entity = entity.into();
         }
         if txn.entity != entity {
-            self.give_up(Why::Other("it may be about one entity only".owned()));
+            self.give_up(Why::Other("it may be about one entity only".to_owned()));
             return None;
         }
         if txn.known.is_none() {
@@ -171,7 +171,7 @@ impl Step<'_, '_> {
     fn restart(&mut self, newer: &Vector) {
         let txn = &mut self.client.txn;
         if txn.restarts >= self.cerberus.params.restarts {
-            return self.give_up(Why::Other("others were always quicker".owned()));
+            return self.give_up(Why::Other("others were always quicker".to_owned()));
         }
         self.ctx.note(|| format!("Somebody was here who knew {newer}. The transaction begins again."));
         txn.restarts += 1;

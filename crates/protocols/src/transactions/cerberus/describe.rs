@@ -9,7 +9,6 @@ use super::server::{Answer, Question, Store, Vector};
 use crate::consensus::groups::Disk;
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::messages::{listed, shown};
-use crate::lean::StrExt;
 use crate::transactions::shards::items;
 
 pub(super) fn view(state: &State, disk: &Disk) -> View {
@@ -70,7 +69,7 @@ pub(super) fn answer(answer: &Answer) -> Words {
             let sentence = format!("It is {values}. The last writer here knew {last}.");
             ("value", values, sentence)
         }
-        Answer::Written(vector) => ("written", "ok".owned(), format!("It is written. There is {vector}.")),
+        Answer::Written(vector) => ("written", "ok".to_owned(), format!("It is written. There is {vector}.")),
         Answer::Newer(vector) => (
             "newer",
             format!("newer {vector}"),

@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Cerberus, Params, State, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
-use crate::lean::{IterExt, StrExt};
 
 /// Who has seen an effect in one store has not missed its cause in another.
 const CAUSES: &str = "no effect without its cause";
@@ -83,14 +83,14 @@ impl Modelled for Cerberus {
             0 => Variant::Correct,
             1 => Variant::Unchecked,
             2 => Variant::ForgetReaders,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let params = Params { variant, restarts: 1, ..Params::default() };
         let posts = set("posts") > 0;
         let calls = (1..=set("clients")).map(|client| match (client, posts) {
-            (1, true) => vec!["txn w a1 1".owned(), "txn w a2 1".owned()],
-            (1, false) => vec!["txn w a1 1".owned(), "txn r a2".owned()],
-            (_, true) => vec!["txn r a1, r a2".owned()],
+            (1, true) => vec!["txn w a1 1".to_owned(), "txn w a2 1".to_owned()],
+            (1, false) => vec!["txn w a1 1".to_owned(), "txn r a2".to_owned()],
+            (_, true) => vec!["txn r a1, r a2".to_owned()],
             (_, false) => vec![format!("txn r a1, w a2 {client}")],
         });
         Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })

@@ -34,17 +34,15 @@ use crate::consensus::groups::{self, Disk, Grouped, Groups};
 use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
-use crate::lean::StrExt;
 use crate::transactions::runner;
+use client::Client;
+use server::{Msg, Server};
 
 pub mod client;
 mod describe;
 mod explored;
 mod scenarios;
 pub mod server;
-
-use client::Client;
-use server::{Msg, Server};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -144,7 +142,7 @@ impl Protocol for Cerberus {
         let groups = Groups::new(nodes.servers, 1, HEARTBEAT)?;
         waits::check(&[("patience", params.patience)])?;
         match groups.count() {
-            0 | 1 => Err("there must be somebody who keeps the vectors, and a store beside it".owned()),
+            0 | 1 => Err("there must be somebody who keeps the vectors, and a store beside it".to_owned()),
             _ => Ok(Cerberus { params, groups }),
         }
     }
@@ -205,7 +203,7 @@ impl Protocol for Cerberus {
             Timer::Log(_) => "heartbeat",
             Timer::Client(timer) => timer.name(),
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cerberus>>> {

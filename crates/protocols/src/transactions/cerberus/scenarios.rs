@@ -6,12 +6,11 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
 use super::Cerberus;
-use crate::lean::StrExt;
 
 fn scenario(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Cerberus::NAME, nodes) };
     for node in 0..nodes {
-        let name = if node == 0 { "vectors".owned() } else { format!("store {node}") };
+        let name = if node == 0 { "vectors".to_owned() } else { format!("store {node}") };
         scenario.names.insert(NodeId::server(node), name);
     }
     scenario
@@ -24,7 +23,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     // By then, each group has a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(250);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops =
         vec![op("txn r ann1, r ann2", 2), op("txn w ann1 {n}", 1), op("txn r ann1, w ann2 {n}", 1)];
     scenario
@@ -38,7 +37,7 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     for &(at, client, op) in ops {
         let client = NodeId::client(client);
-        scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
     }
     scenario
 }

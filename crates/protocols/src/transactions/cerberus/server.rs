@@ -3,6 +3,7 @@
 use std::fmt;
 
 use ecow::EcoString;
+use itertools::Itertools;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::stamp::version::VersionVector;
@@ -12,7 +13,6 @@ use crate::consensus::groups::asking::GroupMsg;
 use crate::consensus::groups::machine::{self, Serves};
 use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::messages::shown;
-use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// How often each representation of an entity was written, by the number of its store.

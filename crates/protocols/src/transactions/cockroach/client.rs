@@ -1,5 +1,6 @@
 //! A client coordinates its transaction by itself (§3.1). In CockroachDB, the node does that to which the client is connected.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -11,7 +12,6 @@ use crate::consensus::groups::asking::{self, GroupMsg};
 use crate::consistency::isolation::items::{Items, Seen};
 use crate::consistency::isolation::messages::{Outcome, Why};
 use crate::hybrid::Hybrid;
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::program::Program;
 use crate::transactions::runner::{self, Parts, Runner, Runs};
 
@@ -116,7 +116,7 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
     }
 
     fn gives_up(&mut self) {
-        let why = Why::Other("its client gave it up".owned());
+        let why = Why::Other("its client gave it up".to_owned());
         self.resolve(&Fate::Aborted(why), true);
     }
 
@@ -150,7 +150,7 @@ impl Step<'_, '_> {
                 }
             }
             Answer::Uncertain(newer) => {
-                self.restart(*newer, Why::Other("its clock was behind".owned()), false)
+                self.restart(*newer, Why::Other("its clock was behind".to_owned()), false)
             }
             Answer::Written(at) => {
                 self.client.txn.commit = self.client.txn.commit.max(*at);
@@ -161,7 +161,7 @@ impl Step<'_, '_> {
             Answer::Refreshed(true) if is_over => self.finish(),
             Answer::Refreshed(true) => {}
             Answer::Refreshed(false) => {
-                let why = Why::Other("others have changed what it has read".owned());
+                let why = Why::Other("others have changed what it has read".to_owned());
                 self.restart(self.client.txn.commit, why, false);
             }
             Answer::Ended(Fate::Committed(at)) => {

@@ -1,5 +1,6 @@
 //! Nodes and messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::View;
 
 use super::messages::{Answer, Fate, Question, Reply};
@@ -7,7 +8,6 @@ use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::Key;
 use crate::consistency::isolation::messages::{listed, shown};
-use crate::lean::{IterExt, StrExt};
 
 /// How many versions are shown.
 const SHOWN: usize = 6;
@@ -44,10 +44,12 @@ fn fate(fate: &Fate) -> Words {
     match fate {
         Fate::Committed(at) => (
             "committed",
-            "committed".owned(),
+            "committed".to_owned(),
             format!("The transaction is committed, with the timestamp {at}."),
         ),
-        Fate::Aborted(why) => ("aborted", "aborted".owned(), format!("The transaction is aborted: {why}.")),
+        Fate::Aborted(why) => {
+            ("aborted", "aborted".to_owned(), format!("The transaction is aborted: {why}."))
+        }
     }
 }
 
@@ -71,17 +73,17 @@ pub(super) fn question(question: &Question) -> Words {
             ("refresh", format!("{all} same?"), sentence)
         }
         Question::End(Fate::Committed(at)) => {
-            ("commit", "commit".owned(), format!("Commit my transaction at {at}."))
+            ("commit", "commit".to_owned(), format!("Commit my transaction at {at}."))
         }
-        Question::End(Fate::Aborted(_)) => ("abort", "abort".owned(), "Abort my transaction.".owned()),
+        Question::End(Fate::Aborted(_)) => ("abort", "abort".to_owned(), "Abort my transaction.".to_owned()),
         Question::Push(true) => (
             "push",
-            "ended?".owned(),
+            "ended?".to_owned(),
             "An older transaction meets an intent of this one. How has it ended? If it has not, abort it."
-                .owned(),
+                .to_owned(),
         ),
         Question::Push(false) => {
-            ("push", "ended?".owned(), "Somebody waits for this transaction. How has it ended?".owned())
+            ("push", "ended?".to_owned(), "Somebody waits for this transaction. How has it ended?".to_owned())
         }
         Question::Resolve(ended) => fate(ended),
     }
@@ -104,15 +106,15 @@ fn answer(answer: &Answer) -> Words {
         }
         Answer::Uncertain(newer) => (
             "uncertain",
-            "uncertain".owned(),
+            "uncertain".to_owned(),
             format!(
                 "There is a value from {newer}. It may have been there when you began: begin again above it."
             ),
         ),
-        Answer::Written(at) => ("written", "ok".owned(), format!("The intents stand, at {at}.")),
-        Answer::Refreshed(true) => ("refreshed", "same".owned(), "Nothing has changed.".owned()),
+        Answer::Written(at) => ("written", "ok".to_owned(), format!("The intents stand, at {at}.")),
+        Answer::Refreshed(true) => ("refreshed", "same".to_owned(), "Nothing has changed.".to_owned()),
         Answer::Refreshed(false) => {
-            ("refreshed", "changed".owned(), "Others have changed it, or are about to.".owned())
+            ("refreshed", "changed".to_owned(), "Others have changed it, or are about to.".to_owned())
         }
         Answer::Ended(ended) => fate(ended),
     }

@@ -1,5 +1,6 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -12,7 +13,6 @@ use crate::consensus::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::consistency::isolation::items::{Items, Key, Seen};
 use crate::consistency::isolation::messages::shown;
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::versions::has_whole_log;
 
 /// What a committed transaction has read is what there is just before its timestamp, also in the end.
@@ -124,7 +124,7 @@ impl Modelled for Cockroach {
             1 => Variant::NoUncertainty,
             2 => Variant::NoTimestampCache,
             3 => Variant::NoRefresh,
-            _ => return Err("there are variants 0 to 3".owned()),
+            _ => return Err("there are variants 0 to 3".to_owned()),
         };
         let params = Params { variant, replicas: 1, restarts: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {

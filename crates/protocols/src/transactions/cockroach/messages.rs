@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::LocalNs;
@@ -11,7 +12,6 @@ use crate::consensus::groups::asking::GroupMsg;
 use crate::consistency::isolation::items::{Items, Key, Seen, Value};
 use crate::consistency::isolation::messages::{Txn, Why};
 use crate::hybrid::Hybrid;
-use crate::lean::IterExt;
 
 /// How old a transaction is: the clock of its client when it first began, and the client. Less is older.
 pub type Age = (LocalNs, NodeId);

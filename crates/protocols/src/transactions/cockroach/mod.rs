@@ -42,8 +42,10 @@ use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::transactions::runner;
+use client::Client;
+use messages::Msg;
+use server::Server;
 
 pub mod client;
 mod describe;
@@ -53,10 +55,6 @@ pub mod messages;
 mod scenarios;
 pub mod server;
 pub mod store;
-
-use client::Client;
-use messages::Msg;
-use server::Server;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -242,7 +240,7 @@ impl Protocol for Cockroach {
             Timer::Push => "ask how others have ended",
             Timer::Client(timer) => timer.name(),
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cockroach>>> {

@@ -1,5 +1,6 @@
 //! A replica of a range. The one that has the lease answers clients (§3).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::{Map, Set};
@@ -14,7 +15,6 @@ use crate::consensus::record::Record;
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::{Txn, Why};
 use crate::hybrid::Hybrid;
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 
 /// A server's memory.
@@ -294,7 +294,7 @@ impl Step<'_, '_> {
     ) -> bool {
         let (txn, server) = (call.txn(), &*self.server);
         if server.store.resolved.contains_key(&txn) {
-            let why = Why::Other("an older transaction was in the way".owned());
+            let why = Why::Other("an older transaction was in the way".to_owned());
             return self.reply(from, call, Answer::Ended(Fate::Aborted(why)));
         }
         // Where the transaction begins again, its intents stay, so that nobody gets ahead of it. They get other values.
@@ -413,7 +413,7 @@ impl Step<'_, '_> {
         if is_older || now >= first + self.cockroach.params.idle {
             let why =
                 if is_older { "an older transaction was in the way" } else { "it took too long to commit" };
-            self.write(txn, Vec::new(), Entry::Record(txn, Fate::Aborted(Why::Other(why.owned()))));
+            self.write(txn, Vec::new(), Entry::Record(txn, Fate::Aborted(Why::Other(why.to_owned()))));
             return false;
         }
         true

@@ -1,5 +1,6 @@
 //! A range's replicated state: its items with all their versions, intents, and the records of transactions.
 
+use itertools::Itertools;
 use lightcone_sim::sorted::Map;
 
 use super::lease::Interval;
@@ -7,7 +8,6 @@ use super::messages::{Entry, Fate, Intent};
 use crate::consistency::isolation::items::{Items, Key};
 use crate::consistency::isolation::messages::Txn;
 use crate::hybrid::Hybrid;
-use crate::lean::IterExt;
 use crate::transactions::versions::Versions;
 use crate::tree::TreeMap;
 

@@ -1,5 +1,6 @@
 //! A client runs and commits its transactions by itself (Figure 6).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -7,7 +8,6 @@ use lightcone_sim::sorted::Map;
 use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Timestamp};
 use super::{ORACLE, Percolator, Variant};
 use crate::client::{self, Calls};
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::{Items, Key, Seen};
 use crate::transactions::language::Op;
 use crate::transactions::messages::{Outcome, Why};
@@ -256,7 +256,7 @@ impl Step<'_, '_> {
                 self.ctx.cancel(Timer::Again);
                 self.on_commit_point();
             }
-            _ => self.give_up(Why::Other("others took its client for dead".owned())),
+            _ => self.give_up(Why::Other("others took its client for dead".to_owned())),
         }
     }
 

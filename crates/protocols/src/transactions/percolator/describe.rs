@@ -5,7 +5,6 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Answer, Body, Fate, Lock, Msg, Request};
 use super::{Cell, Client, Disk, Phase, State};
-use crate::lean::StrExt;
 use crate::transactions::items::{Items, Key, Value};
 use crate::transactions::messages::{listed, shown};
 
@@ -45,7 +44,8 @@ fn columns(mut view: View, (key, cell): (&Key, &Cell)) -> View {
         view = view.durable("write", format!("{key} at {}: {value}, from {}", write.commit, write.start));
     }
     let Some(lock) = &cell.lock else { return view };
-    let place = if lock.primary == *key { "primary".owned() } else { format!("primary is {}", lock.primary) };
+    let place =
+        if lock.primary == *key { "primary".to_owned() } else { format!("primary is {}", lock.primary) };
     let data = shown(cell.data.get(&lock.start));
     view.durable("data", format!("{key} at {}: {data}", lock.start))
         .durable("lock", format!("{key} at {}: {}, {place}", lock.start, lock.client))
@@ -55,18 +55,18 @@ fn client_view(client: &Client) -> View {
     let view = View::default().field("waiting", client.calls.waiting());
     let Some(running) = &client.running else { return view };
     let doing = match &running.phase {
-        Phase::Start => "gets a start timestamp".owned(),
-        Phase::Think => "waits".owned(),
+        Phase::Start => "gets a start timestamp".to_owned(),
+        Phase::Think => "waits".to_owned(),
         Phase::Read(items) => format!("reads {items}"),
-        Phase::Check(_) => "looks for conflicts".owned(),
-        Phase::Prewrite(_) => "prewrites".owned(),
-        Phase::CommitTimestamp => "gets a commit timestamp".owned(),
-        Phase::Commit => "commits the primary".owned(),
+        Phase::Check(_) => "looks for conflicts".to_owned(),
+        Phase::Prewrite(_) => "prewrites".to_owned(),
+        Phase::CommitTimestamp => "gets a commit timestamp".to_owned(),
+        Phase::Commit => "commits the primary".to_owned(),
         Phase::Status(key, lock, _) => format!("asks how {}'s lock on {key} ends", lock.client),
         Phase::Clean(key, lock, ..) => format!("finishes {}'s transaction at {key}", lock.client),
-        Phase::Backoff(_) => "waits for a lock".owned(),
+        Phase::Backoff(_) => "waits for a lock".to_owned(),
     };
-    let timestamp = |at: u64| if at == 0 { "–".owned() } else { at.to_string() };
+    let timestamp = |at: u64| if at == 0 { "–".to_owned() } else { at.to_string() };
     let view = view
         .field("transaction", doing)
         .field("start timestamp", timestamp(running.start))
@@ -78,7 +78,7 @@ fn client_view(client: &Client) -> View {
 
 fn request(request: &Request) -> (&'static str, String, String) {
     match request {
-        Request::Timestamp => ("timestamp", "ts?".owned(), "Give me a timestamp.".owned()),
+        Request::Timestamp => ("timestamp", "ts?".to_owned(), "Give me a timestamp.".to_owned()),
         Request::Get(items @ Items::All(_), at) => {
             ("get", format!("r {items} @{at}"), format!("Which items match {items} at timestamp {at}?"))
         }
@@ -112,7 +112,7 @@ fn request(request: &Request) -> (&'static str, String, String) {
 fn prewrite(key: &Key, value: Option<&Value>, lock: &Lock) -> (&'static str, String, String) {
     let value = shown(value);
     let place = if lock.primary == *key {
-        "This is the primary lock.".owned()
+        "This is the primary lock.".to_owned()
     } else {
         format!("The primary lock is on {}.", lock.primary)
     };
@@ -135,21 +135,23 @@ fn answer(answer: &Answer) -> (&'static str, String, String) {
             format!("{key} locked"),
             format!("{key} is locked by {}'s transaction, which began at {}.", lock.client, lock.start),
         ),
-        Answer::Free => ("free", "free".owned(), "You can lock it.".owned()),
-        Answer::Prewritten => ("prewritten", "ok".owned(), "It is locked, and the value is written.".owned()),
+        Answer::Free => ("free", "free".to_owned(), "You can lock it.".to_owned()),
+        Answer::Prewritten => {
+            ("prewritten", "ok".to_owned(), "It is locked, and the value is written.".to_owned())
+        }
         Answer::Conflict(key) => (
             "conflict",
-            "conflict".owned(),
+            "conflict".to_owned(),
             format!("Another transaction has committed a write of {key} since your start timestamp."),
         ),
         Answer::Ended(Fate::Committed(at)) => {
-            ("committed", "committed".owned(), format!("It is committed at timestamp {at}."))
+            ("committed", "committed".to_owned(), format!("It is committed at timestamp {at}."))
         }
         Answer::Ended(Fate::RolledBack) => {
-            ("rolled-back", "rolled back".owned(), "It is rolled back.".owned())
+            ("rolled-back", "rolled back".to_owned(), "It is rolled back.".to_owned())
         }
         Answer::Alive => {
-            ("alive", "not yet".owned(), "It has not ended, and its client may be alive.".owned())
+            ("alive", "not yet".to_owned(), "It has not ended, and its client may be alive.".to_owned())
         }
     }
 }

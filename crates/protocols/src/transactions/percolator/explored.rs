@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use super::{Cell, Client, Fate, Params, Percolator, State, Variant};
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::items::Key;
 use crate::transactions::messages::shown;
 
@@ -123,7 +123,7 @@ impl Modelled for Percolator {
             3 => Variant::ReadPastLocks,
             4 => Variant::EarlyCommitTimestamp,
             5 => Variant::ForgetfulOracle,
-            _ => return Err("there are variants 0 to 5".owned()),
+            _ => return Err("there are variants 0 to 5".to_owned()),
         };
         let params = Params { variant, lock_ttl: Ns::ZERO, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {

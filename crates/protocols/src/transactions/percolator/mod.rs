@@ -56,7 +56,7 @@ use super::language::Op;
 use super::messages::Ret;
 use crate::common::waits;
 use crate::hunted;
-use crate::lean::StrExt;
+
 pub use client::{Client, Phase, Running};
 pub use messages::{Answer, Body, Fate, Lock, Msg, Request, Timer, Timestamp};
 pub use tablet::{Cell, Disk, Write};
@@ -190,7 +190,9 @@ impl Protocol for Percolator {
 
     fn new(params: Params, nodes: Nodes) -> Result<Percolator, String> {
         if nodes.servers < 2 {
-            return Err("there must be an oracle, and a server that stores items: at least 2 servers".owned());
+            return Err(
+                "there must be an oracle, and a server that stores items: at least 2 servers".to_owned()
+            );
         }
         waits::check(&[("backoff", params.backoff), ("patience", params.patience)])?;
         Ok(Percolator { params, servers: nodes.servers })
@@ -248,7 +250,7 @@ impl Protocol for Percolator {
             Timer::Think => "thinking",
             Timer::Backoff => "read again",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Percolator>>> {

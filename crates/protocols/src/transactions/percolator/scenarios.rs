@@ -6,14 +6,13 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
 use super::Percolator;
-use crate::lean::StrExt;
 
 /// Three clients read one of two items and write the other, each time another value, so that a checker can tell who has read what.
 pub(super) fn usual(nodes: u16) -> Scenario {
     let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Percolator::NAME, nodes) };
     scenario.workload.clients = 3;
     scenario.workload.every = Ns::ms(200);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops =
         vec![op("txn r x, w y {c}{n}", 2), op("txn r y, w x {c}{n}", 2), op("txn r x, r y", 1)];
     scenario
@@ -26,7 +25,7 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     for &(at, client, op) in ops {
         let client = NodeId::client(client);
-        scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
     }
     scenario
 }

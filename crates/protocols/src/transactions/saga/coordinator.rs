@@ -4,7 +4,6 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{COORDINATOR, Msg, Op, Phase, Ret, Saga};
-use crate::lean::IterExt;
 
 impl Saga {
     pub(super) fn on_coordinator(&self, event: Event<'_, Saga>, ctx: &mut Ctx<'_, Saga>) {
@@ -12,7 +11,7 @@ impl Saga {
         match event {
             Event::Message { from, msg: Msg::Ask(id, Op::Look) } => {
                 let ended = |(_, phase): &&(Option<NodeId>, Phase)| *phase == Phase::Ended(Ret::Booked);
-                let booked = ctx.stable().sagas.values().count_if(ended);
+                let booked = ctx.stable().sagas.values().filter(ended).count();
                 ctx.send(from, Msg::Answer(*id, Ret::Bookings(booked as u32)));
             }
             Event::Message { from, msg: Msg::Ask(id, Op::Book(no)) } => match saga(id, ctx) {

@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Phase, Ret, State, Step};
-use crate::lean::StrExt;
 
 pub(super) fn status(state: &State, disk: &Disk) -> Status {
     let (role, weight) = match state {
@@ -39,17 +38,17 @@ fn server(disk: &Disk) -> View {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg {
         Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please: {op}.")),
-        Msg::Answer(_, Ret::Booked) => ("answer", "booked".owned(), "All steps are done.".owned()),
+        Msg::Answer(_, Ret::Booked) => ("answer", "booked".to_owned(), "All steps are done.".to_owned()),
         Msg::Answer(_, Ret::Undone) => {
-            ("answer", "undone".owned(), "One step failed, and all others are undone.".owned())
+            ("answer", "undone".to_owned(), "One step failed, and all others are undone.".to_owned())
         }
         Msg::Answer(_, ret) => ("answer", ret.to_string(), format!("I have {ret}.")),
-        Msg::Do(..) => ("do", "do".owned(), "Do your step, and commit it.".owned()),
-        Msg::Did(_, true) => ("done", "done".owned(), "My step is done.".owned()),
-        Msg::Did(_, false) => ("done", "no".owned(), "I cannot do my step.".owned()),
-        Msg::Undo(_) => ("undo", "undo".owned(), "Another step has failed: undo yours.".owned()),
-        Msg::Undid(_, true) => ("undone", "undone".owned(), "My step is undone.".owned()),
-        Msg::Undid(_, false) => ("undone", "too late".owned(), "My step cannot be undone.".owned()),
+        Msg::Do(..) => ("do", "do".to_owned(), "Do your step, and commit it.".to_owned()),
+        Msg::Did(_, true) => ("done", "done".to_owned(), "My step is done.".to_owned()),
+        Msg::Did(_, false) => ("done", "no".to_owned(), "I cannot do my step.".to_owned()),
+        Msg::Undo(_) => ("undo", "undo".to_owned(), "Another step has failed: undo yours.".to_owned()),
+        Msg::Undid(_, true) => ("undone", "undone".to_owned(), "My step is undone.".to_owned()),
+        Msg::Undid(_, false) => ("undone", "too late".to_owned(), "My step cannot be undone.".to_owned()),
     };
     MsgView { kind, label, sentence, epoch: None, routine: false }
 }

@@ -1,11 +1,11 @@
 //! Invariants at the end of each saga, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{COORDINATOR, Params, Phase, Ret, Saga, Step, Variant};
-use crate::lean::{IterExt, StrExt};
 
 /// Where the coordinator says that a saga has ended, all its steps are done, or none is.
 const ATOMICITY: &str = "all or nothing in the end";
@@ -65,13 +65,13 @@ impl Modelled for Saga {
         let variant = match set("variant") {
             0 => Variant::Correct,
             1 => Variant::ForgetUndone,
-            _ => return Err("there are variants 0 and 1".owned()),
+            _ => return Err("there are variants 0 and 1".to_owned()),
         };
         let servers = set("nodes");
         let name = |number: u64| NodeId::server(number as u16).to_string();
         let final_step = if set("final") == 0 { String::new() } else { name(set("final")) };
         let params = Params { final_step, variant, ..Params::default() };
         let no = format!("book no={}", name(servers.max(2) - 1));
-        Ok(System { params, servers, calls: vec![vec!["book".owned()], vec![no]] })
+        Ok(System { params, servers, calls: vec![vec!["book".to_owned()], vec![no]] })
     }
 }

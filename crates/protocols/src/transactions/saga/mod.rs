@@ -28,7 +28,6 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
-use crate::lean::StrExt;
 use crate::tree::TreeMap;
 
 /// The server that leads all sagas. All others do steps, in their order.
@@ -243,8 +242,8 @@ impl Protocol for Saga {
             node.is_some_and(|node| !node.is_client() && (1..nodes.servers).contains(&node.number()))
         };
         match () {
-            () if nodes.servers < 2 => Err("there must be a coordinator and a service: 2 nodes".owned()),
-            () if params.patience == Ns::ZERO => Err("`patience` must be more than 0".owned()),
+            () if nodes.servers < 2 => Err("there must be a coordinator and a service: 2 nodes".to_owned()),
+            () if params.patience == Ns::ZERO => Err("`patience` must be more than 0".to_owned()),
             () if !params.final_step.is_empty() && !is_known() => {
                 Err(format!("`final_step` is {}, and that server does no step", params.final_step))
             }
@@ -258,7 +257,7 @@ impl Protocol for Saga {
         scenario.network.latency = Latency::Constant(Ns::ms(10));
         scenario.workload.clients = 2;
         let ask = |client, op: String| Action::Op { client: NodeId::client(client), op, node: None };
-        scenario.push(Ns::ms(50), ask(0, "book".owned()));
+        scenario.push(Ns::ms(50), ask(0, "book".to_owned()));
         let last = NodeId::server(scenario.nodes.max(2) - 1);
         scenario.push(Ns::ms(300), ask(1, format!("book no={last}")));
         scenario
@@ -269,7 +268,7 @@ impl Protocol for Saga {
         crash.push(Ns::ms(85), Action::Crash { node: COORDINATOR });
         crash.push(Ns::ms(200), Action::Recover { node: COORDINATOR });
         let mut wrong = Self::scenario(None);
-        wrong.params.insert("final_step".owned(), "B".into());
+        wrong.params.insert("final_step".to_owned(), "B".into());
         vec![("The coordinator crashes, and goes on", crash), ("What cannot be undone comes first", wrong)]
     }
 
@@ -304,7 +303,7 @@ impl Protocol for Saga {
     }
 
     fn describe_timer(&self, (): &()) -> String {
-        "no answer".owned()
+        "no answer".to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Saga>>> {

@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{Msg, Op, Ret, Saga, Step, Variant};
-use crate::lean::IterExt;
 
 impl Saga {
     pub(super) fn on_service(&self, event: Event<'_, Saga>, ctx: &mut Ctx<'_, Saga>) {
@@ -11,7 +10,7 @@ impl Saga {
         let mut steps = ctx.stable().steps.clone();
         let answer = match *msg {
             Msg::Ask(id, Op::Look) => {
-                let bookings = steps.values().count_if(|step| **step == Step::Done);
+                let bookings = steps.values().filter(|step| **step == Step::Done).count();
                 Msg::Answer(id, Ret::Bookings(bookings as u32))
             }
             Msg::Do(id, can) => {

@@ -10,7 +10,6 @@ use crate::consensus::groups::asking::{Asking, GroupMsg};
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::{Outcome, Request, Why};
 use crate::consistency::isolation::progress::{Next, Progress};
-use crate::lean::StrExt;
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -103,7 +102,7 @@ impl Step<'_, '_> {
                 Next::Ask(Request::Abort) => return self.end(&Outcome::Aborted(Why::Wanted)),
                 Next::Ask(_) => {
                     let why = "no shard has all of these items: name one at a time";
-                    return self.end(&Outcome::Aborted(Why::Other(why.owned())));
+                    return self.end(&Outcome::Aborted(Why::Other(why.to_owned())));
                 }
             }
         }

@@ -6,8 +6,8 @@ use super::server::{Answer, Piece, Server};
 use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::{Key, Value};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::tree::TreeMap;
+use crate::words::{JoinOr, TextOr};
 
 /// Items as `x=1 y=2`.
 pub(crate) fn items(items: &TreeMap<Key, Value>) -> String {
@@ -33,18 +33,19 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 
 pub(super) fn piece(piece: &Piece) -> Words {
     let key = piece.progress.next_key(&piece.op);
-    let label = key.map_or("run".owned(), |key| format!("run {key}"));
+    let label = key.map_or("run".to_owned(), |key| format!("run {key}"));
     ("run", label, format!("Run your part of `{}` as a whole.", piece.op))
 }
 
 pub(super) fn answer(answer: &Answer) -> Words {
     match answer {
-        Answer::Done(_) => ("done", "done".owned(), "My part is done.".owned()),
+        Answer::Done(_) => ("done", "done".to_owned(), "My part is done.".to_owned()),
         Answer::GaveUp(_) => (
             "gave-up",
-            "gave up".owned(),
-            "The condition is not met, so I have changed nothing. What other shards have done stays.".owned(),
+            "gave up".to_owned(),
+            "The condition is not met, so I have changed nothing. What other shards have done stays."
+                .to_owned(),
         ),
-        Answer::Late => ("late", "late".owned(), "You have had later transactions.".owned()),
+        Answer::Late => ("late", "late".to_owned(), "You have had later transactions.".to_owned()),
     }
 }

@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, Shards, State, Variant};
 use crate::consensus::groups::{ONE_LOG, milestone};
-use crate::lean::{IterExt, StrExt};
 
 /// No shard runs a piece twice.
 const RUN_ONCE: &str = "run once";
@@ -60,10 +60,11 @@ impl Modelled for Shards {
             0 => Variant::Correct,
             1 => Variant::RunTwice,
             2 => Variant::ReadAtOnce,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let params = Params { variant, replicas: 1, ..Params::default() };
-        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x -1, r y, w y +1".owned()]).collect_vec();
+        let calls =
+            (0..set("clients")).map(|_| vec!["txn r x, w x -1, r y, w y +1".to_owned()]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

@@ -27,7 +27,8 @@ use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::hunted;
-use crate::lean::StrExt;
+use client::Client;
+use server::{Answer, Piece, Server};
 
 pub mod client;
 mod describe;
@@ -36,9 +37,6 @@ mod scenarios;
 pub mod server;
 
 pub(crate) use describe::items;
-
-use client::Client;
-use server::{Answer, Piece, Server};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -212,7 +210,7 @@ impl Protocol for Shards {
             Timer::Patience => "no answer",
             Timer::Think => "thinking",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {

@@ -7,7 +7,6 @@ use lightcone_sim::time::Ns;
 
 use super::Shards;
 use crate::consensus::groups;
-use crate::lean::StrExt;
 
 /// Two clients move money between two shards, and a third one looks at both accounts.
 pub(super) fn usual(nodes: u16) -> Scenario {
@@ -16,7 +15,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     // By then, each group has a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops = vec![
         op("txn r x, w x -1, r y, w y +1", 1),
         op("txn r y, w y -1, r x, w x +1", 1),
@@ -33,7 +32,7 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     for &(at, client, op) in ops {
         let client = NodeId::client(client);
-        scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
     }
     scenario
 }

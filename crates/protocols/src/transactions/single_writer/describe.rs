@@ -4,7 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{About, Database, Msg, Record, State};
-use crate::lean::{OptionExt, StrExt};
+use crate::words::TextOr;
 
 pub(super) fn status(state: &State) -> Status {
     match state {
@@ -67,14 +67,16 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         routine: false,
     };
     match msg {
-        Msg::Look(None) => routine("look", "?".owned(), "What is there?".owned()),
-        Msg::Look(Some(_)) => {
-            plain("sync", "sync".owned(), "I want to read all that is committed: what is there?".owned())
-        }
+        Msg::Look(None) => routine("look", "?".to_owned(), "What is there?".to_owned()),
+        Msg::Look(Some(_)) => plain(
+            "sync",
+            "sync".to_owned(),
+            "I want to read all that is committed: what is there?".to_owned(),
+        ),
         Msg::TakeOver(..) => plain(
             "take over",
-            "take over".owned(),
-            "The writer is silent. If it has not shown up since, I write from here on.".owned(),
+            "take over".to_owned(),
+            "The writer is silent. If it has not shown up since, I write from here on.".to_owned(),
         ),
         Msg::Store(next) => plain(
             "store",

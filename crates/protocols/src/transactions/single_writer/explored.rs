@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 
 /// The n-th transaction is the same one, wherever somebody has heard of it.
 const ONE_HISTORY: &str = "one history";
@@ -102,10 +102,10 @@ impl Modelled for SingleWriter {
             2 => Variant::AnswerEarly,
             3 => Variant::RunTwice,
             4 => Variant::AnySnapshot,
-            _ => return Err("there are variants 0 to 4".owned()),
+            _ => return Err("there are variants 0 to 4".to_owned()),
         };
         let params = Params { variant, missed: 1, ..Params::default() };
-        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".owned()]).collect_vec();
+        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".to_owned()]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })
     }
 }

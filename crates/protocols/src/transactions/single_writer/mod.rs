@@ -32,8 +32,9 @@ use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::consistency::isolation::progress::Progress;
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::tree::TreeMap;
+use client::Client;
+use writer::Writer;
 
 pub mod client;
 mod describe;
@@ -41,9 +42,6 @@ mod explored;
 mod scenarios;
 mod storage;
 pub mod writer;
-
-use client::Client;
-use writer::Writer;
 
 /// The server that holds the record. All others can write.
 pub const STORAGE: NodeId = NodeId::server(0);
@@ -226,9 +224,9 @@ impl Protocol for SingleWriter {
 
     fn new(params: Params, nodes: Nodes) -> Result<SingleWriter, String> {
         match () {
-            () if nodes.servers < 2 => Err("there must be a storage and a writer: 2 nodes".owned()),
+            () if nodes.servers < 2 => Err("there must be a storage and a writer: 2 nodes".to_owned()),
             () if params.heartbeat == Ns::ZERO || params.patience == Ns::ZERO => {
-                Err("`heartbeat` and `patience` must be more than 0".owned())
+                Err("`heartbeat` and `patience` must be more than 0".to_owned())
             }
             () => Ok(SingleWriter { params, nodes }),
         }
@@ -282,7 +280,7 @@ impl Protocol for SingleWriter {
             Timer::Work => "work",
             Timer::Patience => "no answer",
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<SingleWriter>>> {

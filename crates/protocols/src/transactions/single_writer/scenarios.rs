@@ -6,7 +6,6 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
 use super::SingleWriter;
-use crate::lean::StrExt;
 
 /// A storage, two servers that can write, and three clients. Each value is written once, so that a checker can tell who read what.
 pub(super) fn usual(nodes: Option<u16>) -> Scenario {
@@ -14,7 +13,7 @@ pub(super) fn usual(nodes: Option<u16>) -> Scenario {
     scenario.workload.clients = 3;
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(200);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops =
         vec![op("txn r x, w y {c}{n}", 1), op("txn r y, w x {c}{n}", 1), op("txn r x, r y", 2)];
     scenario
@@ -29,7 +28,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     pause.push(Ns::s(1), Action::Pause { node: writer, vm: false });
     pause.push(Ns::s(3), Action::Resume { node: writer });
     let mut sync = usual(None);
-    sync.params.insert("sync".owned(), true.into());
+    sync.params.insert("sync".to_owned(), true.into());
     vec![
         ("The writer crashes", crash),
         ("The writer stands still, and comes back", pause),

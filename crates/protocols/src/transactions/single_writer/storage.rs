@@ -3,7 +3,6 @@
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::{About, Msg, Params, SingleWriter, Variant};
-use crate::lean::StrExt;
 
 /// The storage answers every question with its record, after what the question changes.
 pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<'_, SingleWriter>) {
@@ -25,7 +24,7 @@ pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<
                 record.beats = 0;
             });
         }
-        Msg::TakeOver(..) => ctx.note(|| "Somebody has shown up since: nothing changes.".owned()),
+        Msg::TakeOver(..) => ctx.note(|| "Somebody has shown up since: nothing changes.".to_owned()),
         Msg::Store(next) if next.t == t + 1 || params.variant == Variant::NoCompare => {
             ctx.persist(|record| record.database = next.clone());
         }

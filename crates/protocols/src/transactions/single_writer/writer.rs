@@ -7,7 +7,6 @@ use super::{About, Database, Msg, Record, STORAGE, SingleWriter, Timer, Variant}
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::{Outcome, Request, Why};
 use crate::consistency::isolation::progress::{Next, Progress};
-use crate::lean::StrExt;
 use crate::list::List;
 
 /// Its memory.
@@ -168,7 +167,7 @@ impl SingleWriter {
         let wrote = std::mem::replace(&mut writer.writes, record.writer == Some(me));
         if !writer.writes {
             if wrote {
-                ctx.note(|| "Another server writes: I stand by.".owned());
+                ctx.note(|| "Another server writes: I stand by.".to_owned());
                 (writer.queue, writer.current) = (List::new(), None);
                 ctx.cancel(Timer::Work);
                 ctx.cancel(Timer::Patience);
@@ -177,7 +176,7 @@ impl SingleWriter {
         }
         if !wrote {
             writer.missed = 0;
-            ctx.note(|| "I am the writer.".owned());
+            ctx.note(|| "I am the writer.".to_owned());
             self.publish(&Msg::Heartbeat(record.database.clone()), ctx);
         }
         let Some(current) = writer.current.as_ref() else { return };
@@ -187,7 +186,7 @@ impl SingleWriter {
             self.publish(&Msg::News(record.database.clone()), ctx);
             self.start_next(writer, ctx);
         } else if record.database.t >= current.next.t {
-            ctx.note(|| "The database has changed since I began: I run the transaction again.".owned());
+            ctx.note(|| "The database has changed since I began: I run the transaction again.".to_owned());
             let task = current.task.clone();
             writer.current = None;
             if !self.has_run(writer, task.id) {
@@ -210,7 +209,7 @@ impl SingleWriter {
         if writer.missed < self.params.missed {
             return ctx.send(STORAGE, Msg::Look(None));
         }
-        ctx.note(|| "The writer is silent: I take over.".owned());
+        ctx.note(|| "The writer is silent: I take over.".to_owned());
         writer.missed = 0;
         ctx.send(STORAGE, Msg::TakeOver(epoch, beats));
     }

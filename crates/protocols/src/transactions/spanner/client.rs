@@ -1,6 +1,7 @@
 //! A client runs its transaction, and has the groups commit it. It speaks to each of them itself, which saves a trip over long distances
 //! (§4.2.1).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -12,7 +13,6 @@ use crate::consensus::groups::Groups;
 use crate::consensus::groups::asking::{self, GroupMsg, Leaders};
 use crate::consistency::isolation::items::{Items, Seen};
 use crate::consistency::isolation::messages::Outcome;
-use crate::lean::IterExt;
 use crate::paxos::messages::Ballot;
 use crate::transactions::runner::{self, Parts, Phase, Runner, Runs};
 

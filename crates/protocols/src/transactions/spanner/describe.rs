@@ -1,5 +1,6 @@
 //! Nodes and messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{Status, View};
 
 use super::client::Client;
@@ -9,7 +10,6 @@ use super::{Disk, State};
 use crate::consensus::groups::asking::Words;
 use crate::consistency::isolation::items::Key;
 use crate::consistency::isolation::messages::{listed, shown};
-use crate::lean::{IterExt, StrExt};
 use crate::readings::ms;
 
 /// How many versions are shown.
@@ -75,7 +75,9 @@ fn fate(fate: &Fate) -> Words {
             format!("committed {}", ms(*at)),
             format!("The transaction is committed, with the timestamp {}.", ms(*at)),
         ),
-        Fate::Aborted(why) => ("aborted", "aborted".owned(), format!("The transaction is aborted: {why}.")),
+        Fate::Aborted(why) => {
+            ("aborted", "aborted".to_owned(), format!("The transaction is aborted: {why}."))
+        }
     }
 }
 
@@ -89,21 +91,21 @@ pub(super) fn question(question: &Question) -> Words {
         }
         Question::Commit(commit) => commit_told(commit),
         Question::Abandon => {
-            ("abandon", "forget it".owned(), "My transaction has ended. Let its locks go.".owned())
+            ("abandon", "forget it".to_owned(), "My transaction has ended. Let its locks go.".to_owned())
         }
         Question::Vote(_, Ok(at)) => vote(*at),
         Question::Vote(_, Err(why)) => {
-            ("vote", "no".owned(), format!("My group cannot commit the transaction: {why}."))
+            ("vote", "no".to_owned(), format!("My group cannot commit the transaction: {why}."))
         }
         Question::Wound(by) => (
             "wound",
-            "give it up".owned(),
+            "give it up".to_owned(),
             format!("{by}'s transaction is older and waits for this one. Abort it, if you have not decided."),
         ),
         Question::End(ended) => fate(ended),
         Question::Advance(at) => (
             "advance",
-            "advance".owned(),
+            "advance".to_owned(),
             format!("Promise that nothing more will be committed up to {}, so that I can answer.", ms(*at)),
         ),
     }
@@ -111,20 +113,20 @@ pub(super) fn question(question: &Question) -> Words {
 
 fn vote(at: Timestamp) -> Words {
     let sentence = format!("My group is prepared. It can commit at {} or later.", ms(at));
-    ("vote", "prepared".owned(), sentence)
+    ("vote", "prepared".to_owned(), sentence)
 }
 
 fn commit_told(commit: &Commit) -> Words {
     let what = match written(&commit.writes) {
-        writes if writes.is_empty() => "You have only read.".owned(),
+        writes if writes.is_empty() => "You have only read.".to_owned(),
         writes => format!("Write {writes}."),
     };
     let others = commit.groups.len() - 1;
     let role = match others {
-        0 => "No other group takes part.".owned(),
+        0 => "No other group takes part.".to_owned(),
         _ => format!("Group {} coordinates, {} take part.", commit.coordinator + 1, others + 1),
     };
-    ("commit", "commit".owned(), format!("Commit my transaction. {what} {role}"))
+    ("commit", "commit".to_owned(), format!("Commit my transaction. {what} {role}"))
 }
 
 pub(super) fn answer(answer: &Answer) -> Words {

@@ -1,5 +1,6 @@
 //! State invariants, and a small system in which all schedules are searched.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -11,7 +12,6 @@ use super::{Params, Spanner, State, Variant};
 use crate::consensus::groups::{ATOMICITY, ONE_LOG, ended, milestone};
 use crate::consistency::isolation::messages::shown;
 use crate::digest::digest;
-use crate::lean::{IterExt, StrExt};
 use crate::transactions::versions::has_whole_log;
 
 /// Nothing that was read at a timestamp changes later at that timestamp.
@@ -113,13 +113,13 @@ impl Modelled for Spanner {
             0 => Variant::Correct,
             1 => Variant::IgnorePrepared,
             2 => Variant::ReadPastPrepared,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let params = Params { variant, replicas: 1, commit_wait: false, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 3 {
             1 => vec![format!("txn w x {client}, w y {client}")],
-            2 => vec![format!("txn w y {client}"), "txn r y, r x".owned()],
-            _ => vec![format!("txn w x {client}"), "txn r y, r x".owned()],
+            2 => vec![format!("txn w y {client}"), "txn r y, r x".to_owned()],
+            _ => vec![format!("txn w x {client}"), "txn r y, r x".to_owned()],
         });
         Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
     }

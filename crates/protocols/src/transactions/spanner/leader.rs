@@ -1,5 +1,6 @@
 //! A group's leader: locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -11,7 +12,6 @@ use super::{Timer, Variant};
 use crate::consensus::groups::asking::{Call, GroupMsg};
 use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::messages::{Txn, Why};
-use crate::lean::{IterExt, StrExt};
 use crate::paxos::messages::Ballot;
 
 /// What only a leader knows. Its successor begins with what the log says.
@@ -127,10 +127,10 @@ impl Step<'_, '_> {
         let office = &self.server.office;
         let is_gone = office.gone.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
         if again.is_some() && again != office.ballot {
-            Some(Why::Other("a group has another leader, which does not know its locks".owned()))
+            Some(Why::Other("a group has another leader, which does not know its locks".to_owned()))
         } else if is_gone || (again.is_some() && !office.locks.0.contains_key(&txn)) {
             Some(Why::Other(
-                "an older transaction has taken its locks, or it was silent for too long".owned(),
+                "an older transaction has taken its locks, or it was silent for too long".to_owned(),
             ))
         } else {
             None
@@ -287,7 +287,7 @@ impl Step<'_, '_> {
         self.server.office.last = self.server.office.last.max(latest).max(prepared.saturating_sub(1));
         let at = self.server.office.next_timestamp();
         self.ctx.note(|| {
-            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".owned()
+            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".to_owned()
         });
         self.server.office.written.insert(txn, at);
         self.write(Entry::End(txn, Fate::Committed(at), writes));
@@ -398,7 +398,7 @@ impl Step<'_, '_> {
         });
         let silent = silent.map(|(txn, _)| *txn).collect_vec();
         for txn in undecided {
-            self.give_up(txn, Why::Other("not all groups were prepared in time".owned()));
+            self.give_up(txn, Why::Other("not all groups were prepared in time".to_owned()));
         }
         for txn in silent.into_iter().filter(|txn| !self.server.store.prepared.contains_key(txn)) {
             self.server.office.forget(txn);

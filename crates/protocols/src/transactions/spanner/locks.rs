@@ -1,12 +1,12 @@
 //! Two-phase locking with wound-wait (§4.2.1): an older transaction takes what a younger one has locked, and a younger one waits.
 //! So no two transactions wait for each other.
 
+use itertools::Itertools;
 use lightcone_sim::sorted::Map;
 
 use super::messages::Age;
 use crate::consistency::isolation::items::Items;
 use crate::consistency::isolation::messages::Txn;
-use crate::lean::IterExt;
 
 /// What a transaction has locked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -42,8 +42,10 @@ use crate::consensus::multi;
 use crate::consistency::isolation::language::Op;
 use crate::consistency::isolation::messages::Ret;
 use crate::hunted;
-use crate::lean::StrExt;
 use crate::transactions::runner;
+use client::Client;
+use messages::Msg;
+use server::Server;
 
 pub mod client;
 mod describe;
@@ -55,10 +57,6 @@ mod monitors;
 mod scenarios;
 pub mod server;
 pub mod store;
-
-use client::Client;
-use messages::Msg;
-use server::Server;
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -235,7 +233,7 @@ impl Protocol for Spanner {
             Timer::Tidy => "look for forgotten transactions",
             Timer::Client(timer) => timer.name(),
         }
-        .owned()
+        .to_owned()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {

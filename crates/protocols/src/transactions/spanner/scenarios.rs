@@ -7,7 +7,6 @@ use lightcone_sim::time::Ns;
 
 use super::Spanner;
 use crate::consensus::groups;
-use crate::lean::StrExt;
 
 /// Clocks of all nodes: some ahead, some behind, none by more than they believe.
 fn with_clocks(mut scenario: Scenario) -> Scenario {
@@ -27,7 +26,7 @@ pub(super) fn usual(nodes: u16) -> Scenario {
     // By then, each group has a leader.
     scenario.workload.start = Ns::ms(200);
     scenario.workload.every = Ns::ms(300);
-    let op = |op: &str, weight| WeightedOp { op: op.owned(), weight };
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
     scenario.workload.ops = vec![op("txn r x, r y, w x -1, w y +1", 2), op("txn r x, r y", 1)];
     with_clocks(scenario)
 }
@@ -40,7 +39,7 @@ fn script(ops: &[(u64, u16, &str)]) -> Scenario {
     scenario.network.latency = Latency::Constant(Ns::ms(10));
     for &(at, client, op) in ops {
         let client = NodeId::client(client);
-        scenario.push(Ns::ms(at), Action::Op { client, op: op.owned(), node: None });
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
     }
     with_clocks(scenario)
 }
@@ -55,7 +54,7 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
     // The coordinator's leader, when both groups are prepared.
     crash.push(Ns::ms(375), Action::Crash { node: NodeId::server(0) });
     let mut behind = script(&[begin, transfer, look(320), look(420)]);
-    behind.params.insert("behind".owned(), 50_000_000.into());
+    behind.params.insert("behind".to_owned(), 50_000_000.into());
     vec![
         ("A transfer between two groups", script(&[begin, transfer])),
         ("The coordinator's leader crashes", crash),

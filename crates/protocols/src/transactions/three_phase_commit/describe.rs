@@ -1,9 +1,9 @@
 //! Servers and messages for a reader.
 
+use itertools::Itertools;
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Phase, State, Waits};
-use crate::lean::{IterExt, StrExt};
 
 impl Phase {
     fn name(self) -> &'static str {
@@ -55,33 +55,39 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         routine: false,
     };
     match msg {
-        Msg::Run(_, no) if no.is_empty() => view("run", "run".owned(), "Please run a transaction.".owned()),
-        Msg::Run(..) => view("run", "run".owned(), "Please run a transaction. Not all will agree.".owned()),
-        Msg::VoteRequest(txn, _) => view("vote-request", "vote?".owned(), format!("Can you commit {txn}?")),
+        Msg::Run(_, no) if no.is_empty() => {
+            view("run", "run".to_owned(), "Please run a transaction.".to_owned())
+        }
+        Msg::Run(..) => {
+            view("run", "run".to_owned(), "Please run a transaction. Not all will agree.".to_owned())
+        }
+        Msg::VoteRequest(txn, _) => {
+            view("vote-request", "vote?".to_owned(), format!("Can you commit {txn}?"))
+        }
         Msg::Vote(txn, true) => {
-            view("vote", "yes".owned(), format!("I can commit {txn}, and will if you say so."))
+            view("vote", "yes".to_owned(), format!("I can commit {txn}, and will if you say so."))
         }
         Msg::Vote(txn, false) => {
-            view("vote", "no".owned(), format!("I cannot commit {txn}, and have aborted it."))
+            view("vote", "no".to_owned(), format!("I cannot commit {txn}, and have aborted it."))
         }
         Msg::PreCommit(txn) => {
-            view("pre-commit", "pre-commit".owned(), format!("All have said yes to {txn}."))
+            view("pre-commit", "pre-commit".to_owned(), format!("All have said yes to {txn}."))
         }
-        Msg::Ack(txn) => view("ack", "ack".owned(), format!("I know that all have said yes to {txn}.")),
-        Msg::Decide(txn, true) => view("decision", "commit".owned(), format!("Commit {txn}.")),
-        Msg::Decide(txn, false) => view("decision", "abort".owned(), format!("Abort {txn}.")),
+        Msg::Ack(txn) => view("ack", "ack".to_owned(), format!("I know that all have said yes to {txn}.")),
+        Msg::Decide(txn, true) => view("decision", "commit".to_owned(), format!("Commit {txn}.")),
+        Msg::Decide(txn, false) => view("decision", "abort".to_owned(), format!("Abort {txn}.")),
         Msg::Elected(txn) => {
             let sentence = format!("The servers below you are down: you coordinate {txn}.");
-            view("elected", "elected".owned(), sentence)
+            view("elected", "elected".to_owned(), sentence)
         }
         Msg::StateRequest(txn) => {
-            view("state-request", "state?".owned(), format!("How far are you with {txn}?"))
+            view("state-request", "state?".to_owned(), format!("How far are you with {txn}?"))
         }
         Msg::State(txn, phase) => {
-            view("state", phase.name().owned(), format!("With {txn} I am {}.", phase.name()))
+            view("state", phase.name().to_owned(), format!("With {txn} I am {}.", phase.name()))
         }
         Msg::HowDidItEnd(txn) => {
-            view("question", "outcome?".owned(), format!("I was down. How did {txn} end?"))
+            view("question", "outcome?".to_owned(), format!("I was down. How did {txn} end?"))
         }
         Msg::Outcome(_, outcome) => view("outcome", outcome.to_string(), format!("It is {outcome}.")),
     }

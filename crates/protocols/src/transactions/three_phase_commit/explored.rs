@@ -1,12 +1,12 @@
 //! State invariants, and a small system in which all schedules are searched. Messages arrive in time there: that is
 //! what the protocol assumes.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::{Params, Phase, ThreePhaseCommit, Variant};
-use crate::lean::{IterExt, StrExt};
 
 /// No two servers decide differently, and no server changes its decision (AC1 and AC2, §7.3).
 const ATOMICITY: &str = "atomicity";
@@ -63,9 +63,9 @@ impl Modelled for ThreePhaseCommit {
             0 => Variant::Correct,
             1 => Variant::DecideAlone,
             2 => Variant::NoPreCommit,
-            _ => return Err("there are variants 0 to 2".owned()),
+            _ => return Err("there are variants 0 to 2".to_owned()),
         };
         let params = Params { variant, ..Params::default() };
-        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".owned()]] })
+        Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".to_owned()]] })
     }
 }

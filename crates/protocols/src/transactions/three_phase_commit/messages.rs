@@ -3,11 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::{Map, Set};
 
 use crate::client::Calls;
-use crate::lean::IterExt;
 
 /// A transaction: the server that a client brought it to, and which of theirs it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

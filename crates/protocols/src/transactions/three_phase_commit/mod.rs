@@ -25,6 +25,7 @@ mod explored;
 mod messages;
 mod termination;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
@@ -36,7 +37,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::client::{Call, Calls};
 use crate::hunted;
-use crate::lean::{IterExt, StrExt};
+
 pub use messages::{Disk, Msg, Open, Outcome, Phase, Run, State, Timer, Txn, Waits};
 
 /// How long a client waits for the outcome.
@@ -104,7 +105,7 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         if ctx.stable().calls.contains(&client.1) {
-            return ctx.note(|| "This call has come before.".owned());
+            return ctx.note(|| "This call has come before.".to_owned());
         }
         let me = ctx.me();
         let txn = Txn { by: me, number: ctx.stable().begun + 1 };
@@ -302,8 +303,8 @@ impl Protocol for ThreePhaseCommit {
 
     fn new(params: Params, nodes: Nodes) -> Result<ThreePhaseCommit, String> {
         match () {
-            () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".owned()),
-            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".owned()),
+            () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".to_owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
             () => Ok(ThreePhaseCommit { params }),
         }
     }
@@ -314,7 +315,7 @@ impl Protocol for ThreePhaseCommit {
         scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
         scenario.workload.clients = 1;
         let run =
-            || Action::Op { client: NodeId::client(0), op: "run".owned(), node: Some(NodeId::server(0)) };
+            || Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: Some(NodeId::server(0)) };
         scenario.push(Ns::ms(100), run());
         scenario.push(Ns::ms(500), run());
         scenario.push(Ns::ms(570), Action::Crash { node: NodeId::server(0) });
@@ -362,7 +363,7 @@ impl Protocol for ThreePhaseCommit {
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
             Timer::Silence(txn) => format!("no answer about {txn}"),
-            Timer::Patience => "the client's patience".owned(),
+            Timer::Patience => "the client's patience".to_owned(),
         }
     }
 

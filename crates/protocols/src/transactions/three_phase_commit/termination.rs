@@ -5,7 +5,6 @@ use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 
 use super::{Msg, Open, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};
-use crate::lean::StrExt;
 
 impl ThreePhaseCommit {
     /// Somebody has not answered in time, and so is down.
@@ -13,7 +12,7 @@ impl ThreePhaseCommit {
         let Some(open) = all.get_mut(&txn) else { return };
         match open.waits.clone() {
             Waits::Votes(_) => {
-                ctx.note(|| "Not all have voted, so all abort.".owned());
+                ctx.note(|| "Not all have voted, so all abort.".to_owned());
                 self.decide(all, txn, false, ctx);
             }
             // Those that do not know that all said yes are down. They ask when they come back.
@@ -117,16 +116,16 @@ impl ThreePhaseCommit {
     ) {
         let is_any = |phase| states.values().any(|state| *state == phase);
         if is_any(Phase::Aborted) {
-            ctx.note(|| "One has aborted, so all abort (TR1).".owned());
+            ctx.note(|| "One has aborted, so all abort (TR1).".to_owned());
             self.decide(all, txn, false, ctx);
         } else if is_any(Phase::Committed) {
-            ctx.note(|| "One has committed, so all commit (TR2).".owned());
+            ctx.note(|| "One has committed, so all commit (TR2).".to_owned());
             self.decide(all, txn, true, ctx);
         } else if !is_any(Phase::Committable) {
-            ctx.note(|| "All are uncertain, so nobody has committed: all abort (TR3).".owned());
+            ctx.note(|| "All are uncertain, so nobody has committed: all abort (TR3).".to_owned());
             self.decide(all, txn, false, ctx);
         } else {
-            ctx.note(|| "One knows that all said yes: all are to know it, and then commit (TR4).".owned());
+            ctx.note(|| "One knows that all said yes: all are to know it, and then commit (TR4).".to_owned());
             let unaware =
                 states.iter().filter(|(node, phase)| **node != ctx.me() && **phase == Phase::Uncertain);
             let unaware = unaware.map(|(node, _)| *node).collect();

@@ -1,12 +1,12 @@
 //! The coordinator: asks for votes, decides, and sees to it that everybody hears (§7.4).
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Decision, Msg, Record, Timer, Txn, Vote};
 use super::{TwoPhaseCommit, Variant, log};
-use crate::lean::IterExt;
 use crate::tree::TreeMap;
 
 /// The coordinator's memory.

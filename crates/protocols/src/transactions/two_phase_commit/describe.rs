@@ -1,5 +1,6 @@
 //! Two-phase commit: text for lanes, arrows and the inspector.
 
+use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use lightcone_sim::sorted::Set;
@@ -9,8 +10,8 @@ use super::coordinator::{Coordinator, Open};
 use super::messages::{Decision, Msg, Record, Txn, Vote};
 use super::participant::{Participant, Uncertain};
 use super::{Stable, State};
-use crate::lean::{IterExt, OptionExt, StrExt};
 use crate::tree::TreeMap;
+use crate::words::TextOr;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
     match state {
@@ -136,7 +137,7 @@ fn clock(local: LocalNs) -> String {
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, txn) = match *msg {
         Msg::Run { ref no, .. } if no.is_empty() => {
-            ("run", "run".owned(), "Please run a transaction.".owned(), None)
+            ("run", "run".to_owned(), "Please run a transaction.".to_owned(), None)
         }
         Msg::Run { ref no, .. } => {
             let no = names(&no.iter().copied().collect());

@@ -1,12 +1,12 @@
 //! State invariants for the explorer: AC1 to AC3 of §7.3.
 
+use itertools::Itertools;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
 
 use super::messages::{Decision, Record};
 use super::{State, TwoPhaseCommit};
-use crate::lean::IterExt;
 
 /// AC1 and AC2: all processes that reach a decision reach the same one, and none reverses its own.
 const ATOMICITY: &str = "atomicity";

@@ -3,9 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, OpId};
-
-use crate::lean::{IterExt, StrExt};
 
 /// A transaction's number, given by the coordinator, counted from 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -233,7 +232,7 @@ impl FromStr for Op {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Op, String> {
-        let bad = || "write `run`, or `run no=B,C` with the participants that vote no".owned();
+        let bad = || "write `run`, or `run no=B,C` with the participants that vote no".to_owned();
         let rest = text.trim().strip_prefix("run").ok_or_else(bad)?;
         if rest.is_empty() {
             return Ok(Op::Run { no: Vec::new() });

@@ -51,6 +51,14 @@ use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+use crate::hunted;
+use crate::list::List;
+use crate::tree::TreeMap;
+use client::Client;
+use coordinator::Coordinator;
+use messages::{Msg, Op, Record, Ret, Timer, Txn};
+use participant::Participant;
+
 pub mod client;
 pub mod coordinator;
 mod describe;
@@ -59,15 +67,6 @@ pub mod messages;
 pub mod monitors;
 pub mod participant;
 mod scenarios;
-
-use crate::hunted;
-use crate::lean::StrExt;
-use crate::list::List;
-use crate::tree::TreeMap;
-use client::Client;
-use coordinator::Coordinator;
-use messages::{Msg, Op, Record, Ret, Timer, Txn};
-use participant::Participant;
 
 /// The server that coordinates.
 pub const COORDINATOR: NodeId = NodeId::server(0);
@@ -193,7 +192,9 @@ impl Protocol for TwoPhaseCommit {
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoPhaseCommit, String> {
         if nodes.servers < 2 {
-            return Err("two-phase commit needs a coordinator and at least one participant: 2 nodes".owned());
+            return Err(
+                "two-phase commit needs a coordinator and at least one participant: 2 nodes".to_owned()
+            );
         }
         for (name, span) in [
             ("vote_timeout", params.vote_timeout),
@@ -288,7 +289,7 @@ impl Protocol for TwoPhaseCommit {
             Timer::Acks(txn) => format!("ack timeout {txn}"),
             Timer::VoteRequest(txn) => format!("vote-request timeout {txn}"),
             Timer::Decision(txn) => format!("decision timeout {txn}"),
-            Timer::Outcome => "client timeout".owned(),
+            Timer::Outcome => "client timeout".to_owned(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Invariant monitors: AC1 to AC3 of §7.3.
 
+use itertools::Itertools;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::{Map, Set};
@@ -7,7 +8,6 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Decision, Record, Txn};
 use super::participant::Uncertain;
 use super::{State, TwoPhaseCommit};
-use crate::lean::IterExt;
 
 /// How much of each process's log was read.
 #[derive(Clone, Debug, Default)]

@@ -10,7 +10,6 @@ use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp, Workload, W
 use lightcone_sim::time::Ns;
 
 use super::{TwoPhaseCommit, Variant};
-use crate::lean::StrExt;
 
 const A: NodeId = NodeId::server(0);
 const C: NodeId = NodeId::server(2);
@@ -28,8 +27,8 @@ pub(super) fn default(nodes: Option<u16>) -> Scenario {
         start: Ns::ms(100),
         count: None,
         ops: vec![
-            WeightedOp { op: "run".owned(), weight: 3 },
-            WeightedOp { op: "run no=B".owned(), weight: 1 },
+            WeightedOp { op: "run".to_owned(), weight: 3 },
+            WeightedOp { op: "run no=B".to_owned(), weight: 1 },
         ],
     };
     scenario
@@ -56,12 +55,12 @@ pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
 fn call(op: &str, until: Ns) -> Scenario {
     let mut scenario = Scenario::new(TwoPhaseCommit::NAME, 3);
     scenario.network.latency = Latency::Constant(Ns::ms(20));
-    scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: op.owned(), node: Some(A) });
+    scenario.push(Ns::ms(100), Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(A) });
     Scenario { until, ..scenario }
 }
 
 fn set(scenario: &mut Scenario, name: &str, value: impl Into<serde_json::Value>) {
-    scenario.params.insert(name.owned(), value.into());
+    scenario.params.insert(name.to_owned(), value.into());
 }
 
 fn with(mut scenario: Scenario, variant: Variant) -> Scenario {

@@ -1,0 +1,41 @@
+//! Text for readers, with a word where there is nothing to show.
+
+use std::fmt::Display;
+
+use itertools::Itertools;
+
+/// A value that may be missing, as text.
+pub trait TextOr {
+    /// The value as text, or `none` if there is no value.
+    fn text_or(self, none: &str) -> String;
+}
+
+impl<T: Display> TextOr for Option<T> {
+    fn text_or(self, none: &str) -> String {
+        self.map_or_else(|| none.to_owned(), |value| value.to_string())
+    }
+}
+
+/// A list that may be empty, as text.
+pub trait JoinOr {
+    /// The items with a separator between them, or `empty` if there are no items.
+    fn join_or(self, separator: &str, empty: &str) -> String;
+}
+
+impl<I: Iterator<Item: Display>> JoinOr for I {
+    fn join_or(self, separator: &str, empty: &str) -> String {
+        let mut items = self.peekable();
+        if items.peek().is_some() { items.join(separator) } else { empty.to_owned() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fallback_is_for_no_items_not_for_empty_text() {
+        assert_eq!((0..0).join_or(" ", "none"), "none");
+        assert_eq!([""].iter().join_or(" ", "none"), "");
+    }
+}
