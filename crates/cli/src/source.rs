@@ -62,7 +62,10 @@ fn find(
     streams: &mut Streams<'_>,
 ) -> Result<(Draft, String), Failure> {
     let text = args.scenario.as_str();
-    if let Some(entry) = registry.iter().find(|entry| entry.name == text) {
+    let named = |name: &str| registry.iter().find(|entry| entry.name == name);
+    // A file that is called like another spelling of a protocol is still that file.
+    let respelled = || named(&lightcone_protocols::one_name(text)).filter(|_| !Path::new(text).exists());
+    if let Some(entry) = named(text).or_else(respelled) {
         if let Some(more) = args.more.first() {
             return Failure::bad(format!("unexpected `{more}`: only logs can consist of several files"));
         }

@@ -1,27 +1,14 @@
 //! Questions about a scenario that is being looked at: from its beginning, or from where its run has come to.
 
-use lightcone_explore::{AnyModel, AnyStart, Budgets, Limits, Network, Runs, Strategy, Watched};
-use lightcone_protocols::Registered;
-use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
-use lightcone_protocols::reference::{
-    chang_roberts::ChangRoberts, echo::Echo, lamport_mutex::LamportMutex, paxos_commit::PaxosCommit,
-    paxos_tla::PaxosTla, tcommit::TCommit, two_phase::TwoPhase,
-};
-use lightcone_protocols::{
-    multi::Multi, paxos::Paxos, raft::Raft, transactions::TxnStore, two_phase_commit::TwoPhaseCommit,
-};
-use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled};
+use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
+use lightcone_kit::model::{OfRuns, Setup};
+use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::TRANSPORT;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_sim::validate::BadScenario;
-use serde_json::Value;
 
-use crate::catalogue::find;
-use crate::own;
-use crate::query::{Query, Setup};
+use crate::{Model, Query, all};
 
 /// What is asked of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,66 +62,25 @@ pub struct Askable {
     pub grows: bool,
 }
 
-/// A protocol, and how its runs are asked about.
-pub(crate) struct Entry {
-    protocol: &'static str,
-    model: &'static str,
-    properties: &'static [&'static str],
-    has_object: bool,
-    timers: Option<u8>,
-    calls: u16,
-    make: fn(&Scenario) -> Result<AnyModel, BadScenario>,
+/// The protocols whose scenarios can be searched.
+fn searchable() -> impl Iterator<Item = (&'static Model, &'static OfRuns)> {
+    all().iter().filter_map(|model| Some((model, model.of_runs.as_ref()?)))
 }
 
-impl Entry {
-    /// A protocol that brings a small system of its own.
-    pub(crate) const fn of<P: Modelled + Registered>() -> Entry {
-        entry::<P>(P::NAME, None, 0)
-    }
-}
-
-const fn entry<P: Explored + Registered>(model: &'static str, timers: Option<u8>, calls: u16) -> Entry {
-    let has_object = P::OBJECT.is_some();
-    let (protocol, properties, make) = (P::NAME, P::PROPERTIES, model_of::<P>);
-    Entry { protocol, model, properties, has_object, timers, calls, make }
-}
-
-static ENTRIES: &[Entry] = &[
-    entry::<Raft>("raft", Some(2), 0),
-    entry::<Paxos>("paxos", Some(0), 0),
-    entry::<Multi>("multi-paxos", Some(2), 0),
-    entry::<TwoPhaseCommit>("2pc", Some(1), 1),
-    entry::<TxnStore>("gift-card", Some(2), 0),
-    entry::<TCommit>("tcommit", None, 0),
-    entry::<TwoPhase>("two-phase", None, 0),
-    entry::<PaxosCommit>("paxos-commit", None, 0),
-    entry::<PaxosTla>("paxos-tla", None, 0),
-    entry::<LamportMutex>("lamport-mutex", None, 0),
-    entry::<ChangRoberts>("chang-roberts", None, 0),
-    entry::<Echo>("echo", None, 0),
-];
-
-fn entries() -> impl Iterator<Item = &'static Entry> {
-    ENTRIES.iter().chain(own::ENTRIES)
+fn find(protocol: &str) -> Option<(&'static Model, &'static OfRuns)> {
+    searchable().find(|(model, _)| model.name == protocol)
 }
 
 /// What can be asked of the scenarios of a protocol; `None`: it cannot be gone through.
-#[inline(never)]
 pub fn askable(protocol: &str) -> Option<Askable> {
-    let entry = entries().find(|entry| entry.protocol == protocol)?;
-    let model = find(entry.model)?;
-    let Entry { properties, has_object, timers, calls, .. } = *entry;
+    let (model, &OfRuns { properties, has_object, timers, calls, grows, .. }) = find(protocol)?;
     let timers = timers.or(u8::try_from(model.usual("timeouts")).ok().filter(|&most| most > 0));
-    let grows = [Raft::NAME, Paxos::NAME, Multi::NAME, PaxosCommit::NAME, LamportMutex::NAME]
-        .contains(&entry.protocol);
     Some(Askable { properties, has_object, network: model.network, timers, calls, grows })
 }
 
 /// Whether a protocol keeps its promises only if messages arrive in time, so that [`ask_synchronous`] is the fair question.
-#[inline(never)]
 pub fn assumes_synchrony(protocol: &str) -> bool {
-    let model = entries().find(|entry| entry.protocol == protocol).and_then(|entry| find(entry.model));
-    model.is_some_and(|model| model.usual("synchronous") != 0)
+    find(protocol).is_some_and(|(model, _)| model.usual("synchronous") != 0)
 }
 
 /// So many servers show most of what can go wrong.
@@ -150,13 +96,8 @@ pub fn few(scenario: &Scenario) -> Scenario {
         ..Scenario::new(&scenario.protocol, scenario.nodes.min(FEW))
     };
     few.workload.clients = few.workload.clients.min(1);
-    if scenario.protocol == PaxosCommit::NAME {
-        // One resource manager, a leader and three acceptors.
-        few.nodes = 5;
-        few.params.insert("rms".to_owned(), 1.into());
-    }
-    if scenario.protocol == LamportMutex::NAME {
-        few.params.insert("max_clock".to_owned(), 4.into());
+    if let Some((_, of_runs)) = find(&scenario.protocol) {
+        (of_runs.few)(&mut few);
     }
     for entry in &scenario.script {
         match &entry.action {
@@ -181,27 +122,23 @@ pub fn ask_synchronous(scenario: &Scenario, question: &RunQuestion) -> Result<Qu
     query(scenario, question, true)
 }
 
-#[inline(never)]
 fn query(scenario: &Scenario, question: &RunQuestion, is_synchronous: bool) -> Result<Query, String> {
-    let entry = entries().find(|entry| entry.protocol == scenario.protocol);
-    let Some(entry) = entry else {
-        let names: Vec<&str> = entries().map(|entry| entry.protocol).collect();
+    let Some((_, of_runs)) = find(&scenario.protocol) else {
+        let names: Vec<&str> = searchable().map(|(model, _)| model.name).collect();
         return Err(format!("{} cannot be explored. The models are {}", scenario.protocol, names.join(", ")));
     };
     if scenario.params.contains_key(TRANSPORT) {
         return Err("runs over connections cannot be explored".to_owned());
     }
     may_ask(question)?;
-    may_stand(scenario, &question.watched)?;
-    let model = (entry.make)(scenario).map_err(|error| error.0)?;
+    if let Some(why) = (of_runs.refusal)(scenario, &question.watched) {
+        return Err(why.to_owned());
+    }
+    let model = (of_runs.make)(scenario).map_err(|error| error.0)?;
     let start = question.at.map(|at| AnyStart::of(model.runs(), scenario, at)).transpose()?;
-    let setup = setup(scenario, question, entry.properties, start.as_ref().map_or(&[], AnyStart::asking));
+    let setup = setup(scenario, question, of_runs.properties, start.as_ref().map_or(&[], AnyStart::asking));
     let query = Setup { is_synchronous, ..setup }.query(model, start, None)?;
     Ok(Query { assumed: assumed(question, query.assumed), ..query })
-}
-
-fn model_of<P: Explored + Registered>(scenario: &Scenario) -> Result<AnyModel, BadScenario> {
-    Ok(AnyModel::new(P::configured(scenario)?, scenario.node_set(), None, Runs::of::<P>(P::start_session)))
 }
 
 /// `waiting` says of each client whether a call of it is under way.
@@ -258,25 +195,6 @@ fn may_ask(question: &RunQuestion) -> Result<(), String> {
         return Err("earlier answers to clients are unknown at this moment: search from the start".to_owned());
     }
     Ok(())
-}
-
-/// Says in a sentence what is no question where clocks stand still, as they do here.
-fn may_stand(scenario: &Scenario, watched: &Watched) -> Result<(), String> {
-    const STALE: &str = "no stale read";
-    let set = |name: &str| scenario.params.get(name).and_then(Value::as_u64).unwrap_or(0);
-    if scenario.protocol == Epidemic::NAME && set("anti_entropy") > 1 {
-        return Err("clocks stand still here, so sites cannot count cycles. Set `anti_entropy` to 1, and they compare in \
-             every cycle"
-            .to_owned());
-    }
-    let lease = set("lease");
-    let is_asked = *watched == Watched::All || watched.is_only(STALE) || watched.is_only(LINEARIZABLE);
-    if lease == 0 || scenario.protocol != Raft::NAME || !is_asked {
-        return Ok(());
-    }
-    Err("clocks stand still here, so that a lease never ends. Ask for one other invariant, set `lease` to 0, or use the \
-         command line: `lightcone explore raft --set lease=1`"
-        .to_owned())
 }
 
 /// Says in a sentence where partial-order reduction would leave nothing out; symmetry is judged where it is used.

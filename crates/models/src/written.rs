@@ -2,13 +2,10 @@
 
 use lightcone_explore::Limits;
 
-use crate::catalogue::{all, find};
-use crate::query::Query;
-use crate::settings::Question;
+use crate::{Query, Question, all, find};
 
 /// Puts a question such as `raft --set amnesias=1`, or says in a sentence what is wrong with it. Labs quote questions with
 /// `--set` and `--network`; the other options are the command line's alone.
-#[inline(never)]
 pub fn ask_written(words: &str, limits: Limits) -> Result<Query, String> {
     let mut words = words.split_whitespace();
     let name = words.next().unwrap_or_default();

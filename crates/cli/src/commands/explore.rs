@@ -7,7 +7,7 @@ use std::io::Write;
 
 use lightcone_explore::{Found, Growing, Limits, Order, Progress as Next, Report, Strategy};
 use lightcone_formats::link::{self, Document, Seal};
-use lightcone_models::{Model, Query, Question, all, find};
+use lightcone_models::{Query, Question, all, find};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use serde_json::{Value, json};
@@ -49,7 +49,7 @@ pub(super) fn run(
     let is_deep = question.limits.depth <= report.depth;
     let is_too_large = !report.finished && !is_deep;
     let growing = is_too_large.then(|| query.search.growing());
-    let answer = Answer { model, query: &query, report: &report, growing, seconds: progress.seconds() };
+    let answer = Answer { name, query: &query, report: &report, growing, seconds: progress.seconds() };
     let story = report.found.as_ref().map(|found| Story::new(registry, &query, found));
     if args.json {
         writeln!(streams.out, "{}", answer.json(story.as_ref()))?;
@@ -151,7 +151,8 @@ impl Story {
 
 /// An answer, and what it was given for.
 struct Answer<'a> {
-    model: &'a Model,
+    /// The model's name, spelled as it was asked for.
+    name: &'a str,
     query: &'a Query,
     report: &'a Report,
     /// If the system was too large to finish: which parts of a state keep growing.
@@ -195,7 +196,7 @@ impl Answer<'_> {
             .map(|&(name, is_so)| (name.to_owned(), json!(known(is_so))))
             .collect();
         json!({
-            "model": self.model.name,
+            "model": self.name,
             "assumed": self.query.assumed,
             "properties": self.query.search.properties(),
             "sometimes": sometimes,
@@ -213,7 +214,7 @@ impl Answer<'_> {
 
     fn print(&self, story: Option<&Story>, out: &mut dyn Write) -> std::io::Result<()> {
         let Report { distinct, generated, depth, finished, .. } = self.report;
-        writeln!(out, "{}: {}", self.model.name, self.query.assumed.join("; "))?;
+        writeln!(out, "{}: {}", self.name, self.query.assumed.join("; "))?;
         writeln!(
             out,
             "{distinct} distinct states, {generated} generated, depth {depth}, {:.1} s, {:.0} MB",

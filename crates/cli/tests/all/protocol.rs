@@ -6,12 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::common::{Printed, lightcone, printed};
 
 /// What the command changes in a checkout.
-const FILES: [&str; 4] = [
-    "crates/protocols/src/lib.rs",
-    "crates/protocols/src/clocks/mod.rs",
-    "crates/protocols/src/consensus/mod.rs",
-    "crates/models/src/own.rs",
-];
+const FILES: [&str; 2] = ["crates/chapters/clocks/src/lib.rs", "crates/chapters/consensus/src/lib.rs"];
 
 /// A folder with as much of this checkout as the command needs.
 struct Checkout(PathBuf);
@@ -33,7 +28,7 @@ impl Checkout {
         fs::read_to_string(self.0.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
     }
 
-    fn texts(&self) -> [String; 4] {
+    fn texts(&self) -> [String; 2] {
         FILES.map(|file| self.read(file))
     }
 
@@ -50,28 +45,24 @@ impl Drop for Checkout {
 }
 
 #[test]
-fn a_new_protocol_is_a_module_and_a_line_in_each_list() {
+fn a_new_protocol_is_a_module_and_one_line() {
     let checkout = Checkout::new("new-protocol");
     let said = checkout.add(&["tested_here", "--chapter", "clocks"]);
     assert_eq!((said.code, said.err.as_str()), (0, ""));
     assert!(said.out.contains("cargo lightcone explore tested_here"), "{}", said.out);
-    let module = checkout.read("crates/protocols/src/clocks/tested_here.rs");
+    let module = checkout.read("crates/chapters/clocks/src/tested_here.rs");
     assert!(module.contains("pub struct TestedHere") && module.contains("\"Nodes, networks, time\""));
     assert!(!module.to_lowercase().replace(['_', ' '], "").contains("myprotocol"), "a name was left");
-    let [protocols, clocks, consensus, systems] = checkout.texts();
-    assert!(protocols.contains("\n    run_tested_here: clocks::tested_here::TestedHere,\n}\n"));
+    assert!(module.contains("-p lightcone-clocks --lib tested_here"));
+    let [clocks, consensus] = checkout.texts();
+    assert!(clocks.contains("\n    run_tested_here: tested_here::TestedHere => explored,\n}\n"), "{clocks}");
     assert!(clocks.contains("pub mod stopwatch;\npub mod tested_here;\npub mod truetime;\n"), "{clocks}");
     assert!(!consensus.contains("tested_here"));
-    assert!(
-        systems.ends_with("\n    lightcone_protocols::clocks::tested_here::TestedHere,\n}\n"),
-        "{systems}"
-    );
 
-    // A second one stands behind it, and has a type of its own where the module has one of that name.
+    // A protocol has a type of its own where the module has one of that name.
     assert_eq!(checkout.add(&["who"]).code, 0);
-    let [protocols, .., systems] = checkout.texts();
-    assert!(protocols.contains("TestedHere,\n    run_who: consensus::who::WhoProtocol,\n}\n"));
-    assert!(systems.ends_with("TestedHere,\n    lightcone_protocols::consensus::who::WhoProtocol,\n}\n"));
+    let [_, consensus] = checkout.texts();
+    assert!(consensus.contains("\n    run_who: who::WhoProtocol => explored,\n}\n"), "{consensus}");
 }
 
 #[test]

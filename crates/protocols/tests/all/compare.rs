@@ -1,7 +1,6 @@
 //! Where two runs part: never outside the light cone of the edit that lies between them.
 
-use crate::story::*;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::compare::Parting;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::landmarks::Landmark;
@@ -9,6 +8,8 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
+
+use crate::story::*;
 
 #[test]
 fn a_run_is_the_same_as_itself() {

@@ -1,12 +1,13 @@
 //! Under hold-all, only steps that the user requests happen.
 
-use crate::story::*;
-use lightcone_protocols::gossip::Gossip;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::avoiding_consensus::gossip::Gossip;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+
+use crate::story::*;
 
 const C1: NodeId = NodeId::client(0);
 

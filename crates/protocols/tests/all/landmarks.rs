@@ -1,7 +1,6 @@
 //! Landmarks of a run: where one may want to go from a moment, and never back.
 
-use crate::story::*;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
@@ -9,6 +8,8 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::story::*;
 
 /// Raft whose first leader crashes at 2 s.
 fn two_leaders() -> (Story, NodeId) {

@@ -1,66 +1,15 @@
-//! All stories of this crate in one program: linking each by itself took longer than running them.
+//! What holds for the protocols of all chapters, in one program.
 
 #![allow(clippy::unwrap_used)]
 
-mod bank;
-mod ben_or;
-mod broadcast;
-mod bully;
-mod calm;
-mod calvin;
-mod cerberus;
-mod chain;
-mod chat;
-mod clock_sync;
-mod clocks;
-mod cockroach;
-mod commit;
 mod compare;
-mod corfu;
-mod counter;
-mod crdt;
-mod epidemic;
-mod fast;
-mod floodmin;
-mod generalized;
-mod gossip;
 mod hold_all;
-mod hostile;
 mod hunted;
-mod itc;
 mod landmarks;
-mod metrics;
 mod monitors;
-mod multi;
-mod mutex;
 mod names;
-mod network;
-mod oral;
-mod paxos;
-mod pbft;
-mod percolator;
-mod published;
-mod push_sum;
-mod raft;
-mod ramp;
 mod reference;
-mod registers;
-mod saga;
-mod shards;
-mod shared_log;
-mod single_writer;
 mod slow_disk;
-mod spanner;
-mod stores;
-mod story;
-mod stream;
-mod swim;
-mod three_phase_commit;
-mod transactions;
-mod transfer;
 mod transport;
-mod two_phase_commit;
-mod versions;
-mod vote;
-mod vr;
-mod zab;
+
+use lightcone_story as story;

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use crate::story::*;
-use lightcone_protocols::bully::Bully;
+use lightcone_protocols::consensus::bully::Bully;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
+
+use crate::story::*;
 
 /// Nodes that do nothing but wake up, and a monitor that tells who can talk to whom.
 #[derive(Debug)]

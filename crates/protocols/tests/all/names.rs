@@ -3,12 +3,13 @@
 use std::fs;
 use std::path::Path;
 
-use crate::story::*;
 use lightcone_protocols::all;
-use lightcone_protocols::stream::Stream;
+use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
+
+use crate::story::*;
 
 #[test]
 fn what_is_told_of_a_node_is_told_by_its_name() {
@@ -57,8 +58,12 @@ fn no_sentence_begins_with_the_article_a() {
         }
     }
     let mut sources = Vec::new();
-    files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"), &mut sources);
-    assert!(sources.len() > 30);
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    files(&crates.join("kit/src"), &mut sources);
+    for chapter in fs::read_dir(crates.join("chapters")).expect("the chapters") {
+        files(&chapter.expect("a chapter").path().join("src"), &mut sources);
+    }
+    assert!(sources.len() > 300);
     let is_letter = |rest: &str| rest.starts_with(|c: char| c.is_ascii_lowercase());
     for (file, source) in &sources {
         for (line, number) in source.lines().zip(1..) {
@@ -94,4 +99,12 @@ fn a_layer_of_connections_has_no_parameter_that_the_protocol_has_too() {
         found += 1;
     }
     assert!(found >= 3);
+}
+
+/// A link loads the chunk of its protocol by that name, before the page has started. Raft needs none.
+#[test]
+fn a_chunk_is_named_after_its_protocol() {
+    for line in lightcone_protocols::listed().iter().filter(|line| line.entry.name != "raft") {
+        assert_eq!(line.chunk, format!("run_{}", line.entry.name));
+    }
 }

@@ -1,14 +1,15 @@
 //! A slow disk, mostly tested with one server that writes each register to its disk before it answers.
 
-use crate::story::*;
-use lightcone_protocols::raft::Raft;
-use lightcone_protocols::single::Single;
+use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::consistency::single::Single;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WorkloadMode};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
+
+use crate::story::*;
 
 const CLIENT: NodeId = NodeId::client(0);
 

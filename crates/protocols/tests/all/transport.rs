@@ -9,6 +9,10 @@ use lightcone_sim::scenario::{Action, Reorder, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 
+fn open(scenario: Scenario) -> Result<Story, String> {
+    open_with(find(&scenario.protocol).unwrap(), scenario)
+}
+
 fn usual(name: &str) -> Scenario {
     (find(name).expect("the protocol is registered").scenario)(None)
 }

@@ -17,19 +17,19 @@ const TEMPLATE: &str = include_str!("template.rs");
 /// Its names, which are replaced.
 const NAMES: Names<&str> = Names { module: "my_protocol", type_name: "MyProtocol", title: "My protocol" };
 
-/// Where protocols are registered, and behind which words the list of them begins.
-const PROTOCOLS: (&str, &str) = ("crates/protocols/src/lib.rs", "chunk::protocols! {\n");
-/// The same for those whose schedules can be searched.
-const SYSTEMS: (&str, &str) = ("crates/models/src/own.rs", "\nsystems! {\n");
+/// The folder of the chapters' crates.
+const CRATES: &str = "crates/chapters";
+/// The words behind which a chapter's list of protocols begins.
+const LIST: &str = "chapter! {\n";
 
-/// The folders of protocols, and the place of each one's chapter in the course.
-const FOLDERS: [(&str, usize); 6] = [
-    ("nodes", 0),
-    ("clocks", 0),
-    ("consistency", 1),
-    ("avoiding_consensus", 2),
-    ("consensus", 3),
-    ("transactions", 4),
+/// What `--chapter` takes, the folder of its crate, and its place in the course.
+const FOLDERS: [(&str, &str, usize); 6] = [
+    ("nodes", "nodes", 0),
+    ("clocks", "clocks", 0),
+    ("consistency", "consistency", 1),
+    ("avoiding_consensus", "avoiding", 2),
+    ("consensus", "consensus", 3),
+    ("transactions", "transactions", 4),
 ];
 
 /// Words of Rust that name no module.
@@ -65,42 +65,41 @@ pub(super) fn run(
              protocol is compiled into the program"
         ));
     };
-    let Some(&(folder, number)) = FOLDERS.iter().find(|(folder, _)| folder == chapter) else {
-        let folders = FOLDERS.map(|(folder, _)| folder).join(", ");
+    let found = FOLDERS.iter().find(|(name, folder, _)| name == chapter || folder == chapter);
+    let Some(&(_, folder, number)) = found else {
+        let folders = FOLDERS.map(|(name, ..)| name).join(", ");
         return Failure::bad(format!("there is no chapter `{chapter}`. The chapters are {folders}"));
     };
-    let protocols = root.join("crates/protocols/src");
-    if registry.iter().any(|entry| entry.name == name) || lightcone_models::find(name).is_some() {
+    let protocols = root.join(CRATES);
+    if registry.iter().any(|entry| entry.name == name) {
         return Failure::bad(format!("there is a protocol `{name}` already (see `lightcone list`)"));
     }
-    for (other, _) in FOLDERS {
-        let taken = [format!("{other}/{name}.rs"), format!("{other}/{name}/mod.rs")];
+    for (_, other, _) in FOLDERS {
+        let taken = [format!("{other}/src/{name}.rs"), format!("{other}/src/{name}/mod.rs")];
         if let Some(file) = taken.iter().map(|file| protocols.join(file)).find(|file| file.exists()) {
             return Failure::bad(format!("there is a module of that name already: {}", file.display()));
         }
     }
     let names = names(name);
-    let path = format!("{folder}::{name}::{}", names.type_name);
     // Everything is read before anything is written.
-    let module = protocols.join(folder).join(format!("{name}.rs"));
-    let files = [
-        (module.clone(), module_text(&names, CHAPTERS[number])),
-        with_module(protocols.join(folder).join("mod.rs"), name)?,
-        with_line(&root, PROTOCOLS, &format!("run_{name}: {path}"))?,
-        with_line(&root, SYSTEMS, &format!("lightcone_protocols::{path}"))?,
-    ];
+    let sources = protocols.join(folder).join("src");
+    let (module, list) = (sources.join(format!("{name}.rs")), sources.join("lib.rs"));
+    let line = format!("run_{name}: {name}::{} => explored", names.type_name);
+    let Some(listed) = with_line(with_module(&read(&list)?, name), &line) else {
+        return Failure::bad(format!("{} has no list `{}`", list.display(), LIST.trim()));
+    };
+    let files = [(module.clone(), module_text(&names, CHAPTERS[number], folder)), (list, listed)];
     for (file, text) in &files {
         fs::write(file, text)
             .or_else(|error| Failure::bad(format!("cannot write {}: {error}", file.display())))?;
     }
     format(&module);
     let shown = |file: &PathBuf| file.strip_prefix(&root).unwrap_or(file).display().to_string();
-    let [module, chapter, protocols, systems] = files.map(|(file, _)| shown(&file));
+    let [module, list] = files.map(|(file, _)| shown(&file));
     let out = &mut streams.out;
     writeln!(
         out,
-        "{module} is your protocol: a small one that works, with comments. It is registered in {chapter}, \
-         {protocols} and {systems}.\n"
+        "{module} is your protocol: a small one that works, with comments. It is registered in {list}.\n"
     )?;
     let explore = format!("cargo lightcone explore {name}");
     for (command, meaning) in [
@@ -119,7 +118,7 @@ pub(super) fn run(
 }
 
 fn is_checkout(folder: &Path) -> bool {
-    fs::read_to_string(folder.join(PROTOCOLS.0)).is_ok_and(|text| text.contains(PROTOCOLS.1))
+    fs::read_to_string(folder.join(CRATES).join("consensus/src/lib.rs")).is_ok_and(|text| text.contains(LIST))
 }
 
 fn check_name(name: &str) -> Result<(), Failure> {
@@ -152,8 +151,9 @@ fn names(name: &str) -> Names<String> {
     Names { module: name.to_owned(), type_name, title: capital(&name.replace('_', " ")) }
 }
 
-fn module_text(names: &Names<String>, chapter: &str) -> String {
+fn module_text(names: &Names<String>, chapter: &str, folder: &str) -> String {
     TEMPLATE
+        .replace("lightcone-consensus", &format!("lightcone-{folder}"))
         .replace(NAMES.module, &names.module)
         .replace(NAMES.type_name, &names.type_name)
         .replace(NAMES.title, &names.title)
@@ -165,26 +165,22 @@ fn read(file: &Path) -> Result<String, Failure> {
 }
 
 /// A chapter's file with one more module, in the order of the alphabet.
-fn with_module(file: PathBuf, name: &str) -> Result<(PathBuf, String), Failure> {
-    let (text, line) = (read(&file)?, format!("pub mod {name};"));
+fn with_module(text: &str, name: &str) -> String {
+    let line = format!("pub mod {name};");
     let mut lines: Vec<&str> = text.lines().collect();
     let is_module = |other: &&str| other.starts_with("pub mod ");
     let later = lines.iter().position(|other| is_module(other) && **other > *line);
     let behind = || lines.iter().rposition(is_module).map_or(lines.len(), |last| last + 1);
     lines.insert(later.unwrap_or_else(behind), &line);
-    Ok((file, lines.join("\n") + "\n"))
+    lines.join("\n") + "\n"
 }
 
-/// A file with one more line at the end of its list.
-fn with_line(root: &Path, (file, beginning): (&str, &str), line: &str) -> Result<(PathBuf, String), Failure> {
-    let file = root.join(file);
-    let mut text = read(&file)?;
-    let end = text.find(beginning).and_then(|list| Some(list + text[list..].find("\n}")? + 1));
-    let Some(end) = end else {
-        return Failure::bad(format!("{} has no list `{}`", file.display(), beginning.trim()));
-    };
+/// A chapter's file with one more line at the end of its list; `None`: it has no list.
+fn with_line(mut text: String, line: &str) -> Option<String> {
+    let list = text.find(LIST)?;
+    let end = list + text[list..].find("\n}")? + 1;
     text.insert_str(end, &format!("    {line},\n"));
-    Ok((file, text))
+    Some(text)
 }
 
 /// Formats a module: another name can make a line too long. Where there is no rustfmt, it stays as it is.

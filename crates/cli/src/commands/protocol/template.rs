@@ -6,7 +6,7 @@
 //! - `cargo lightcone run my_protocol` prints a run, and `cargo xtask serve --draft` shows it in the page.
 //! - `cargo lightcone explore my_protocol` searches all schedules of a small system.
 //! - `cargo lightcone explore my_protocol --set variant=1 --set crashes=1` shows what the rule is for that the variant leaves out.
-//! - `cargo test -p lightcone-protocols --lib my_protocol` runs the tests at the end of this file.
+//! - `cargo test --profile quick -p lightcone-consensus --lib my_protocol` runs the tests at the end of this file.
 
 use std::collections::BTreeSet;
 use std::fmt;

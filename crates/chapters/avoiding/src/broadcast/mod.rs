@@ -1,0 +1,135 @@
+//! Broadcast: one server tells all others, each by a message of its own (*best-effort broadcast*).
+//!
+//! One lost message leaves one server without the news. A sender that crashes in the middle leaves all those without it
+//! that it has not come to. With `relay`, each server that hears something for the first time tells all others, too
+//! (*reliable broadcast*: Hadzilacos and Toueg, *A Modular Approach to Fault-Tolerant Broadcasts and Related Problems*,
+//! 1994, §4.1). Then all know it or nobody does, whichever node crashes, and it takes n times as many messages.
+
+mod explored;
+
+use ecow::EcoString;
+use lightcone_kit::hunted;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::received::{self, Received};
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Broadcast {
+    params: Params,
+}
+
+/// What all servers have agreed on beforehand.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Whether each server tells all others what it hears for the first time.
+    pub relay: bool,
+}
+
+/// Protocol messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client has news.
+    Begin(EcoString),
+    /// The news, and over how many links it has come.
+    Tell(EcoString, u32),
+}
+
+impl Protocol for Broadcast {
+    type Params = Params;
+    type State = ();
+    type Stable = Received;
+    type Msg = Msg;
+    type Timer = (); // There is none.
+    /// The news. Each must be different.
+    type Op = EcoString;
+    type Ret = &'static str;
+    const NAME: &'static str = "broadcast";
+    const TITLE: &'static str = "Broadcast";
+    const CHAPTER: &'static str = "Avoiding consensus";
+    const SUMMARY: &'static str =
+        "One server sends to all others. If it crashes midway, some never get the message";
+    const PARAMS: &'static [(&'static str, &'static str)] =
+        &[("relay", "whether each server tells all others what it hears for the first time")];
+    const OPS: &'static [&'static str] = &["hello"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {
+        if nodes.servers == 0 {
+            return Err("there must be a server".to_owned());
+        }
+        Ok(Broadcast { params })
+    }
+
+    /// Two pieces of news among five servers.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(500), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(20));
+        scenario.workload.clients = 1;
+        let client = NodeId::client(0);
+        for (at, text, server) in [(50, "lunch at one", 0), (250, "lunch at two", 1.min(scenario.nodes - 1))]
+        {
+            let node = Some(NodeId::server(server));
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
+        }
+        scenario
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Broadcast>) {
+        if !ctx.me().is_client() {
+            received::start(false, ctx);
+        }
+    }
+
+    fn on(&self, _: &mut (), event: Event<'_, Broadcast>, ctx: &mut Ctx<'_, Broadcast>) {
+        let (from, text, hops) = match event {
+            Event::Op { id, op, at } => {
+                ctx.send(at.unwrap_or(NodeId::server(0)), Msg::Begin(op));
+                return ctx.reply(id, "told");
+            }
+            Event::Timer(()) => return,
+            Event::Message { from, msg: Msg::Begin(text) } => (from, text, 0),
+            Event::Message { from, msg: Msg::Tell(text, hops) } => (from, text, *hops),
+        };
+        if received::take(text, from, hops, ctx).is_none() || (hops > 0 && !self.params.relay) {
+            return;
+        }
+        for peer in ctx.peers().filter(|peer| *peer != from) {
+            ctx.send(peer, Msg::Tell(text.clone(), hops + 1));
+        }
+    }
+
+    fn status(&self, (): &(), _: &Received) -> Status {
+        Status { role: "server", weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, (): &(), disk: &Received) -> View {
+        received::view(View::default(), disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, text, sentence) = match msg {
+            Msg::Begin(text) => ("begin", text, format!("Tell everybody: “{text}”.")),
+            Msg::Tell(text, _) => ("tell", text, format!("“{text}”")),
+        };
+        MsgView { kind, label: text.to_string(), sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        String::new()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Broadcast>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().option(&["relay=true"]).workload(hunted::NEWS)
+    }
+}

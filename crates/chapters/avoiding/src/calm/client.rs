@@ -1,0 +1,106 @@
+//! A client: tells one fact after another, each until a server has taken it.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::words::TextOr;
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::{Ctx, Event, View};
+
+use super::program::{Fact, Op, Program};
+use super::server::Disk;
+use super::{Calm, Msg, Name, Params, Ret, Timer};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    calls: Calls<Op>,
+    /// Whether it has crashed, and does not know whether a server has taken its last fact.
+    catches_up: bool,
+}
+
+impl Client {
+    /// A client that begins with the server of its own number.
+    pub(super) fn new(params: &Params, ctx: &mut Ctx<'_, Calm>) -> Client {
+        let servers = ctx.server_count().max(1) as u16;
+        let server = NodeId::server(ctx.me().number() % servers);
+        let client = Client { calls: Calls::new(server), catches_up: !ctx.stable().told.is_empty() };
+        client.ask(params, ctx);
+        client
+    }
+
+    pub(super) fn on(&mut self, params: &Params, event: Event<'_, Calm>, ctx: &mut Ctx<'_, Calm>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
+                self.start_next(params, ctx);
+            }
+            Event::Timer(Timer::Resend) => self.ask(params, ctx),
+            Event::Message { msg: Msg::Answer(name, ret), .. } if *name == self.waits_for(ctx) => {
+                self.finish(ret.clone(), params, ctx);
+            }
+            Event::Message { msg: Msg::Concluded(id, ret), .. } if self.reading() == Some(*id) => {
+                self.finish(ret.clone(), params, ctx);
+            }
+            Event::Message { .. } => {}
+        }
+    }
+
+    /// The fact that it tells, or `None` if it reads.
+    fn waits_for(&self, ctx: &Ctx<'_, Calm>) -> Option<Name> {
+        let tells = self.catches_up || self.calls.current().is_some_and(|call| call.op != Op::Read);
+        tells.then(|| (ctx.me(), ctx.stable().told.len() as u32))
+    }
+
+    fn start_next(&mut self, params: &Params, ctx: &mut Ctx<'_, Calm>) {
+        if self.catches_up {
+            return;
+        }
+        let Some(call) = self.calls.start_next() else { return };
+        if let Op::Tell(fact) = &call.op {
+            if ctx.stable().told.last() == Some(&Fact::Seal) {
+                let ret = Ret::Refused("it has promised that it has no more facts".into());
+                return self.finish(ret, params, ctx);
+            }
+            // Its number is on disk before it is used, so no other fact gets the same one.
+            ctx.persist(|disk| disk.told.push_back(fact.clone()));
+        }
+        self.ask(params, ctx);
+    }
+
+    fn ask(&self, params: &Params, ctx: &mut Ctx<'_, Calm>) {
+        let (server, msg) = match (self.waits_for(ctx), ctx.stable().told.last()) {
+            (Some(name), Some(fact)) => {
+                // With coordination, one server decides on all withdrawals.
+                let is_decided = matches!(fact, Fact::Money(money) if *money < 0);
+                let at_one = params.coordinate && params.program == Program::Balance && is_decided;
+                let server = if at_one { NodeId::server(0) } else { self.calls.server() };
+                (server, Msg::Tell(name, fact.clone()))
+            }
+            _ => match self.reading() {
+                Some(id) => (self.calls.server(), Msg::Read(id)),
+                None => return,
+            },
+        };
+        ctx.send(server, msg);
+        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+    }
+
+    fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Calm>) {
+        self.catches_up = false;
+        ctx.cancel(Timer::Resend);
+        if let Some(call) = self.calls.finish() {
+            ctx.reply(call.id, ret);
+        }
+        self.start_next(params, ctx);
+    }
+
+    /// What it is asked for, and what it has told, for the inspector.
+    pub(super) fn view(&self, disk: &Disk) -> View {
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
+        View::default().field("call", call).durable("facts told", disk.told.len())
+    }
+
+    /// The call under way, if it is a read.
+    fn reading(&self) -> Option<OpId> {
+        self.calls.current().filter(|call| call.op == Op::Read).map(|call| call.id)
+    }
+}

@@ -1,0 +1,169 @@
+//! A server: keeps facts, tells the others, and concludes.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::list::List;
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::sorted::{Map, Set};
+
+use super::program::{Fact, Program};
+use super::{Calm, Msg, Name, Params, Ret, Timer};
+
+/// What is on a node's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// The facts that it has.
+    pub facts: TreeMap<Name, Fact>,
+    /// What it has concluded and acted on.
+    pub concluded: Set<EcoString>,
+    /// Its own clients' facts, and which servers have not said that they have them.
+    unheard: Map<Name, Set<NodeId>>,
+    /// The withdrawals that it has refused. A client that asks again gets the same answer.
+    refused: Set<Name>,
+    /// Of a client: the facts that it has told.
+    pub(super) told: List<Fact>,
+}
+
+impl Disk {
+    /// How much money there is, as far as this server has heard.
+    pub fn balance(&self) -> i64 {
+        balance(self.facts.values())
+    }
+
+    /// What it concludes, as text.
+    pub fn answer(&self, program: Program) -> EcoString {
+        match program {
+            Program::Balance => self.balance().to_string().into(),
+            _ if self.concluded.is_empty() => "nothing".into(),
+            _ => self.concluded.iter().join(", ").into(),
+        }
+    }
+
+    /// Whether every client has sealed, and all of its facts are here.
+    fn is_complete(&self, clients: u16) -> bool {
+        let sealed = self.facts.iter().filter(|(_, fact)| **fact == Fact::Seal).map(|(name, _)| *name);
+        let has_all =
+            |(client, last): Name| (1..last).all(|serial| self.facts.contains_key(&(client, serial)));
+        sealed.filter(|name| has_all(*name)).count() == usize::from(clients)
+    }
+
+    pub(super) fn view(&self, program: Program) -> View {
+        let name = match program {
+            Program::Reachable => "reachable",
+            Program::Deadlock => "deadlocked",
+            Program::Garbage => "freed",
+            Program::Balance => "balance",
+        };
+        let view = View::default().durable(name, self.answer(program));
+        self.facts.values().fold(view, |view, fact| view.durable("fact", fact))
+    }
+}
+
+/// The sum of all money that came in and went out.
+pub fn balance<'a>(facts: impl Iterator<Item = &'a Fact>) -> i64 {
+    facts.map(|fact| if let Fact::Money(money) = fact { *money } else { 0 }).sum()
+}
+
+pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Calm>) {
+    if !ctx.stable().unheard.is_empty() {
+        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+    }
+}
+
+impl Calm {
+    pub(super) fn on_server(&self, event: Event<'_, Calm>, ctx: &mut Ctx<'_, Calm>) {
+        match event {
+            Event::Message { from, msg: Msg::Tell(name, fact) } => {
+                let ret = self.on_tell(*name, fact, ctx);
+                ctx.send(from, Msg::Answer(Some(*name), ret));
+            }
+            Event::Message { from, msg: Msg::Read(id) } => {
+                let answer = ctx.stable().answer(self.params.program);
+                ctx.send(from, Msg::Concluded(*id, Ret::Value(answer)));
+            }
+            Event::Message { from, msg: Msg::Spread(name, fact) } => {
+                self.take(*name, fact, Set::new(), ctx);
+                ctx.send(from, Msg::Heard(*name));
+            }
+            Event::Message { from, msg: Msg::Heard(name) } => heard(from, *name, ctx),
+            Event::Timer(Timer::Resend) => {
+                for (name, peers) in ctx.stable().unheard.clone() {
+                    let Some(fact) = ctx.stable().facts.get(&name).cloned() else { continue };
+                    for &peer in &peers {
+                        ctx.send(peer, Msg::Spread(name, fact.clone()));
+                    }
+                }
+                boot(&self.params, ctx);
+            }
+            Event::Message { .. } | Event::Op { .. } => {}
+        }
+    }
+
+    /// A client's fact: it is taken here and now, and the others hear of it.
+    fn on_tell(&self, name: Name, fact: &Fact, ctx: &mut Ctx<'_, Calm>) -> Ret {
+        let disk = ctx.stable();
+        if disk.facts.contains_key(&name) {
+            return Ret::Ok;
+        }
+        let balance = disk.balance();
+        if let Fact::Money(money) = fact
+            && (disk.refused.contains(&name) || balance + money < 0)
+        {
+            ctx.persist(|disk| {
+                disk.refused.insert(name);
+            });
+            return Ret::Refused("there is not enough money".into());
+        }
+        let peers: Set<NodeId> = ctx.peers().collect();
+        if disk.unheard.is_empty() && !peers.is_empty() {
+            ctx.set_timer(Timer::Resend, self.params.resend, self.params.resend);
+        }
+        self.take(name, fact, peers, ctx);
+        for peer in ctx.peers() {
+            ctx.send(peer, Msg::Spread(name, fact.clone()));
+        }
+        Ret::Ok
+    }
+
+    /// Writes a fact, together with what follows from it.
+    fn take(&self, name: Name, fact: &Fact, unheard: Set<NodeId>, ctx: &mut Ctx<'_, Calm>) {
+        if ctx.stable().facts.contains_key(&name) {
+            return;
+        }
+        let mut disk = ctx.stable().clone();
+        disk.facts.insert(name, fact.clone());
+        if !unheard.is_empty() {
+            disk.unheard.insert(name, unheard);
+        }
+        let Params { program, coordinate, .. } = self.params;
+        if program.is_monotone() || !coordinate || disk.is_complete(self.clients) {
+            let concluded = program.conclusions(disk.facts.values());
+            for new in concluded.iter().filter(|new| !disk.concluded.contains(*new)) {
+                ctx.note(|| program.sentence(new));
+            }
+            disk.concluded.extend(concluded);
+        } else {
+            ctx.note(|| "Facts may be missing: I conclude nothing yet.".to_owned());
+        }
+        ctx.persist(|old| *old = disk);
+    }
+}
+
+/// Another server has a fact.
+fn heard(peer: NodeId, name: Name, ctx: &mut Ctx<'_, Calm>) {
+    if !ctx.stable().unheard.get(&name).is_some_and(|peers| peers.contains(&peer)) {
+        return;
+    }
+    ctx.persist(|disk| {
+        let peers = disk.unheard.or_default(name);
+        peers.remove(&peer);
+        if peers.is_empty() {
+            disk.unheard.remove(&name);
+        }
+    });
+    if ctx.stable().unheard.is_empty() {
+        ctx.cancel(Timer::Resend);
+    }
+}

@@ -1,0 +1,379 @@
+//! Conflict-free replicated data types: every replica takes updates at once, and all agree when they have heard the same
+//! (Shapiro, Preguiça, Baquero and Zawirski, *Conflict-free Replicated Data Types*, SSS 2011; *A comprehensive study of
+//! Convergent and Commutative Replicated Data Types*, INRIA 7506).
+//!
+//! Replicas tell one another in one of three **forms**:
+//!
+//! - `states`: the whole state. Merging two is associative, commutative and idempotent, so they may come in any order, and
+//!   more than once;
+//! - `deltas`: only what has changed, merged in the same way (Almeida, Shoker and Baquero, *Delta State Replicated Data
+//!   Types*, 2018);
+//! - `operations`: the updates themselves. Each must be done exactly once, and after those that its replica had seen.
+//!
+//! Messages get lost. So each replica says now and then which updates it has seen, and a replica that has more replies with
+//! the missing ones.
+//!
+//! - [`data`]: the types, [`latest`]: a map with tombstones, and [`text`]: text that several people edit;
+//! - [`replica`]: what a replica knows, and the three forms;
+//! - [`explored`]: strong convergence, and a small system in which all schedules are searched.
+//!
+//! A replica that loses its disk numbers its updates anew, and the others take them for old ones: nothing is promised then.
+
+pub mod data;
+mod describe;
+mod explored;
+pub mod latest;
+mod messages;
+mod params;
+pub mod replica;
+mod scenarios;
+pub mod text;
+
+use itertools::Itertools;
+use lightcone_kit::client::{Call, Calls};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::stamp::version::Dot;
+use lightcone_sim::time::Ns;
+
+use self::data::Data;
+use self::replica::Replica;
+
+pub use self::messages::{Msg, Op, Ret};
+pub use self::params::{Clock, Form, Params, Variant};
+
+/// How long a client waits for an answer.
+const PATIENCE: Ns = Ns::ms(500);
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Crdt {
+    params: Params,
+}
+
+/// A node's memory. All that a replica knows is on its disk.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A replica, and whom it compares with next.
+    Replica(NodeId),
+    /// A client.
+    Client(Calls<Op>),
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A replica compares what it has seen with another one.
+    Compare,
+    /// A client has no answer.
+    Patience,
+}
+
+/// Replicas.
+impl Crdt {
+    fn replica(&self, ctx: &Ctx<'_, Crdt>) -> Replica {
+        ctx.stable().clone().unwrap_or_else(|| Replica::new(self.params.kind))
+    }
+
+    fn on_replica(&self, next: &mut NodeId, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
+        match event {
+            Event::Message { from, msg: Msg::Ask(id, op) } => self.on_ask(from, *id, op, ctx),
+            Event::Message { from, msg: Msg::Seen(theirs, asks) } => self.on_seen(from, theirs, *asks, ctx),
+            Event::Message { msg: Msg::Merge(news), .. } => {
+                let mut replica = self.replica(ctx);
+                if replica.merge(self.params.kind, news) {
+                    self.keep(replica, ctx);
+                } else {
+                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".to_owned());
+                }
+            }
+            Event::Message { msg: Msg::Updates(updates), .. } => {
+                let mut replica = self.replica(ctx);
+                replica.take(&self.params, updates);
+                self.keep(replica, ctx);
+            }
+            Event::Timer(_) => {
+                self.forget(ctx);
+                ctx.send(*next, Msg::Seen(self.replica(ctx).seen, true));
+                *next = after(*next, ctx);
+                ctx.set_timer(Timer::Compare, self.params.compare_every, self.params.compare_every);
+            }
+            Event::Message { .. } | Event::Op { .. } => {}
+        }
+    }
+
+    /// A client's operation: it is done here and now, and the others hear of it.
+    fn on_ask(&self, client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Crdt>) {
+        let mut replica = self.replica(ctx);
+        if *op == Op::Read {
+            let value = replica.data.read(self.params.kind);
+            return ctx.send(client, Msg::Answer(id, Ret::Value(value)));
+        }
+        if replica.calls.contains(&id) {
+            return ctx.send(client, Msg::Answer(id, Ret::Ok));
+        }
+        let mut change = match replica.change(self.params.kind, op) {
+            Ok(change) => change,
+            Err(why) => return ctx.send(client, Msg::Answer(id, Ret::Refused(why))),
+        };
+        if let Some(time) = change.time_mut() {
+            *time = self.params.clock.time(*time, wall(ctx));
+            if *time < replica.data.time() {
+                ctx.note(|| "I know a write with a later time than my clock shows.".to_owned());
+            }
+        }
+        let before = replica.seen.clone();
+        replica.calls.insert(id);
+        replica.update(ctx.me(), &self.params, change);
+        let news = self.news(&replica, &before);
+        ctx.persist(|disk| *disk = Some(replica));
+        ctx.send(client, Msg::Answer(id, Ret::Ok));
+        for peer in ctx.peers() {
+            ctx.send(peer, news.clone());
+        }
+    }
+
+    /// What a replica sends to one that has seen these updates.
+    fn news(&self, replica: &Replica, seen: &Set<Dot>) -> Msg {
+        match self.params.form {
+            Form::States => Msg::Merge(replica.news(Set::new())),
+            Form::Deltas => {
+                let both = replica.seen.iter().filter(|dot| seen.contains(*dot));
+                Msg::Merge(replica.news(both.copied().collect()))
+            }
+            Form::Operations => {
+                let lacks = replica.log.iter().filter(|(dot, _)| !seen.contains(dot));
+                Msg::Updates(lacks.map(|(_, update)| update.clone()).collect_vec())
+            }
+        }
+    }
+
+    /// Another replica has seen these updates.
+    fn on_seen(&self, from: NodeId, theirs: &Set<Dot>, asks: bool, ctx: &mut Ctx<'_, Crdt>) {
+        let replica = self.replica(ctx);
+        let mine = &replica.seen;
+        if !mine.is_subset(theirs) {
+            ctx.note(|| format!("{from} lacks what I have seen, so I send it."));
+            ctx.send(from, self.news(&replica, theirs));
+        }
+        if asks && !theirs.is_subset(mine) {
+            ctx.note(|| format!("{from} has seen more than I: I ask for it."));
+            ctx.send(from, Msg::Seen(mine.clone(), false));
+        }
+    }
+
+    /// Throws away old tombstones.
+    fn forget(&self, ctx: &mut Ctx<'_, Crdt>) {
+        let before = wall(ctx).saturating_sub(self.params.forget_after.0);
+        if self.params.forget_after == Ns::ZERO {
+            return;
+        }
+        let mut replica = self.replica(ctx);
+        if let Data::LatestByKey(map) = &mut replica.data {
+            let forgotten = map.forget(before);
+            if !forgotten.is_empty() {
+                ctx.note(|| format!("I throw away old tombstones: {}.", forgotten.join(", ")));
+                ctx.persist(|disk| *disk = Some(replica));
+            }
+        }
+    }
+
+    /// Writes what has been learned.
+    fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
+        if ctx.stable().as_ref() == Some(&replica) {
+            ctx.note(|| "I know all that.".to_owned());
+        } else {
+            ctx.persist(|disk| *disk = Some(replica));
+        }
+    }
+}
+
+/// The replica's wall clock.
+fn wall(ctx: &Ctx<'_, Crdt>) -> u64 {
+    ctx.now().max(0).unsigned_abs()
+}
+
+/// The replica after this one, round all but the one that asks.
+fn after(node: NodeId, ctx: &Ctx<'_, Crdt>) -> NodeId {
+    let later = ctx.peers().find(|peer| *peer > node);
+    later.or_else(|| ctx.peers().next()).unwrap_or(node)
+}
+
+/// Clients.
+impl Crdt {
+    fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
+        let pending_id = calls.current().map(|call| call.id);
+        match event {
+            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Message { msg: Msg::Answer(id, ret), .. } if pending_id == Some(*id) => {
+                calls.finish();
+                ctx.cancel(Timer::Patience);
+                ctx.reply(*id, ret.clone());
+            }
+            // Whether it was done nobody knows, and some operations must not be done twice.
+            Event::Timer(_) => {
+                if let Some(call) = calls.finish() {
+                    calls.try_next_server(ctx.server_count());
+                    ctx.reply(call.id, Ret::NoAnswer);
+                }
+            }
+            Event::Message { .. } => {}
+        }
+        if let Some(call) = calls.start_next().cloned() {
+            ctx.send(calls.server(), Msg::Ask(call.id, call.op));
+            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+        }
+    }
+}
+
+impl Protocol for Crdt {
+    type Params = Params;
+    type State = State;
+    /// A replica's; `None`: it has seen nothing yet.
+    type Stable = Option<Replica>;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+    const NAME: &'static str = "crdt";
+    const TITLE: &'static str = "Replicated data types (CRDTs)";
+    const CHAPTER: &'static str = "Avoiding consensus";
+    const SUMMARY: &'static str =
+        "Every replica accepts updates at once, and replicas that have seen the same updates agree";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "type",
+            "add-wins, two-phase, multi-value, last-writer-wins, map or counter; a text: rga, logoot or fugue; wrong ones: sum, last-arrival, mean; a map in which the last write wins: last-writer-wins-map",
+        ),
+        ("form", "what replicas tell one another: states, deltas or operations"),
+        ("compare_every", "how often a replica says what it has seen, in ns"),
+        ("variant", "the rule that is left out: correct (none), any-order, count-twice"),
+        ("clock", "the clock that decides which write is last: logical, wall or hybrid"),
+        ("forget_after", "how long a last-writer-wins-map keeps a tombstone, in ns; 0: for ever"),
+    ];
+    const OPS: &'static [&'static str] = &["add milk", "remove milk", "read"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {
+        match () {
+            () if nodes.servers == 0 => Err("there must be a replica".to_owned()),
+            () if params.compare_every == Ns::ZERO => Err("`compare_every` must be more than 0".to_owned()),
+            () if !params.kind.is_lawful() && params.form != Form::States => {
+                Err("the types sum, last-arrival and mean show wrong merges: they need the form `states`"
+                    .to_owned())
+            }
+            () if params.forget_after > Ns::ZERO && params.clock == Clock::Logical => {
+                Err("`forget_after` needs the clock `wall` or `hybrid`: a counter does not say how old a tombstone is"
+                    .to_owned())
+            }
+            () => Ok(Crdt { params }),
+        }
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Crdt>) -> State {
+        if ctx.me().is_client() {
+            let servers = ctx.server_count().max(1) as u16;
+            return State::Client(Calls::new(NodeId::server(ctx.me().number() % servers)));
+        }
+        if ctx.server_count() > 1 {
+            ctx.set_timer(Timer::Compare, Ns(1), self.params.compare_every);
+        }
+        State::Replica(after(ctx.me(), ctx))
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
+        match state {
+            State::Replica(next) => self.on_replica(next, event, ctx),
+            State::Client(calls) => self.on_client(calls, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Option<Replica>) -> Status {
+        let role = if matches!(state, State::Client(_)) { "client" } else { "replica" };
+        Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, state: &State, disk: &Option<Replica>) -> View {
+        if let State::Client(calls) = state {
+            return View::default().field("waiting", calls.waiting());
+        }
+        let empty = Replica::new(self.params.kind);
+        let replica = disk.as_ref().unwrap_or(&empty);
+        let view = match &replica.data {
+            Data::Text(text) => View::default().durable("text", text.read()),
+            data => View::default().durable("value", data.read(self.params.kind)),
+        };
+        let view = match &replica.data {
+            Data::LatestByKey(map) => view.durable("tombstones", map.tombstones()),
+            _ => view,
+        };
+        view.durable("updates seen", replica.seen.len())
+            .durable("things kept", replica.data.size() + replica.log.len())
+            .durable("too early", replica.early.len())
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self.params.kind, msg)
+    }
+
+    /// A few bytes for each update and each thing.
+    fn size(&self, msg: &Msg) -> u32 {
+        let things = match msg {
+            Msg::Ask(..) | Msg::Answer(..) => 0,
+            Msg::Seen(seen, _) => seen.len(),
+            Msg::Merge(news) => news.seen.len() + news.kept.len() + 4 * news.data.size(),
+            Msg::Updates(updates) => updates.iter().map(|update| 5 + update.after.len()).sum(),
+        };
+        40 + 8 * things as u32
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Compare => "compare with another replica",
+            Timer::Patience => "the client's patience",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Crdt>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        const TYPING: &[&str] = &["type 0 ab", "type 1 xyz", "type 9 q", "erase 0 1", "erase 1 2"];
+        let ops: &[&str] = match self.params.kind {
+            data::Type::AddWins | data::Type::TwoPhase => &["add x", "add y", "remove x", "remove y", "read"],
+            data::Type::Map | data::Type::LastWriterWinsMap => {
+                &["put x {c}{n}", "put y {c}{n}", "remove x", "read"]
+            }
+            data::Type::Counter | data::Type::Sum => &["add 3", "add 1", "remove 2", "read"],
+            data::Type::Rga | data::Type::Logoot | data::Type::Fugue => TYPING,
+            _ => &["write {c}{n}", "read"],
+        };
+        Promises::default()
+            .option(&["form=operations", "form=deltas"])
+            .option(&[
+                "type=two-phase",
+                "type=multi-value",
+                "type=last-writer-wins",
+                "type=map",
+                "type=counter",
+                "type=rga",
+                "type=logoot",
+                "type=fugue",
+                "type=last-writer-wins-map",
+            ])
+            .workload(ops)
+    }
+}

@@ -1,0 +1,163 @@
+//! A replica: the updates that it has seen, the data, and the three forms in which it tells others.
+
+use lightcone_kit::tree::TreeSet;
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::stamp::version::Dot;
+
+use super::data::{Change, Data, Entry, Type};
+use super::{Form, Op, Params, Variant};
+
+/// What can be done to a text.
+const TEXT: &str = "a text knows `type 0 hello`, `erase 0 5` and `read`";
+
+/// An update as it travels.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Update {
+    /// Who made it, and which of theirs it was.
+    pub dot: Dot,
+    /// What its replica had seen before: operations need these first.
+    pub after: Set<Dot>,
+    /// What it does.
+    pub change: Change,
+}
+
+/// What a replica tells of its state: all of it, or what has changed since some updates.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct News {
+    /// The updates that the receiver must have seen, or it would miss something (the condition for merging deltas
+    /// causally).
+    pub since: Set<Dot>,
+    /// All updates that the sender has seen.
+    pub seen: Set<Dot>,
+    /// Entries that are older than that and still there.
+    pub kept: Set<Dot>,
+    /// The rest.
+    pub data: Data,
+}
+
+/// What a replica has on its disk.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Replica {
+    /// The updates that it has seen.
+    pub seen: Set<Dot>,
+    /// What came of them.
+    pub data: Data,
+    /// Where operations are sent: all of them, for replicas that lack some.
+    pub log: Map<Dot, Update>,
+    /// Operations that came before others on which they depend.
+    pub early: Map<Dot, Update>,
+    /// The calls that it has made updates for, so that a call that comes twice counts once.
+    pub(super) calls: TreeSet<OpId>,
+}
+
+impl Replica {
+    /// A replica that has seen nothing.
+    pub fn new(kind: Type) -> Replica {
+        Replica {
+            seen: Set::new(),
+            data: Data::new(kind),
+            log: Map::new(),
+            early: Map::new(),
+            calls: TreeSet::new(),
+        }
+    }
+
+    /// What a client's operation does here, or why it cannot be done.
+    pub fn change(&self, kind: Type, op: &Op) -> Result<Change, &'static str> {
+        let data = &self.data;
+        let count = |text: &str, sign: i64| {
+            let by = text.parse::<u32>().map_err(|_| "a counter knows `add 2`, `remove 1` and `read`")?;
+            Ok(Change::Count(sign * i64::from(by)))
+        };
+        let entry = |key: &str, value: &str| Some(Entry { key: key.into(), value: value.into() });
+        match (kind, op) {
+            (Type::Counter | Type::Sum | Type::Mean, Op::Add(by)) => count(by, 1),
+            (Type::Counter | Type::Sum | Type::Mean, Op::Remove(by)) => count(by, -1),
+            (Type::AddWins, Op::Add(element)) => {
+                Ok(Change::Replace(data.entries_of(element), entry(element, "")))
+            }
+            (Type::AddWins | Type::Map, Op::Remove(key)) => Ok(Change::Replace(data.entries_of(key), None)),
+            (Type::Map, Op::Put(key, value)) => Ok(Change::Replace(data.entries_of(key), entry(key, value))),
+            (Type::MultiValue, Op::Write(value)) => {
+                Ok(Change::Replace(data.entries_of(""), entry("", value)))
+            }
+            (Type::LastWriterWins | Type::LastArrival, Op::Write(value)) => {
+                Ok(Change::Write(data.time() + 1, value.clone()))
+            }
+            (Type::LastWriterWinsMap, Op::Put(key, value)) => {
+                Ok(Change::Set(data.time() + 1, key.clone(), Some(value.clone())))
+            }
+            (Type::LastWriterWinsMap, Op::Remove(key)) => Ok(Change::Set(data.time() + 1, key.clone(), None)),
+            (Type::Rga | Type::Logoot | Type::Fugue, Op::Type(index, typed)) => match data {
+                Data::Text(text) => Ok(Change::Type(text.place(kind, *index), typed.clone())),
+                _ => Err(TEXT),
+            },
+            (Type::Rga | Type::Logoot | Type::Fugue, Op::Erase(index, count)) => match data {
+                Data::Text(text) => Ok(Change::Erase(text.letters(*index, *count))),
+                _ => Err(TEXT),
+            },
+            (Type::Rga | Type::Logoot | Type::Fugue, _) => Err(TEXT),
+            (Type::TwoPhase, Op::Add(element)) => Ok(Change::Include(element.clone())),
+            (Type::TwoPhase, Op::Remove(element)) => Ok(Change::Exclude(element.clone())),
+            (Type::AddWins | Type::TwoPhase, _) => Err("a set knows `add x`, `remove x` and `read`"),
+            (Type::Map | Type::LastWriterWinsMap, _) => Err("a map knows `put x 1`, `remove x` and `read`"),
+            (Type::MultiValue | Type::LastWriterWins | Type::LastArrival, _) => {
+                Err("a register knows `write x` and `read`")
+            }
+            _ => Err("a counter knows `add 2`, `remove 1` and `read`"),
+        }
+    }
+
+    /// An update that this replica makes itself.
+    pub fn update(&mut self, me: NodeId, params: &Params, change: Change) -> Update {
+        let seen = &self.seen;
+        let count = seen.iter().filter(|dot| dot.by == me).map(|dot| dot.count).max().unwrap_or(0) + 1;
+        let after = if params.form == Form::Operations { seen.clone() } else { Set::new() };
+        let update = Update { dot: Dot { by: me, count }, after, change };
+        self.execute(params, update.clone());
+        update
+    }
+
+    fn execute(&mut self, params: &Params, update: Update) {
+        self.data.apply(update.dot, &update.change);
+        self.seen.insert(update.dot);
+        if params.form == Form::Operations {
+            self.log.insert(update.dot, update);
+        }
+    }
+
+    /// Operations of another replica: each is done once, and after those that its replica had seen.
+    pub fn take(&mut self, params: &Params, updates: &[Update]) {
+        for update in updates {
+            if params.variant == Variant::CountTwice || !self.seen.contains(&update.dot) {
+                self.early.insert(update.dot, update.clone());
+            }
+        }
+        let is_next = |update: &Update, seen: &Set<Dot>| {
+            params.variant == Variant::AnyOrder || update.after.is_subset(seen)
+        };
+        loop {
+            let next =
+                self.early.values().find(|update| is_next(update, &self.seen)).map(|update| update.dot);
+            let Some(update) = next.and_then(|dot| self.early.remove(&dot)) else { break };
+            self.execute(params, update);
+        }
+    }
+
+    /// Merges a state, or what has changed of one. Says whether it could: a part needs what came before it.
+    pub fn merge(&mut self, kind: Type, news: &News) -> bool {
+        let can = news.since.is_subset(&self.seen);
+        if can {
+            self.data.merge(kind, &self.seen, news);
+            self.seen.extend(news.seen.iter().copied());
+        }
+        can
+    }
+
+    /// What has changed since these updates; since none: the whole state.
+    pub fn news(&self, since: Set<Dot>) -> News {
+        let (data, kept) = self.data.since(&self.seen, &since);
+        News { since, seen: self.seen.clone(), kept, data }
+    }
+}

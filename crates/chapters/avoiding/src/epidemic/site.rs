@@ -1,0 +1,245 @@
+//! A site: its hot rumours, and what it does in each cycle.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, MsgView};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::{Direction, Epidemic, Interest, Items, Msg, Variant};
+
+/// When an item was changed: by a counter that goes beyond all that its site has seen, and by whom.
+pub type Stamp = (u64, NodeId);
+
+/// An item, or what is left of one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Item {
+    /// When it was changed.
+    pub stamp: Stamp,
+    /// Its value; `None`: its death certificate.
+    pub value: Option<EcoString>,
+}
+
+/// What became of a rumour in this cycle.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Rumour {
+    /// How many contacts in vain the site has had since somebody needed it.
+    in_vain: u32,
+    /// Whether somebody had heard it already in this cycle.
+    was_known: bool,
+    /// Whether somebody needed it in this cycle.
+    was_needed: bool,
+    /// Whether the site has heard it in an earlier cycle. All contacts of a cycle count as one moment: who hears a rumour twice
+    /// then needed it both times.
+    is_older: bool,
+}
+
+/// A site's memory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Site {
+    hot: Map<EcoString, Rumour>,
+}
+
+impl Site {
+    /// Whether it has something to tell.
+    pub fn is_hot(&self) -> bool {
+        !self.hot.is_empty()
+    }
+
+    /// The keys of its hot rumours.
+    pub(super) fn hot_keys(&self) -> impl Iterator<Item = &EcoString> {
+        self.hot.keys()
+    }
+
+    /// The same as a list.
+    pub fn hot(&self) -> String {
+        self.hot_keys().join_or(", ", "nothing")
+    }
+}
+
+impl Epidemic {
+    /// A site that only pushes, and has nothing to tell, sleeps until it hears something.
+    pub(super) fn wait_for_cycle(&self, site: &Site, ctx: &mut Ctx<'_, Epidemic>) {
+        let sleeps =
+            self.params.direction == Direction::Push && self.params.anti_entropy == 0 && !site.is_hot();
+        if !sleeps {
+            let cycle = self.params.cycle.0;
+            let rest = Ns(cycle - ctx.monotonic().0 % cycle);
+            ctx.set_timer((), rest, rest);
+        }
+    }
+
+    pub(super) fn on_cycle(&self, site: &mut Site, ctx: &mut Ctx<'_, Epidemic>) {
+        self.lose_interest(site, ctx);
+        let peers = ctx.server_count() as u64 - 1;
+        let place = ctx.pick(peers) as u16;
+        let partner = NodeId::server(if place < ctx.me().number() { place } else { place + 1 });
+        let cycle = ctx.monotonic().0 / self.params.cycle.0;
+        if self.params.anti_entropy > 0 && cycle.is_multiple_of(self.params.anti_entropy) {
+            ctx.send(partner, Msg::Everything(ctx.stable().clone()));
+        } else if self.params.direction == Direction::Pull {
+            ctx.send(partner, Msg::Pull);
+        } else if site.is_hot() {
+            self.send_rumours(site, partner, ctx);
+        }
+        self.wait_for_cycle(site, ctx);
+    }
+
+    /// Tells another site all hot rumours.
+    fn send_rumours(&self, site: &mut Site, to: NodeId, ctx: &mut Ctx<'_, Epidemic>) {
+        let items = ctx.stable();
+        let rumours: Items =
+            site.hot.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
+        ctx.send(to, Msg::Rumours(rumours));
+        if !self.params.feedback {
+            for (_, rumour) in site.hot.iter_mut() {
+                rumour.was_known = true;
+            }
+        }
+    }
+
+    /// What happened in the last cycle counts: where somebody needed a rumour, it is hot as before. (Several may have asked for
+    /// it where sites pull.)
+    fn lose_interest(&self, site: &mut Site, ctx: &mut Ctx<'_, Epidemic>) {
+        let k = self.params.k;
+        site.hot.retain(|key, rumour| {
+            let was = std::mem::take(&mut rumour.was_known);
+            rumour.is_older = true;
+            let in_vain = !std::mem::take(&mut rumour.was_needed) && was;
+            rumour.in_vain = if in_vain {
+                rumour.in_vain + 1
+            } else if was {
+                0
+            } else {
+                rumour.in_vain
+            };
+            let stays = match self.params.loses_interest {
+                Interest::Counter => rumour.in_vain < k,
+                Interest::Coin => !in_vain || ctx.pick(u64::from(k)) > 0,
+            };
+            if !stays {
+                ctx.note(|| format!("{key} seems to be old news: I stop telling it."));
+            }
+            stays
+        });
+    }
+
+    pub(super) fn on_message(&self, site: &mut Site, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Epidemic>) {
+        match msg {
+            Msg::Pull if site.is_hot() => self.send_rumours(site, from, ctx),
+            Msg::Pull => {}
+            Msg::Rumours(items) => {
+                let (known, needed) = self.learn(site, items, ctx);
+                if self.params.feedback {
+                    ctx.send(from, Msg::Feedback { known, needed });
+                }
+            }
+            Msg::Feedback { known, needed } => {
+                for (key, was_needed) in
+                    known.iter().map(|key| (key, false)).chain(needed.iter().map(|key| (key, true)))
+                {
+                    if let Some(rumour) = site.hot.get_mut(key) {
+                        rumour.was_known = true;
+                        rumour.was_needed |= was_needed;
+                    }
+                }
+            }
+            Msg::Everything(theirs) => {
+                let newer = |(key, item): &(&EcoString, &Item)| {
+                    theirs.get(*key).is_none_or(|other| item.stamp > other.stamp)
+                };
+                let rest: Items = ctx
+                    .stable()
+                    .iter()
+                    .filter(newer)
+                    .map(|(key, item)| (key.clone(), item.clone()))
+                    .collect();
+                self.learn(site, theirs, ctx);
+                if !rest.is_empty() {
+                    ctx.send(from, Msg::Rest(rest));
+                }
+            }
+            Msg::Rest(items) => {
+                self.learn(site, items, ctx);
+            }
+            Msg::Change(key, value) => {
+                let time = ctx.stable().values().map(|item| item.stamp.0).max().unwrap_or(0) + 1;
+                let item = Item { stamp: (time, ctx.me()), value: value.clone() };
+                self.learn(site, &Map::from([(key.clone(), item)]), ctx);
+            }
+        }
+    }
+
+    /// Takes what is new, which is then hot. Says which keys were known, and which were needed.
+    fn learn(
+        &self,
+        site: &mut Site,
+        items: &Items,
+        ctx: &mut Ctx<'_, Epidemic>,
+    ) -> (Vec<EcoString>, Vec<EcoString>) {
+        let mine = ctx.stable();
+        let is_new =
+            |(key, item): &(&EcoString, &Item)| mine.get(*key).is_none_or(|known| item.stamp > known.stamp);
+        let (new, known): (Vec<_>, Vec<_>) = items.iter().partition(is_new);
+        let names = |items: &[(&EcoString, &Item)]| items.iter().map(|(key, _)| (*key).clone()).collect_vec();
+        let (known, needed) = (names(&known), names(&new));
+        let (also_needed, known): (Vec<_>, Vec<_>) =
+            known.into_iter().partition(|key| site.hot.get(key).is_some_and(|rumour| !rumour.is_older));
+        if !new.is_empty() {
+            let was_hot = site.is_hot();
+            site.hot.extend(needed.iter().map(|key| (key.clone(), Rumour::default())));
+            let forgets = self.params.variant == Variant::NoCertificates;
+            ctx.persist(|disk| {
+                for (key, item) in new {
+                    if forgets && item.value.is_none() {
+                        disk.remove(key);
+                    } else {
+                        disk.insert(key.clone(), item.clone());
+                    }
+                }
+            });
+            if !was_hot {
+                self.wait_for_cycle(site, ctx);
+            }
+        }
+        (known, [needed, also_needed].concat())
+    }
+}
+
+/// Messages for a reader.
+pub(super) fn describe(msg: &Msg) -> MsgView {
+    let listed = |items: &Items| {
+        let item = |(key, item): (&EcoString, &Item)| match &item.value {
+            Some(value) => format!("{key}={value}"),
+            None => format!("{key} is deleted"),
+        };
+        items.iter().map(item).join(", ")
+    };
+    let view = |kind, label: String, sentence: String, routine| MsgView {
+        kind,
+        label,
+        sentence,
+        epoch: None,
+        routine,
+    };
+    match msg {
+        Msg::Rumours(items) => {
+            view("rumour", listed(items), format!("Have you heard? {}.", listed(items)), false)
+        }
+        Msg::Feedback { needed, .. } if needed.is_empty() => {
+            view("feedback", "old".to_owned(), "I have heard that already.".to_owned(), true)
+        }
+        Msg::Feedback { .. } => view("feedback", "thanks".to_owned(), "That was new to me.".to_owned(), true),
+        Msg::Pull => view("pull", "news?".to_owned(), "Is there anything new?".to_owned(), true),
+        Msg::Everything(items) => {
+            view("compare", "all I have".to_owned(), format!("I have: {}.", listed(items)), false)
+        }
+        Msg::Rest(items) => view("rest", listed(items), format!("You lack this: {}.", listed(items)), false),
+        Msg::Change(key, Some(value)) => {
+            view("change", format!("{key}={value}"), format!("Write {key}={value}."), false)
+        }
+        Msg::Change(key, None) => view("change", format!("delete {key}"), format!("Delete {key}."), false),
+    }
+}

@@ -1,0 +1,32 @@
+//! Chapter 3: protocols that need no agreement.
+
+pub mod broadcast;
+pub mod calm;
+pub mod crdt;
+pub mod epidemic;
+pub mod gossip;
+pub mod plumtree;
+pub mod push_sum;
+pub mod ramp;
+pub mod received;
+pub mod swim;
+
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::NodeId;
+
+lightcone_kit::chapter! {
+    run_gossip: gossip::Gossip,
+    run_broadcast: broadcast::Broadcast => explored,
+    run_epidemic: epidemic::Epidemic => explored,
+    run_plumtree: plumtree::Plumtree => explored,
+    run_push_sum: push_sum::PushSum,
+    run_swim: swim::Swim => explored,
+    run_crdt: crdt::Crdt => explored,
+    run_ramp: ramp::Ramp => explored,
+    run_calm: calm::Calm => explored,
+}
+
+/// Nodes for a reader.
+fn names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {
+    nodes.into_iter().join_or(", ", "nobody")
+}

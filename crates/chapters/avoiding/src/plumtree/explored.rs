@@ -1,0 +1,57 @@
+//! State invariants, and a small system in which all of them are searched: two messages among three servers.
+
+use itertools::Itertools;
+use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
+
+use super::{Params, Plumtree, Variant};
+use crate::received::{self, ONCE, all_agree};
+
+const PRUNED: &str = "a link becomes lazy";
+const WAITED: &str = "a server waits for a message that was announced";
+
+impl Explored for Plumtree {
+    const PROPERTIES: &'static [&'static str] = &[ONCE];
+    const SOMETIMES: &'static [&'static str] = &[PRUNED, WAITED];
+
+    fn milestones(&self, me: NodeId, local: &Local<Plumtree>) -> Vec<Milestone> {
+        received::milestones(me, local)
+    }
+
+    /// The work is done when all have the messages.
+    fn may_end(&self, world: &World<'_, Plumtree>) -> bool {
+        all_agree(world)
+    }
+
+    fn sometimes(&self, _: NodeId, local: &Local<Plumtree>) -> Vec<&'static str> {
+        let Some(server) = &local.state else { return Vec::new() };
+        let found = [(PRUNED, !server.lazy.is_empty()), (WAITED, !server.missing.is_empty())];
+        found.into_iter().filter(|(_, is_so)| *is_so).map(|(name, _)| name).collect_vec()
+    }
+}
+
+impl Modelled for Plumtree {
+    const SETTINGS: &'static [Setting] = &[
+        ("nodes", "servers", 3),
+        ("messages", "messages that a client begins at A", 2),
+        ("variant", "the rule that is left out: 0 none, 1 no-prune, 2 no-announcements, 3 forget", 0),
+        ("inside", "crashes between two effects of one step", 1),
+    ];
+
+    const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
+        &[(&[("variant", 2)], "never stuck"), (&[("variant", 3), ("messages", 1)], ONCE)];
+
+    fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Plumtree>, String> {
+        let variant = match set("variant") {
+            0 => Variant::Correct,
+            1 => Variant::NoPrune,
+            2 => Variant::NoAnnouncements,
+            3 => Variant::Forget,
+            _ => return Err("there are variants 0 to 3".to_owned()),
+        };
+        let calls = (1..=set("messages")).map(|number| format!("message {number}")).collect_vec();
+        let params = Params { variant, ..Params::default() };
+        Ok(System { params, servers: set("nodes"), calls: vec![calls] })
+    }
+}

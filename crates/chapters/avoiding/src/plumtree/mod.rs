@@ -1,0 +1,350 @@
+//! Plumtree: broadcast along a tree that gossip builds and mends (Leitão, Pereira and Rodrigues, *Epidemic Broadcast Trees*, SRDS
+//! 2007).
+//!
+//! Each server knows a few others, its neighbours. At first it sends every message on to all of them: its links are **eager**. A
+//! server that gets a message for the second time answers PRUNE, and the link becomes **lazy**. After the first message the eager
+//! links form a tree, and nobody gets anything twice.
+//!
+//! Lazy links carry only the news that a message is there (IHAVE). If the message itself does not come in time, the tree is
+//! broken. The server then asks for it over the lazy link (GRAFT), and that link is eager again.
+//!
+//! With `threshold`, a server also changes to a lazy link that would have brought a message over so many links fewer (§3.8).
+//!
+//! In the paper a membership protocol, HyParView, chooses the neighbours and replaces those that fail. Here they stay the same:
+//! a ring, and random links beside it.
+
+mod describe;
+mod explored;
+mod overlay;
+
+use ecow::EcoString;
+use lightcone_kit::hunted;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::names;
+use crate::received::{self, Received};
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Plumtree {
+    params: Params,
+    /// Each server's neighbours.
+    neighbours: Vec<Set<NodeId>>,
+}
+
+/// What all servers have agreed on beforehand.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// How many neighbours each server has.
+    pub links: u16,
+    /// How long a server waits for a message that was announced, before it asks for it.
+    pub wait: Ns,
+    /// After how long without an answer it asks the next one that has announced the message.
+    pub wait_again: Ns,
+    /// By how many links a way must be shorter before a server changes to it; 0: it never does.
+    pub threshold: u32,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            links: 3,
+            wait: Ns::ms(100),
+            wait_again: Ns::ms(50),
+            threshold: 0,
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The protocol, or the protocol without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// As in the paper.
+    #[default]
+    Correct,
+    /// All links stay eager: every message floods the network.
+    NoPrune,
+    /// Lazy links carry nothing.
+    NoAnnouncements,
+    /// A server that crashes forgets which messages it had.
+    Forget,
+}
+
+/// Protocol messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client begins a message.
+    Begin(EcoString),
+    /// The message, and over how many links it has come.
+    Gossip(EcoString, u32),
+    /// I have this message; from me it would have come over so many links.
+    IHave(EcoString, u32),
+    /// Our link is part of the tree. Send me this message, if one is named.
+    Graft(Option<EcoString>),
+    /// Our link is not needed.
+    Prune,
+}
+
+/// Who has announced a message that is not here yet, and over how many links it would come from there; the first one first.
+type Announcements = Vec<(NodeId, u32)>;
+
+/// A server's memory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// To whom it sends messages at once.
+    eager: Set<NodeId>,
+    /// To whom it only announces them.
+    lazy: Set<NodeId>,
+    /// Messages that it waits for. A timer is set for each.
+    missing: Map<EcoString, Announcements>,
+}
+
+impl Server {
+    fn make_eager(&mut self, neighbour: NodeId) {
+        self.lazy.remove(&neighbour);
+        self.eager.insert(neighbour);
+    }
+
+    fn make_lazy(&mut self, neighbour: NodeId) {
+        self.eager.remove(&neighbour);
+        self.lazy.insert(neighbour);
+    }
+}
+
+/// Gossip and the building of the tree (§3.5).
+impl Plumtree {
+    fn on_gossip(
+        &self,
+        server: &mut Server,
+        from: NodeId,
+        text: &EcoString,
+        hops: u32,
+        ctx: &mut Ctx<'_, Plumtree>,
+    ) {
+        if received::take(text, from, hops, ctx).is_none() {
+            if self.params.variant != Variant::NoPrune {
+                ctx.note(|| format!("I have that already. {from} need not send me any more."));
+                server.make_lazy(from);
+                ctx.send(from, Msg::Prune);
+            }
+            return;
+        }
+        let announced = server.missing.remove(text);
+        if announced.is_some() {
+            ctx.cancel(text.clone());
+        }
+        self.push(server, from, text, hops + 1, ctx);
+        if !from.is_client() {
+            server.make_eager(from);
+            self.optimize(server, from, hops, announced.unwrap_or_default(), ctx);
+        }
+    }
+
+    /// Sends a message over eager links, and announces it over lazy ones.
+    fn push(&self, server: &Server, from: NodeId, text: &EcoString, hops: u32, ctx: &mut Ctx<'_, Plumtree>) {
+        for neighbour in server.eager.iter().filter(|neighbour| **neighbour != from) {
+            ctx.send(*neighbour, Msg::Gossip(text.clone(), hops));
+        }
+        if self.params.variant != Variant::NoAnnouncements {
+            for neighbour in server.lazy.iter().filter(|neighbour| **neighbour != from) {
+                ctx.send(*neighbour, Msg::IHave(text.clone(), hops));
+            }
+        }
+    }
+
+    /// Changes to the link over which a message would have come on a much shorter way (§3.8).
+    fn optimize(
+        &self,
+        server: &mut Server,
+        from: NodeId,
+        hops: u32,
+        announced: Announcements,
+        ctx: &mut Ctx<'_, Plumtree>,
+    ) {
+        let Some((neighbour, fewer)) = announced.into_iter().min_by_key(|(_, hops)| *hops) else { return };
+        if self.params.threshold > 0 && fewer + self.params.threshold <= hops {
+            ctx.note(|| format!("From {neighbour} it would have come over {fewer} links, and not {hops}."));
+            server.make_eager(neighbour);
+            ctx.send(neighbour, Msg::Graft(None));
+            server.make_lazy(from);
+            ctx.send(from, Msg::Prune);
+        }
+    }
+}
+
+/// The mending of the tree (§3.6).
+impl Plumtree {
+    fn on_announcement(
+        &self,
+        server: &mut Server,
+        from: NodeId,
+        text: &EcoString,
+        hops: u32,
+        ctx: &mut Ctx<'_, Plumtree>,
+    ) {
+        if ctx.stable().messages.contains_key(text) {
+            return;
+        }
+        if !server.missing.contains_key(text) {
+            ctx.set_timer(text.clone(), self.params.wait, self.params.wait);
+        }
+        server.missing.or_default(text.clone()).push((from, hops));
+    }
+
+    /// A message that was announced has not come.
+    fn on_missing(&self, server: &mut Server, text: &EcoString, ctx: &mut Ctx<'_, Plumtree>) {
+        let mut announced = server.missing.remove(text).unwrap_or_default();
+        if announced.is_empty() {
+            return;
+        }
+        let (neighbour, _) = announced.remove(0);
+        ctx.note(|| {
+            format!("“{text}” has not come: the tree is broken. I take the link to {neighbour} into it.")
+        });
+        server.make_eager(neighbour);
+        ctx.send(neighbour, Msg::Graft(Some(text.clone())));
+        if !announced.is_empty() {
+            server.missing.insert(text.clone(), announced);
+            ctx.set_timer(text.clone(), self.params.wait_again, self.params.wait_again);
+        }
+    }
+
+    fn on_graft(
+        &self,
+        server: &mut Server,
+        from: NodeId,
+        wanted: Option<&EcoString>,
+        ctx: &mut Ctx<'_, Plumtree>,
+    ) {
+        server.make_eager(from);
+        let wanted = wanted.and_then(|text| Some((text, ctx.stable().messages.get(text)?.hops)));
+        if let Some((text, hops)) = wanted {
+            ctx.send(from, Msg::Gossip(text.clone(), hops + 1));
+        }
+    }
+}
+
+impl Protocol for Plumtree {
+    type Params = Params;
+    type State = Server;
+    type Stable = Received;
+    type Msg = Msg;
+    /// This message was announced, and has not come.
+    type Timer = EcoString;
+    /// The text of a message. Each must be different.
+    type Op = EcoString;
+    type Ret = &'static str;
+    const NAME: &'static str = "plumtree";
+    const TITLE: &'static str = "Plumtree";
+    const CHAPTER: &'static str = "Avoiding consensus";
+    const SUMMARY: &'static str = "Messages follow a tree and reach each server once. The other links only announce them and repair the tree";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("links", "how many neighbours each server has"),
+        ("wait", "how long a server waits for a message that was announced, in ns"),
+        ("wait_again", "how long it waits for an answer before it asks the next neighbour, in ns"),
+        (
+            "threshold",
+            "how many links shorter a path must be before a server switches to it; 0: it never does",
+        ),
+        ("variant", "the rule that is left out: correct (none), no-prune, no-announcements, forget"),
+    ];
+    const OPS: &'static [&'static str] = &["hello"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Plumtree, String> {
+        match () {
+            () if nodes.servers == 0 => Err("there must be a server".to_owned()),
+            () if params.links < 2 => Err("`links` must be at least 2: a ring needs two".to_owned()),
+            () => Ok(Plumtree { neighbours: overlay::draw(nodes.servers, params.links), params }),
+        }
+    }
+
+    /// Four messages among eight servers. One that others depend on crashes before the third.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(8);
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, servers) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 1;
+        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
+        for (at, text) in [(50, "one"), (250, "two"), (450, "three"), (750, "four")] {
+            scenario.push(Ns::ms(at), Action::Op { client, op: text.to_owned(), node });
+        }
+        if servers > 1 {
+            scenario.push(Ns::ms(400), Action::Crash { node: NodeId::server(1) });
+        }
+        scenario
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Plumtree>) -> Server {
+        if ctx.me().is_client() {
+            return Server::default();
+        }
+        received::start(self.params.variant == Variant::Forget, ctx);
+        let neighbours = self.neighbours.get(usize::from(ctx.me().number()));
+        Server { eager: neighbours.cloned().unwrap_or_default(), ..Server::default() }
+    }
+
+    fn on(&self, server: &mut Server, event: Event<'_, Plumtree>, ctx: &mut Ctx<'_, Plumtree>) {
+        match event {
+            Event::Op { id, op, at } => {
+                ctx.send(at.unwrap_or(NodeId::server(0)), Msg::Begin(op));
+                ctx.reply(id, "told");
+            }
+            Event::Timer(text) => self.on_missing(server, &text, ctx),
+            Event::Message { from, msg } => match msg {
+                Msg::Begin(text) => self.on_gossip(server, from, text, 0, ctx),
+                Msg::Gossip(text, hops) => self.on_gossip(server, from, text, *hops, ctx),
+                Msg::IHave(text, hops) => self.on_announcement(server, from, text, *hops, ctx),
+                Msg::Graft(wanted) => self.on_graft(server, from, wanted.as_ref(), ctx),
+                Msg::Prune => server.make_lazy(from),
+            },
+        }
+    }
+
+    fn status(&self, server: &Server, _: &Received) -> Status {
+        match server.missing.is_empty() {
+            true => Status { role: "server", weight: Weight::Thin, epoch: None },
+            false => Status { role: "waits", weight: Weight::Dashed, epoch: None },
+        }
+    }
+
+    fn view(&self, server: &Server, disk: &Received) -> View {
+        let view = View::default()
+            .field("eager", names(server.eager.iter()))
+            .field("lazy", names(server.lazy.iter()));
+        let view = server.missing.keys().fold(view, |view, text| view.field("announced", text));
+        received::view(view, disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    /// A message itself is long, and what is said about it is short.
+    fn size(&self, msg: &Msg) -> u32 {
+        if matches!(msg, Msg::Begin(_) | Msg::Gossip(..)) { 1_000 } else { 40 }
+    }
+
+    fn describe_timer(&self, text: &EcoString) -> String {
+        format!("“{text}” is missing")
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Plumtree>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default().sizes(&[5, 8]).option(&["threshold=1"]).workload(hunted::NEWS)
+    }
+}

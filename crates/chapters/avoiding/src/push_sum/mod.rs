@@ -1,0 +1,303 @@
+//! Push-Sum: all nodes learn the average of their values, or the sum, without anybody who collects them (Kempe, Dobra and
+//! Gehrke, *Gossip-Based Computation of Aggregate Information*, FOCS 2003, §2).
+//!
+//! Each node has a **sum**, which is its own value at first, and a **weight** of 1. In each round it gives half of both to a node
+//! that it picks at random, and keeps the other half. Sum and weight are only moved, so that all of them together stay what they
+//! were. The sum over the weight comes closer to the average everywhere, exponentially fast. If only A begins with a weight, it
+//! comes closer to the sum of all values instead.
+//!
+//! What a lost message carries is gone for good, and all answers are a little wrong from then on. With `running_sums` a message
+//! says how much its sender has given to that node *in all*. So the next message makes up for a lost one, and a copy does no harm
+//! (Hadjicostis, Vaidya and Domínguez-García, *Robust Distributed Average Consensus via Exchange of Running Sums*, 2016).
+//!
+//! Sums and weights are whole numbers here: halves are rounded, and the sender keeps the rest. So nothing is lost by rounding.
+
+pub mod mass;
+
+use std::fmt;
+use std::str::FromStr;
+
+use itertools::Itertools;
+use lightcone_kit::hunted;
+use lightcone_sim::ids::{EventId, NodeId, Nodes};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use self::mass::Mass;
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct PushSum {
+    params: Params,
+    servers: u16,
+}
+
+/// What all nodes have agreed on beforehand.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// What they want to know.
+    pub wanted: Wanted,
+    /// How long a round takes.
+    pub round: Ns,
+    /// Whether messages say how much was given in all.
+    pub running_sums: bool,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { wanted: Wanted::Average, round: Ns::ms(100), running_sums: false }
+    }
+}
+
+/// What nodes want to know of their values.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Wanted {
+    /// Their average.
+    #[default]
+    Average,
+    /// Their sum.
+    Sum,
+}
+
+/// Protocol messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// Take this.
+    Share(Mass),
+    /// I have given you this in all, in so many messages.
+    Total(u32, Mass),
+    /// A client changes a node's value by so much.
+    Change(i32),
+}
+
+/// What a node has on its disk, so that a crash loses nothing.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Node {
+    /// Whether it has its first value.
+    has_begun: bool,
+    /// What it has.
+    pub mass: Mass,
+    /// With `running_sums`: what it has given to each other node, and in how many messages.
+    given: Map<NodeId, (u32, Mass)>,
+    /// What it has got from each.
+    taken: Map<NodeId, (u32, Mass)>,
+}
+
+/// What clients ask for: that a node's value changes by so much.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Op(pub i32);
+
+impl FromStr for Op {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Op, &'static str> {
+        let number = text.strip_prefix("add ").and_then(|number| number.trim().parse().ok());
+        let number = number.filter(|number| (-mass::MOST..=mass::MOST).contains(number));
+        number
+            .map(Op)
+            .ok_or("it must be `add` with a whole number of at most a million: `add 50` or `add -50`")
+    }
+}
+
+impl fmt::Display for Op {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "add {}", self.0)
+    }
+}
+
+impl PushSum {
+    fn on_round(&self, ctx: &mut Ctx<'_, PushSum>) {
+        let peers = ctx.peers().collect_vec();
+        let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize) else { return };
+        let mut node = ctx.stable().clone();
+        let half = node.mass.half();
+        node.mass = node.mass - half;
+        let msg = if self.params.running_sums {
+            let (messages, total) = node.given.or_default(peer);
+            (*messages, *total) = (*messages + 1, *total + half);
+            Msg::Total(*messages, *total)
+        } else {
+            Msg::Share(half)
+        };
+        ctx.persist(|disk| *disk = node);
+        ctx.send(peer, msg);
+        ctx.set_timer((), self.params.round, self.params.round);
+    }
+}
+
+impl Protocol for PushSum {
+    type Params = Params;
+    type State = ();
+    type Stable = Node;
+    type Msg = Msg;
+    /// A round begins.
+    type Timer = ();
+    type Op = Op;
+    type Ret = &'static str;
+    const NAME: &'static str = "push_sum";
+    const TITLE: &'static str = "Push-Sum";
+    const CHAPTER: &'static str = "Avoiding consensus";
+    const SUMMARY: &'static str =
+        "Each node keeps sending half of its sum to another, until all know the average";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("wanted", "average, or sum: then only A begins with a weight"),
+        ("round", "how long a round takes, in ns"),
+        (
+            "running_sums",
+            "whether messages carry running totals, so that the next one makes up for a lost one",
+        ),
+    ];
+    const OPS: &'static [&'static str] = &["add 50", "add -50"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<PushSum, String> {
+        match () {
+            () if nodes.servers == 0 => Err("there must be a node".to_owned()),
+            () if params.round == Ns::ZERO => Err("`round` must be more than 0".to_owned()),
+            () => Ok(PushSum { params, servers: nodes.servers }),
+        }
+    }
+
+    /// Six nodes with the values 10, 20, … 60.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(2_050), ..Scenario::new(Self::NAME, nodes.unwrap_or(6)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut sum = Self::scenario(None);
+        sum.params.insert("wanted".to_owned(), "sum".into());
+        let mut change = Self::scenario(None);
+        change.until = Ns::ms(4_050);
+        change.workload.clients = 1;
+        let (client, node) = (NodeId::client(0), Some(NodeId::server(0)));
+        change.push(Ns::ms(1_550), Action::Op { client, op: "add 60".to_owned(), node });
+        vec![("The sum of all values", sum), ("One value changes", change)]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, PushSum>) {
+        if ctx.me().is_client() {
+            return;
+        }
+        let number = ctx.me().number();
+        if self.servers > 1 {
+            ctx.set_timer((), self.params.round, self.params.round);
+        }
+        if !ctx.stable().has_begun {
+            let has_weight = self.params.wanted == Wanted::Average || number == 0;
+            let mass = Mass::new(10 * (i32::from(number) + 1), has_weight);
+            ctx.persist(|disk| *disk = Node { has_begun: true, mass, ..Node::default() });
+        }
+    }
+
+    fn on(&self, (): &mut (), event: Event<'_, PushSum>, ctx: &mut Ctx<'_, PushSum>) {
+        match event {
+            Event::Op { id, op, at } => {
+                ctx.send(at.unwrap_or(NodeId::server(0)), Msg::Change(op.0));
+                ctx.reply(id, "told");
+            }
+            Event::Timer(()) => self.on_round(ctx),
+            Event::Message { msg: Msg::Change(by), .. } => {
+                ctx.persist(|disk| disk.mass = disk.mass + Mass::new(*by, false));
+            }
+            Event::Message { msg: Msg::Share(share), .. } => {
+                ctx.persist(|disk| disk.mass = disk.mass + *share);
+            }
+            Event::Message { from, msg: Msg::Total(messages, total) } => {
+                let (before, had) = ctx.stable().taken.get(&from).copied().unwrap_or_default();
+                if *messages <= before {
+                    return;
+                }
+                if *messages > before + 1 {
+                    ctx.note(|| "Messages were lost. This one makes up for them.".to_owned());
+                }
+                ctx.persist(|disk| {
+                    disk.mass = disk.mass + (*total - had);
+                    disk.taken.insert(from, (*messages, *total));
+                });
+            }
+        }
+    }
+
+    fn status(&self, (): &(), _: &Node) -> Status {
+        Status { role: "node", weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, (): &(), node: &Node) -> View {
+        View::default()
+            .field("estimate", node.mass.estimate_in_words())
+            .field("sum", node.mass.sum_in_words())
+            .field("weight", node.mass.weight_in_words())
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Share(share) => {
+                let (sum, weight) = (share.sum_in_words(), share.weight_in_words());
+                ("share", sum.clone(), format!("Take {sum}, with a weight of {weight}."))
+            }
+            Msg::Total(_, total) => {
+                let (sum, weight) = (total.sum_in_words(), total.weight_in_words());
+                (
+                    "total",
+                    format!("in all {sum}"),
+                    format!("I have given you {sum} in all, with a weight of {weight}."),
+                )
+            }
+            Msg::Change(by) => ("change", format!("{by:+}"), format!("Your value changes by {by}.")),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "next round".to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<PushSum>>> {
+        vec![Box::new(NothingFromNothing::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        // A copy of a message doubles its weight, unless messages carry running sums.
+        let copies: &[Hazard] = if self.params.running_sums { &[] } else { &[Hazard::Duplicate] };
+        Promises::invariants(hunted::NO_RESTART.without(copies))
+            .option(&["running_sums=true"])
+            .option(&["wanted=sum"])
+    }
+}
+
+/// An invariant: all weights together are never more than at the beginning. Copies of messages violate it, and so does a node that
+/// loses its disk; with `running_sums` copies do no harm.
+#[derive(Clone, Default)]
+struct NothingFromNothing {
+    weights: Map<NodeId, (u64, EventId)>,
+}
+
+impl Monitor<PushSum> for NothingFromNothing {
+    fn name(&self) -> &'static str {
+        "no weight comes from nothing"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, PushSum>, report: &mut Report<'_>) {
+        let weight = seen.stable.mass.weight();
+        let before = self.weights.insert(seen.event.node, (weight, seen.event));
+        // Only a node that gets something can bring the whole above what it was.
+        if before.is_none_or(|(before, _)| before >= weight) {
+            return;
+        }
+        let has_weight =
+            if seen.protocol.params.wanted == Wanted::Average { seen.protocol.servers } else { 1 };
+        let all: u64 = self.weights.values().map(|(weight, _)| weight).sum();
+        if all > u64::from(has_weight) * Mass::new(0, true).weight() {
+            let last = before.map(|(_, event)| event);
+            report.violated("All weights together are more than there were at first.".to_owned(), last);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+//! A client: runs one transaction after another. It first reads (`GET_ALL`), and then writes (`PUT_ALL`).
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::txn::items::{Items, Key};
+use lightcone_kit::txn::whole::{Did, Ret};
+use lightcone_kit::words::TextOr;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::sorted::Map;
+
+use super::{
+    Algorithm, Answer, Ask, Msg, Op, Params, Ramp, Request, Stamp, Timer, Variant, Version, Wanted, home,
+};
+
+/// How often a client asks in vain before it gives up. It never gives up a transaction that it has begun to commit.
+const TRIES: u16 = 5;
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    calls: Calls<Op>,
+    /// Later than all stamps that it has seen or given.
+    clock: u64,
+    phase: Phase,
+    /// How many requests this transaction has sent.
+    requests: u16,
+    /// Requests without an answer.
+    waits: Map<u16, (Key, Ask)>,
+    /// How often it has asked in vain.
+    tries: u16,
+    /// The stamps of a first round of RAMP-Small.
+    stamps: Vec<Stamp>,
+    /// What the transaction under way has read so far.
+    read: Map<Key, Option<Version>>,
+    /// The result of its last complete read, with an entry for each item that it was asked to read.
+    pub(super) result: Map<Key, Option<Version>>,
+    /// The stamp of its last transaction, if that writes, and what it writes.
+    pub(super) written: Option<(Stamp, Vec<(Key, EcoString)>)>,
+}
+
+/// What a transaction is doing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+enum Phase {
+    #[default]
+    Idle,
+    /// The first round of a read.
+    First,
+    /// The second round.
+    Second,
+    Prepare,
+    Commit,
+}
+
+impl Default for Client {
+    fn default() -> Client {
+        Client {
+            calls: Calls::new(NodeId::server(0)),
+            clock: 0,
+            phase: Phase::Idle,
+            requests: 0,
+            waits: Map::new(),
+            tries: 0,
+            stamps: Vec::new(),
+            read: Map::new(),
+            result: Map::new(),
+            written: None,
+        }
+    }
+}
+
+impl Client {
+    pub(super) fn on(&mut self, params: &Params, event: Event<'_, Ramp>, ctx: &mut Ctx<'_, Ramp>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.calls.submit(Call { id, op, at });
+                self.start_next(params, ctx);
+            }
+            Event::Timer(Timer::Resend) => self.ask_again(params, ctx),
+            Event::Message { msg, .. } => {
+                if let Msg::Answer(request, answer) = msg
+                    && let Some(key) = self.answered(*request, params)
+                {
+                    self.take(key, answer);
+                    if self.waits.is_empty() {
+                        ctx.cancel(Timer::Resend);
+                        self.next_phase(params, ctx);
+                    }
+                }
+            }
+        }
+    }
+
+    /// The item of a request that is answered for the first time. Each transaction numbers its requests from 1, so a late answer
+    /// to an earlier transaction can have the number of an open request.
+    fn answered(&mut self, (id, number): Request, params: &Params) -> Option<Key> {
+        if self.calls.current().is_some_and(|call| call.id == id) {
+            return self.waits.remove(&number).map(|(key, _)| key);
+        }
+        if params.variant == Variant::LateAnswerCounts {
+            self.waits.remove(&number);
+        }
+        None
+    }
+
+    /// Takes what an answer says of an item.
+    fn take(&mut self, key: Key, answer: &Answer) {
+        match answer {
+            Answer::Done => {}
+            Answer::Stamped(stamp) => self.stamps.extend(*stamp),
+            Answer::Found(Some(version)) => {
+                self.clock = self.clock.max(version.stamp.0);
+                self.read.insert(key, Some(version.clone()));
+            }
+            // No server has it. Where the first round has found another version, that one must do.
+            Answer::Found(None) => {
+                self.read.get_or_insert(key, None);
+            }
+        }
+    }
+
+    fn start_next(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        if self.calls.start_next().is_none() {
+            return;
+        }
+        (self.requests, self.read, self.written) = (0, Map::new(), None);
+        self.stamps.clear();
+        let reads = self.calls.current().map_or(Vec::new(), |call| call.op.reads.clone());
+        if reads.is_empty() {
+            return self.prepare(params, ctx);
+        }
+        let is_small = params.algorithm == Algorithm::Small && params.variant != Variant::OneRound;
+        let wanted = if is_small { Wanted::Stamp } else { Wanted::Latest };
+        let all = reads.into_iter().map(|key| (key, Ask::Get(wanted.clone()))).collect_vec();
+        self.ask(Phase::First, all, params, ctx);
+    }
+
+    /// Sends a request for each item, at the same time.
+    fn ask(&mut self, phase: Phase, all: Vec<(Key, Ask)>, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let Some(id) = self.calls.current().map(|call| call.id) else { return };
+        (self.phase, self.tries) = (phase, 0);
+        for (key, ask) in all {
+            self.requests += 1;
+            ctx.send(home(&key, ctx.server_count()), Msg::Ask((id, self.requests), key.clone(), ask.clone()));
+            self.waits.insert(self.requests, (key, ask));
+        }
+        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+    }
+
+    /// Some server is silent.
+    fn ask_again(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let Some(id) = self.calls.current().map(|call| call.id) else { return };
+        self.tries += 1;
+        if self.tries >= TRIES && self.phase != Phase::Commit {
+            ctx.note(|| "I give up. Nobody will see anything of this transaction.".to_owned());
+            (self.waits, self.read) = (Map::new(), Map::new());
+            return self.finish(Ret::NoAnswer, params, ctx);
+        }
+        for (number, (key, ask)) in &self.waits {
+            ctx.send(home(key, ctx.server_count()), Msg::Ask((id, *number), key.clone(), ask.clone()));
+        }
+        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+    }
+
+    /// All servers have answered.
+    fn next_phase(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        match self.phase {
+            Phase::Idle => {}
+            Phase::First => self.second_round(params, ctx),
+            Phase::Second => self.prepare(params, ctx),
+            Phase::Prepare => self.commit(params, ctx),
+            Phase::Commit => self.done(params, ctx),
+        }
+    }
+
+    /// Fetches what the first round has missed.
+    fn second_round(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let missed: Vec<(Key, Ask)> = match params.algorithm {
+            _ if params.variant == Variant::OneRound => Vec::new(),
+            Algorithm::Fast => {
+                let missed = self.missed().into_iter();
+                missed.map(|(key, stamp)| (key, Ask::Get(Wanted::Exactly(stamp)))).collect_vec()
+            }
+            Algorithm::Small if self.stamps.is_empty() => Vec::new(),
+            Algorithm::Small => {
+                let reads = self.calls.current().map_or(Vec::new(), |call| call.op.reads.clone());
+                let get = Ask::Get(Wanted::OneOf(self.stamps.clone()));
+                reads.into_iter().map(|key| (key, get.clone())).collect_vec()
+            }
+        };
+        if missed.is_empty() {
+            return self.prepare(params, ctx);
+        }
+        if params.algorithm == Algorithm::Fast {
+            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".to_owned());
+        }
+        self.ask(Phase::Second, missed, params, ctx);
+    }
+
+    /// The items of which it has read a version older than one that another item names.
+    fn missed(&self) -> Map<Key, Stamp> {
+        let mut missed: Map<Key, Stamp> = Map::new();
+        for version in self.read.values().flatten() {
+            for key in &version.beside {
+                let had = self.read.get(key);
+                let is_older =
+                    had.is_some_and(|had| had.as_ref().is_none_or(|had| had.stamp < version.stamp));
+                if is_older && missed.get(key).is_none_or(|other| *other < version.stamp) {
+                    missed.insert(key.clone(), version.stamp);
+                }
+            }
+        }
+        missed
+    }
+
+    /// The first round of a write: every server gets its version, and shows it to nobody.
+    fn prepare(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let Some(call) = self.calls.current() else { return };
+        let found = |key: &Key| (key.clone(), self.read.get(key).cloned().flatten());
+        self.result = call.op.reads.iter().map(found).collect();
+        let writes = call.op.writes.clone();
+        if writes.is_empty() {
+            return self.done(params, ctx);
+        }
+        // Its clock only makes a later write look later. What readers see of one transaction does not depend on it.
+        self.clock = (self.clock + 1).max(u64::try_from(ctx.now()).unwrap_or(0));
+        let stamp = (self.clock, call.id);
+        self.written = Some((stamp, writes.clone()));
+        let all = writes.iter().map(|(key, _)| key.clone()).collect_vec();
+        let prepare = |(key, value): (Key, EcoString)| {
+            let others = all.iter().filter(|other| **other != key && params.algorithm == Algorithm::Fast);
+            let version = Version { stamp, value, beside: others.cloned().collect_vec() };
+            (key, Ask::Prepare(version))
+        };
+        self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect_vec(), params, ctx);
+    }
+
+    /// The second round: all versions are there, so they may be shown.
+    fn commit(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let Some((stamp, writes)) = self.written.clone().filter(|_| params.variant != Variant::CommitAtOnce)
+        else {
+            return self.done(params, ctx);
+        };
+        let commit = writes.into_iter().map(|(key, _)| (key, Ask::Commit(stamp))).collect_vec();
+        self.ask(Phase::Commit, commit, params, ctx);
+    }
+
+    fn done(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        let Some(op) = self.calls.current().map(|call| &call.op) else { return };
+        let read = |key: &Key| {
+            let version = self.result.get(key).and_then(Option::as_ref);
+            let value = version.map(|version| (key.clone(), version.value.clone()));
+            (Items::One(key.clone()), Did::Read(value.into_iter().collect()))
+        };
+        let reads = op.reads.iter().map(read);
+        let writes =
+            op.writes.iter().map(|(key, value)| (Items::One(key.clone()), Did::Write(value.clone())));
+        let ret = Ret::Done(reads.chain(writes).collect_vec(), op.is_single());
+        self.finish(ret, params, ctx);
+    }
+
+    fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+        self.phase = Phase::Idle;
+        if let Some(call) = self.calls.finish() {
+            ctx.reply(call.id, ret);
+        }
+        self.start_next(params, ctx);
+    }
+
+    /// Its memory for the inspector.
+    pub(super) fn view(&self) -> View {
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
+        let phase = match self.phase {
+            Phase::Idle => "idle",
+            Phase::First => "reads",
+            Phase::Second => "reads what it has missed",
+            Phase::Prepare => "prepares",
+            Phase::Commit => "commits",
+        };
+        let view = View::default().field("call", call).field("phase", phase);
+        let read = self.read.iter().filter_map(|(key, version)| Some((key, version.as_ref()?)));
+        read.fold(view, |view, (key, version)| view.field("has read", format!("{key}={}", version.value)))
+    }
+}

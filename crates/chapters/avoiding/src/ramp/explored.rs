@@ -1,0 +1,101 @@
+//! Atomic reads, and a small system in which all schedules are searched.
+
+use lightcone_kit::digest::digest;
+use lightcone_kit::txn::items::Key;
+use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
+
+use super::{Algorithm, Params, Ramp, Stamp, State, Variant};
+
+/// Read atomic isolation (§3.1): a transaction that reads one write of another reads nothing older than its other writes.
+const ATOMIC_READS: &str = "atomic reads";
+/// Somebody reads two new values.
+const READ: &str = "a client reads two items of one transaction";
+
+/// Whether a transaction has written an item: its client knows, and a reader concludes that it has not.
+fn wrote(stamp: Stamp, key: &Key, is: bool, text: String) -> Milestone {
+    Milestone { property: ATOMIC_READS, about: digest((stamp, key)), is: is.into(), text }
+}
+
+impl Explored for Ramp {
+    const PROPERTIES: &'static [&'static str] = &[ATOMIC_READS];
+    const SOMETIMES: &'static [&'static str] = &[READ];
+
+    fn milestones(&self, me: NodeId, local: &Local<Ramp>) -> Vec<Milestone> {
+        let Some(State::Client(client)) = &local.state else { return Vec::new() };
+        let mut all = Vec::new();
+        if let Some((stamp, writes)) = &client.written {
+            for (key, value) in writes {
+                all.push(wrote(*stamp, key, true, format!("{me} writes {key}={value} in a transaction")));
+            }
+        }
+        for (one, version) in &client.result {
+            let Some(version) = version else { continue };
+            for (key, other) in client.result.iter().filter(|(key, _)| *key != one) {
+                if other.as_ref().is_none_or(|other| other.stamp < version.stamp) {
+                    let text =
+                        format!("{me} reads {one}={} of the same one, but an older {key}", version.value);
+                    all.push(wrote(version.stamp, key, false, text));
+                }
+            }
+        }
+        all
+    }
+
+    fn sometimes(&self, _: NodeId, local: &Local<Ramp>) -> Vec<&'static str> {
+        let Some(State::Client(client)) = &local.state else { return Vec::new() };
+        let found = client.result.values().flatten().count();
+        if found > 1 { vec![READ] } else { Vec::new() }
+    }
+
+    // It looks at milestones alone.
+    fn looks_alike(&self, _: &Local<Ramp>, _: &Local<Ramp>) -> bool {
+        true
+    }
+}
+
+impl Modelled for Ramp {
+    const SETTINGS: &'static [Setting] = &[
+        ("nodes", "servers", 2),
+        ("algorithm", "0 fast, 1 small", 0),
+        (
+            "variant",
+            "the rule that is left out: 0 none, 1 one-round, 2 commit-at-once, 3 late-answer-counts",
+            0,
+        ),
+        ("reads", "how often the reader reads both items", 1),
+        ("timeouts", "timers that may fire, in all; 0: any number", 1),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
+    ];
+
+    const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] = &[
+        (&[("variant", 1)], ATOMIC_READS),
+        (&[("variant", 2)], ATOMIC_READS),
+        (&[("variant", 2), ("algorithm", 1)], ATOMIC_READS),
+        (&[("variant", 3), ("reads", 2)], ATOMIC_READS),
+    ];
+
+    /// Two clients write x and y, and a third one reads both.
+    fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Ramp>, String> {
+        let algorithm = match set("algorithm") {
+            0 => Algorithm::Fast,
+            1 => Algorithm::Small,
+            _ => return Err("there are algorithms 0 and 1".to_owned()),
+        };
+        let variant = match set("variant") {
+            0 => Variant::Correct,
+            1 => Variant::OneRound,
+            2 => Variant::CommitAtOnce,
+            3 => Variant::LateAnswerCounts,
+            _ => return Err("there are variants 0 to 3".to_owned()),
+        };
+        let reads = match set("reads") {
+            reads @ 1..=9 => vec!["txn r x, r y".to_owned(); reads as usize],
+            _ => return Err("`reads` must be from 1 to 9".to_owned()),
+        };
+        let params = Params { algorithm, variant, ..Params::default() };
+        let calls = vec![vec!["txn w x 1, w y 1".to_owned()], vec!["txn w x 2, w y 2".to_owned()], reads];
+        Ok(System { params, servers: set("nodes"), calls })
+    }
+}

@@ -1,0 +1,74 @@
+//! A server: keeps versions, and knows which one of each item is the latest that was committed (Algorithm 1, lines 1 to 13).
+
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::Key;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, View};
+use lightcone_sim::sorted::Map;
+
+use super::{Answer, Ask, Msg, Params, Ramp, Stamp, Variant, Version, Wanted};
+
+/// What is on a server's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// Every version that it was ever given.
+    versions: TreeMap<(Key, Stamp), Version>,
+    /// `latestCommit`: what readers see of each item.
+    latest: Map<Key, Stamp>,
+}
+
+impl Disk {
+    /// `GET`: the version that a reader wants.
+    fn get(&self, key: &Key, wanted: &Wanted) -> Option<&Version> {
+        let version = |stamp: &Stamp| self.versions.get(&(key.clone(), *stamp));
+        match wanted {
+            Wanted::Latest | Wanted::Stamp => self.latest.get(key).and_then(version),
+            Wanted::Exactly(stamp) => version(stamp),
+            Wanted::OneOf(stamps) => stamps.iter().filter_map(version).max_by_key(|version| version.stamp),
+        }
+    }
+
+    fn commit(&mut self, key: &Key, stamp: Stamp) {
+        if self.latest.get(key).is_none_or(|latest| *latest < stamp) {
+            self.latest.insert(key.clone(), stamp);
+        }
+    }
+
+    /// What it has, for the inspector.
+    pub(super) fn view(&self) -> View {
+        let mut view = View::default();
+        for ((key, stamp), version) in self.versions.iter() {
+            let text = format!("{key}={}", version.value);
+            match self.latest.get(key) {
+                Some(latest) if stamp < latest => {}
+                Some(latest) if stamp == latest => view = view.durable("committed", text),
+                _ => view = view.durable("prepared", text),
+            }
+        }
+        view
+    }
+}
+
+pub(super) fn on(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Ramp>) {
+    let Msg::Ask(request, key, ask) = msg else { return };
+    let answer = match ask {
+        Ask::Prepare(version) => {
+            ctx.persist(|disk| {
+                disk.versions.insert((key.clone(), version.stamp), version.clone());
+                if params.variant == Variant::CommitAtOnce {
+                    disk.commit(key, version.stamp);
+                }
+            });
+            Answer::Done
+        }
+        Ask::Commit(stamp) => {
+            ctx.persist(|disk| disk.commit(key, *stamp));
+            Answer::Done
+        }
+        Ask::Get(wanted @ Wanted::Stamp) => {
+            Answer::Stamped(ctx.stable().get(key, wanted).map(|version| version.stamp))
+        }
+        Ask::Get(wanted) => Answer::Found(ctx.stable().get(key, wanted).cloned()),
+    };
+    ctx.send(from, Msg::Answer(*request, answer));
+}

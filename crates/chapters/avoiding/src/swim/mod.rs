@@ -1,0 +1,467 @@
+//! SWIM: failure detection and membership for large groups (Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent
+//! Infection-style Process Group Membership Protocol*, DSN 2002).
+//!
+//! In each protocol period a member **pings** one other. If no answer comes, it asks a few others to ping that one
+//! (**ping-req**), since the fault may lie between the two alone. If none of them hears anything either, the member is
+//! **suspected** (§4.2). It can refute that with a higher **incarnation** number. If it does not, it is declared dead. News of
+//! all this travels on the pings and answers themselves (§4.1), so a member sends the same number of messages however many
+//! members there are.
+//!
+//! Members are pinged in a random order that goes round all of them (§4.3); with `round_robin=false` each is drawn anew (§3.1).
+//!
+//! The paper leaves open how a member comes back. Here it joins again, as another member: the number of its life is on
+//! disk. So that the two sides of a healed cut find each other, every fifth ping goes to a member that is held for dead, as
+//! in HashiCorp's Serf. A member marked suspected or dead learns so from the first message it receives, as in Lifeguard
+//! (Dadgar, Phillips and Currey, 2018).
+
+mod describe;
+mod explored;
+pub mod members;
+
+use std::fmt;
+
+use itertools::Itertools;
+use lightcone_kit::hunted;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use self::members::{Health, Members, News, Standing};
+use crate::names;
+
+/// Every so many pings, one more goes to a member that is held for dead.
+const TRY_THE_DEAD_EVERY: u32 = 5;
+
+/// How many members there are unless a scenario says otherwise.
+const MEMBERS: u16 = 5;
+
+/// A suspect has as many periods of a second as each piece of news is told, as in the paper's experiments (§5).
+fn suspicion(members: u16) -> Ns {
+    Ns::s(u64::from(times_told(usize::from(members))))
+}
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Swim {
+    params: Params,
+}
+
+/// What all members have agreed on beforehand.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// T′: each member pings one other in each of these periods.
+    pub period: Ns,
+    /// How long a member waits for the answer to its own ping, before it asks others.
+    pub answer_within: Ns,
+    /// k: how many others it asks.
+    pub helpers: u64,
+    /// How long a suspect has for its refutation; 0: it is declared dead at once.
+    pub suspicion: Ns,
+    /// Whether members are pinged in turn, in a random order, and not drawn anew each time.
+    pub round_robin: bool,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            period: Ns::s(1),
+            answer_within: Ns::ms(200),
+            helpers: 2,
+            suspicion: suspicion(MEMBERS),
+            round_robin: true,
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The protocol, or the protocol without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// As in the paper.
+    #[default]
+    Correct,
+    /// A suspect that refutes keeps its incarnation number: its sign of life looks older than the suspicion.
+    SameIncarnation,
+    /// A member that comes back goes on with its old life: for the others, it stays dead.
+    SameLife,
+}
+
+/// What members send one another. News travels along.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Msg {
+    /// What it is for.
+    pub kind: Kind,
+    /// The ping's number, assigned by its original sender.
+    pub number: u32,
+    /// What its sender has learned of late.
+    pub news: Vec<News>,
+}
+
+/// The three messages of the protocol (§3.1).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Kind {
+    /// Are you up?
+    Ping,
+    /// Please ping this member for me.
+    PingReq(NodeId),
+    /// This member is up.
+    Ack(NodeId),
+}
+
+/// A member's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Member {
+    me: NodeId,
+    members: Members,
+    /// Who is still to be pinged in this round, the next one last.
+    round: Vec<NodeId>,
+    /// How many pings it has sent, those for others included.
+    pings: u32,
+    /// Its own ping of this period, until the answer comes.
+    unanswered: Option<Unanswered>,
+    /// Pings for others: by its own number, who asked, and under which number.
+    favours: Map<u32, (NodeId, u32)>,
+}
+
+/// A ping that has no answer yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Unanswered {
+    number: u32,
+    to: NodeId,
+    /// What was known of that member then. Silence speaks only against this: who has joined anew or refuted since is alive.
+    known: Standing,
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A protocol period is over.
+    Period,
+    /// The ping of this period has no answer yet.
+    NoAnswer,
+    /// This suspect has not refuted in time.
+    Suspicion(NodeId),
+}
+
+/// Members need no clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Nothing {}
+
+impl fmt::Display for Nothing {
+    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {}
+    }
+}
+
+impl std::str::FromStr for Nothing {
+    type Err = &'static str;
+
+    fn from_str(_: &str) -> Result<Nothing, &'static str> {
+        Err("members of SWIM take no requests from clients")
+    }
+}
+
+/// The failure detector (§3.1).
+impl Swim {
+    /// Starts a period: suspects the member that did not answer in the last one, and pings the next.
+    fn on_period(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
+        ctx.set_timer(Timer::Period, self.params.period, self.params.period);
+        if let Some(ping) = member.unanswered.take() {
+            self.suspect(member, ping, ctx);
+        }
+        member.favours.clear();
+        if let Some(target) = self.next_target(member, ctx) {
+            let known = member.members.of(target);
+            let number = self.ping(member, target, ctx);
+            member.unanswered = Some(Unanswered { number, to: target, known });
+            ctx.set_timer(Timer::NoAnswer, self.params.answer_within, self.params.answer_within);
+        }
+        if member.pings.is_multiple_of(TRY_THE_DEAD_EVERY) {
+            let dead = member.members.with(Health::Dead, member.me);
+            if let Some(&one) = dead.get(ctx.pick(dead.len().max(1) as u64) as usize) {
+                ctx.note(|| format!("{one} is held for dead. Has it come back?"));
+                self.ping(member, one, ctx);
+            }
+        }
+    }
+
+    /// Whom to ping next: the next of the round (§4.3), or anybody.
+    fn next_target(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) -> Option<NodeId> {
+        let living = member.members.living(member.me);
+        if !self.params.round_robin {
+            return living.get(ctx.pick(living.len().max(1) as u64) as usize).copied();
+        }
+        member.round.retain(|other| living.contains(other));
+        if member.round.is_empty() {
+            member.round = shuffled(living, ctx);
+        }
+        member.round.pop()
+    }
+
+    fn ping(&self, member: &mut Member, to: NodeId, ctx: &mut Ctx<'_, Swim>) -> u32 {
+        member.pings += 1;
+        let number = member.pings;
+        self.send(member, to, Kind::Ping, number, ctx);
+        number
+    }
+
+    fn send(&self, member: &mut Member, to: NodeId, kind: Kind, number: u32, ctx: &mut Ctx<'_, Swim>) {
+        let news = member.members.take_news(to, times_told(ctx.server_count()));
+        ctx.send(to, Msg { kind, number, news });
+    }
+
+    /// No answer to the direct ping: the fault may lie between the two, so others are asked.
+    fn on_no_answer(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
+        let Some(Unanswered { number, to: silent, .. }) = member.unanswered else { return };
+        let others =
+            member.members.living(member.me).into_iter().filter(|other| *other != silent).collect_vec();
+        let helpers = shuffled(others, ctx).into_iter().take(self.params.helpers as usize);
+        ctx.note(|| {
+            format!("{silent} does not answer. Perhaps only I cannot reach it: I ask others to try.")
+        });
+        for helper in helpers {
+            self.send(member, helper, Kind::PingReq(silent), number, ctx);
+        }
+    }
+
+    fn on_message(&self, member: &mut Member, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Swim>) {
+        for news in &msg.news {
+            self.hear(member, *news, ctx);
+        }
+        let me = member.me;
+        match msg.kind {
+            Kind::Ping => self.send(member, from, Kind::Ack(me), msg.number, ctx),
+            Kind::PingReq(target) => {
+                let number = self.ping(member, target, ctx);
+                member.favours.insert(number, (from, msg.number));
+            }
+            Kind::Ack(alive) => {
+                if member.unanswered.is_some_and(|ping| (ping.number, ping.to) == (msg.number, alive)) {
+                    member.unanswered = None;
+                    ctx.cancel(Timer::NoAnswer);
+                } else if let Some((asker, number)) = member.favours.remove(&msg.number) {
+                    self.send(member, asker, Kind::Ack(alive), number, ctx);
+                }
+            }
+        }
+    }
+}
+
+/// Suspicion, refutation and death (§4.2).
+impl Swim {
+    /// Neither the member nor its helpers had an answer.
+    fn suspect(&self, member: &mut Member, ping: Unanswered, ctx: &mut Ctx<'_, Swim>) {
+        let Unanswered { to: silent, known, .. } = ping;
+        if known.health != Health::Alive || member.members.of(silent) != known {
+            return;
+        }
+        let health = if self.params.suspicion == Ns::ZERO { Health::Dead } else { Health::Suspect };
+        ctx.note(|| match health {
+            Health::Dead => format!("Nobody has heard from {silent}: it is dead."),
+            _ => format!("Nobody has heard from {silent}: I suspect it, and tell the others."),
+        });
+        self.hear(member, (silent, Standing { health, ..known }), ctx);
+    }
+
+    /// The suspect has not refuted in time.
+    fn on_suspicion(&self, member: &mut Member, suspect: NodeId, ctx: &mut Ctx<'_, Swim>) {
+        let known = member.members.of(suspect);
+        if known.health == Health::Suspect {
+            ctx.note(|| format!("{suspect} has not refuted the suspicion: it is dead."));
+            self.hear(member, (suspect, Standing { health: Health::Dead, ..known }), ctx);
+        }
+    }
+
+    /// News, of another member or of this one.
+    fn hear(&self, member: &mut Member, news: News, ctx: &mut Ctx<'_, Swim>) {
+        let (about, standing) = news;
+        if about == member.me {
+            return self.answer_for_myself(member, standing, ctx);
+        }
+        if !member.members.learn(news) {
+            return;
+        }
+        match standing.health {
+            Health::Suspect => {
+                ctx.set_timer(Timer::Suspicion(about), self.params.suspicion, self.params.suspicion);
+            }
+            Health::Alive | Health::Dead => ctx.cancel(Timer::Suspicion(about)),
+        }
+    }
+
+    /// The others believe something about this member that is wrong.
+    fn answer_for_myself(&self, member: &mut Member, said: Standing, ctx: &mut Ctx<'_, Swim>) {
+        let (me, mine) = (member.me, member.members.of(member.me));
+        if said.health == Health::Alive {
+            return;
+        }
+        if mine.replaces(said) {
+            // Its own news has not reached everybody, so it is told again.
+            member.members.say(me, mine);
+        } else if said.health == Health::Dead {
+            if self.params.variant != Variant::SameLife {
+                ctx.note(|| format!("They hold {me} for dead. It joins again, as another member."));
+                self.join(member, said.life + 1, ctx);
+            }
+        } else {
+            let raise = u32::from(self.params.variant != Variant::SameIncarnation);
+            let incarnation = said.incarnation + raise;
+            ctx.note(|| {
+                format!("They suspect {me}. It is alive, and says so with incarnation {incarnation}.")
+            });
+            member.members.say(me, Standing { incarnation, ..mine });
+        }
+    }
+
+    /// Joins, with news of it for all.
+    fn join(&self, member: &mut Member, life: u32, ctx: &mut Ctx<'_, Swim>) {
+        ctx.persist(|disk| *disk = Some(life));
+        member.members.say(member.me, Standing::joined(life));
+    }
+}
+
+/// How often each piece of news is told: λ log n times (§4.1). The paper's experiments take 3⌈log(n + 1)⌉ (§5), here to base 2.
+/// With fewer, a refutation sometimes misses a member, which then declares the suspect dead.
+fn times_told(members: usize) -> u32 {
+    3 * (members.max(1).ilog2() + 1)
+}
+
+/// The nodes in a random order.
+fn shuffled(mut nodes: Vec<NodeId>, ctx: &mut Ctx<'_, Swim>) -> Vec<NodeId> {
+    for last in (1..nodes.len()).rev() {
+        nodes.swap(last, ctx.pick(last as u64 + 1) as usize);
+    }
+    nodes
+}
+
+impl Protocol for Swim {
+    type Params = Params;
+    type State = Member;
+    /// How often the member has joined before; `None`: it has never started.
+    type Stable = Option<u32>;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Nothing;
+    type Ret = Nothing;
+    const NAME: &'static str = "swim";
+    const TITLE: &'static str = "SWIM membership";
+    const CHAPTER: &'static str = "Avoiding consensus";
+    const SUMMARY: &'static str = "Members ping one another and pass on news of failures. Each member's load stays the same as the group grows";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("period", "T′: how often a member pings another, in ns"),
+        ("answer_within", "how long it waits for an answer before it asks others to try, in ns"),
+        ("helpers", "k: how many others it asks"),
+        ("suspicion", "how long a suspect has to refute, in ns; 0: it is dead at once"),
+        ("round_robin", "whether members are pinged in turn, instead of at random"),
+        ("variant", "the rule that is left out: correct (none), same-incarnation, same-life"),
+    ];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
+        match () {
+            () if nodes.servers == 0 => Err("there must be a member".to_owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
+            () if params.period <= params.answer_within => {
+                Err("`period` must be longer than `answer_within`: others need time to try".to_owned())
+            }
+            () => Ok(Swim { params }),
+        }
+    }
+
+    /// Five members, of which one crashes for good.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(MEMBERS);
+        let suspicion = suspicion(servers);
+        let mut scenario = Scenario { until: Ns::s(7) + suspicion, ..Scenario::new(Self::NAME, servers) };
+        scenario.params.insert("suspicion".to_owned(), suspicion.0.into());
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(20), max: Ns::ms(50) };
+        scenario.workload.clients = 0;
+        let last = NodeId::server(servers.saturating_sub(1));
+        scenario.push(Ns::ms(2_500), Action::Crash { node: last });
+        scenario
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Swim>) -> Member {
+        let mut member = Member {
+            me: ctx.me(),
+            members: Members::new(ctx.servers()),
+            round: Vec::new(),
+            pings: 0,
+            unanswered: None,
+            favours: Map::new(),
+        };
+        match *ctx.stable() {
+            None => ctx.persist(|disk| *disk = Some(0)),
+            Some(life) if self.params.variant == Variant::SameLife => self.join(&mut member, life, ctx),
+            Some(life) => self.join(&mut member, life + 1, ctx),
+        }
+        // Members do not start at the same moment.
+        ctx.set_timer(Timer::Period, Ns(1), self.params.period);
+        member
+    }
+
+    fn on(&self, member: &mut Member, event: Event<'_, Swim>, ctx: &mut Ctx<'_, Swim>) {
+        match event {
+            Event::Message { from, msg } => self.on_message(member, from, msg, ctx),
+            Event::Timer(Timer::Period) => self.on_period(member, ctx),
+            Event::Timer(Timer::NoAnswer) => self.on_no_answer(member, ctx),
+            Event::Timer(Timer::Suspicion(suspect)) => self.on_suspicion(member, suspect, ctx),
+            Event::Op { op, .. } => match op {},
+        }
+    }
+
+    fn status(&self, member: &Member, _: &Option<u32>) -> Status {
+        match member.members.with(Health::Suspect, member.me).is_empty() {
+            true => Status { role: "member", weight: Weight::Thin, epoch: None },
+            false => Status { role: "suspects", weight: Weight::Dashed, epoch: None },
+        }
+    }
+
+    fn view(&self, member: &Member, _: &Option<u32>) -> View {
+        let mine = member.members.of(member.me);
+        let named = |health| names(&member.members.with(health, member.me));
+        View::default()
+            .field("alive", named(Health::Alive))
+            .field("suspected", named(Health::Suspect))
+            .field("dead", named(Health::Dead))
+            .field("incarnation", mine.incarnation)
+            .durable("life", mine.life)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    /// As UDP packets: the few bytes of a ping, and some for each piece of news.
+    fn size(&self, msg: &Msg) -> u32 {
+        40 + 10 * msg.news.len() as u32
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Period => "next period".to_owned(),
+            Timer::NoAnswer => "no answer".to_owned(),
+            Timer::Suspicion(suspect) => format!("suspicion of {suspect}"),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Swim>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // Any member that is out of reach for long enough is declared dead.
+        Promises::invariants(hunted::FAIL_STOP.with(&[Hazard::Duplicate]))
+            .latency(Ns(self.params.answer_within.0 / 3))
+            .sizes(&[3, 5, 8])
+            .option(&["period=250ms answer_within=150ms"])
+    }
+}

@@ -1,0 +1,85 @@
+//! Telling everybody: at once, through all, or along a tree.
+
+use lightcone_avoiding::broadcast::Broadcast;
+use lightcone_avoiding::plumtree::Plumtree;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+
+use crate::story::*;
+
+fn say(ms: u64, text: &str) -> (Ns, Action) {
+    (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: text.to_owned(), node: Some(A) })
+}
+
+/// Which servers that are up have this message at the end.
+fn who_has(story: &Story, text: &str) -> Vec<NodeId> {
+    let scenario = story.session().scenario();
+    let servers = (0..scenario.nodes).map(NodeId::server);
+    servers
+        .filter(|node| story.field(*node, scenario.until, "message").iter().any(|has| has == text))
+        .collect()
+}
+
+fn count(story: &Story, kind: &str, label: &str) -> usize {
+    story.labels_of(kind).iter().filter(|(_, said)| said == label).count()
+}
+
+#[test]
+fn a_crash_in_the_middle_leaves_some_without_the_news_unless_all_pass_it_on() {
+    let event = EventId { node: A, index: 2 };
+    let script = [(Ns::ZERO, Action::CrashInside { event, after: 3 }), say(50, "hello")];
+    let scenario = with_script(quiet::<Broadcast>(), script);
+    let plain = play::<Broadcast>(scenario.clone());
+    assert_eq!(who_has(&plain, "hello"), [B, C]);
+    let relayed = play::<Broadcast>(with(scenario, "relay", true));
+    assert_eq!(who_has(&relayed, "hello").len(), 4);
+}
+
+#[test]
+fn passing_on_takes_n_times_as_many_messages() {
+    let sent = |relay: bool| {
+        let scenario = with_script(quiet::<Broadcast>(), [say(50, "hello")]);
+        count(&play::<Broadcast>(with(scenario, "relay", relay)), "tell", "hello")
+    };
+    assert_eq!((sent(false), sent(true)), (4, 4 + 4 * 3));
+}
+
+#[test]
+fn the_first_message_builds_the_tree_and_the_next_one_comes_to_each_once() {
+    let story = play::<Plumtree>(with_script(quiet::<Plumtree>(), [say(50, "one"), say(500, "two")]));
+    assert!(count(&story, "GOSSIP", "one") > 7);
+    assert_eq!(count(&story, "GOSSIP", "two"), 7);
+    assert_eq!(who_has(&story, "two").len(), 8);
+}
+
+#[test]
+fn a_broken_tree_is_mended_by_those_who_have_heard_of_the_message() {
+    let story = play::<Plumtree>(Plumtree::scenario(None));
+    assert!(!story.labels_of("GRAFT").is_empty());
+    assert_eq!((who_has(&story, "three").len(), who_has(&story, "four").len()), (7, 7));
+    // Six for those who are up, and one from each neighbour of B, which nobody takes for dead.
+    assert!((6..=9).contains(&count(&story, "GOSSIP", "four")));
+    let lost = play::<Plumtree>(with(Plumtree::scenario(None), "variant", "no-announcements"));
+    assert!(who_has(&lost, "three").len() < 7);
+}
+
+/// Leitão, Pereira and Rodrigues, Table 1: messages received at 10,000 nodes with five neighbours each, for one broadcast.
+#[test]
+fn a_tree_carries_as_much_as_in_the_paper() {
+    let nodes = 1_000;
+    let received = |variant: &str| {
+        let scenario = Scenario { until: Ns::s(2), ..quiet::<Plumtree>() };
+        let scenario = with_script(Scenario { nodes, ..scenario }, [say(50, "one"), say(1_000, "two")]);
+        let story = play::<Plumtree>(with(with(scenario, "links", 5), "variant", variant));
+        assert_eq!(who_has(&story, "two").len(), usize::from(nodes));
+        let each = |count: usize| count as f64 / f64::from(nodes - 1);
+        (each(count(&story, "GOSSIP", "two")), each(count(&story, "IHAVE", "have two")))
+    };
+    let is_near = |measured: f64, published: f64| (measured / published - 1.0).abs() < 0.01;
+    let (flooded, announced) = received("no-prune");
+    assert!(is_near(flooded, 39_984.0 / 9_999.0) && announced == 0.0, "{flooded} {announced}");
+    let (carried, announced) = received("correct");
+    assert!(carried == 1.0 && is_near(announced, 29_987.0 / 9_999.0), "{carried} {announced}");
+}

@@ -1,0 +1,14 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod broadcast;
+mod calm;
+mod crdt;
+mod epidemic;
+mod gossip;
+mod push_sum;
+mod ramp;
+mod swim;
+
+use lightcone_story as story;

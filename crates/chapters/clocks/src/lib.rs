@@ -1,0 +1,27 @@
+//! Chapter 1: physical and logical clocks, and what is built on them.
+
+pub mod bank;
+pub mod berkeley;
+pub mod chat;
+pub mod cristian;
+pub mod itc;
+pub mod last_write_wins;
+pub mod lease;
+pub mod mutex;
+pub mod stopwatch;
+pub mod truetime;
+pub mod versions;
+
+lightcone_kit::chapter! {
+    run_versions: versions::Versions,
+    run_itc: itc::Itc,
+    run_mutex: mutex::Mutex,
+    run_bank: bank::Bank,
+    run_cristian: cristian::Cristian,
+    run_berkeley: berkeley::Berkeley,
+    run_truetime: truetime::TrueTime,
+    run_stopwatch: stopwatch::Stopwatch,
+    run_lease: lease::Lease,
+    run_lww: last_write_wins::LastWriteWins,
+    run_chat + connections: chat::Chat,
+}

@@ -1,0 +1,13 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod bank;
+mod chat;
+mod clock_sync;
+mod clocks;
+mod itc;
+mod mutex;
+mod versions;
+
+use lightcone_story as story;

@@ -1,0 +1,387 @@
+//! The bully election: the highest node that is up becomes the coordinator (Garcia-Molina, *Elections in a Distributed
+//! Computing System*, IEEE Transactions on Computers C-31(1), 1982, §III and Appendix I).
+//!
+//! A node that misses the coordinator calls every node above it. If one of them answers, that node has the better claim, and
+//! the caller waits. If none answers within T, all of them are down, and the caller takes over:
+//!
+//! 1. It **halts** the nodes below it. They drop what they were doing and follow nobody.
+//! 2. It tells them that it is the new **coordinator**.
+//! 3. **Reorganization**: it works out their new task and gives it to them.
+//!
+//! Two nodes that are up then never follow different coordinators (Assertion 1). This needs every message to arrive in time
+//! (Assumption 8) and every node to answer at once (Assumption 9). Without these, silence does not mean that a node is down, a
+//! cut makes two coordinators, and no other protocol could promise more (Theorem 2).
+//!
+//! A node's state vector is on disk, and each change to it is written at once (Assumption 4). Which call a node was waiting for
+//! is in memory: after a crash it begins again with an election.
+
+mod describe;
+mod election;
+mod explored;
+
+use std::fmt;
+use std::str::FromStr;
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::hunted;
+use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use self::election::Waits;
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Bully {
+    params: Params,
+    servers: u16,
+}
+
+/// What all nodes have agreed on beforehand.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// T: a node that has not answered a call by then is down.
+    pub answer_within: Ns,
+    /// How often the coordinator checks the others.
+    pub check_every: Ns,
+    /// After how long without a word from the coordinator a node calls it.
+    pub silence: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            answer_within: Ns::ms(40),
+            check_every: Ns::ms(200),
+            silence: Ns::ms(400),
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The protocol, or the protocol without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// As in the paper.
+    #[default]
+    Correct,
+    /// A node follows any node that calls itself coordinator, even if another node has halted it since.
+    FollowAnybody,
+    /// A new coordinator does not halt the nodes below it first.
+    NoHalt,
+}
+
+/// What a node is about (`s` in the paper).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Standing {
+    /// It was down, and nobody has halted it since.
+    #[default]
+    Down,
+    /// It follows nobody and waits for a coordinator, or is about to become one.
+    Election,
+    /// It has a coordinator, but no task yet.
+    Reorganization,
+    /// It works on its task.
+    Normal,
+}
+
+/// A node's state vector, S(i).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct StateVector {
+    /// `s`
+    pub standing: Standing,
+    /// The coordinator that it follows (`c`).
+    pub coordinator: Option<NodeId>,
+    /// The node that halted it last (`h`).
+    pub halted_by: Option<NodeId>,
+    /// At a coordinator: the nodes below it that are up (`Up`).
+    pub up: Set<NodeId>,
+    /// The task: here, the nodes that share the work (`d`).
+    pub task: Set<NodeId>,
+}
+
+/// What one node calls at another (Appendix I), and who calls.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Procedure {
+    /// Is the node up?
+    AreYouThere,
+    /// Does it work on its task?
+    AreYouNormal,
+    /// Stop: I mean to become the coordinator.
+    Halt(NodeId),
+    /// I am the coordinator.
+    NewCoordinator(NodeId),
+    /// This is your task.
+    Ready(NodeId, Set<NodeId>),
+}
+
+/// Protocol messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A call.
+    Call(Procedure),
+    /// The answer to that call, and whether the node that answers was normal.
+    Return(Procedure, bool),
+    /// A client asks who the coordinator is.
+    Who(OpId),
+    /// The answer.
+    Follows(OpId, Option<NodeId>),
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server takes part in elections.
+    Server(Server),
+    /// A client asks who the coordinator is.
+    Client(Calls<Who>),
+}
+
+/// A server's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Server {
+    me: NodeId,
+    waits: Waits,
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// The node has started.
+    Recovery,
+    /// T is over, and a call has no answer.
+    NoAnswer,
+    /// The coordinator checks the others.
+    Check,
+    /// Nothing was heard from the coordinator for long.
+    Timeout,
+}
+
+/// What clients ask.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Who;
+
+impl fmt::Display for Who {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("who")
+    }
+}
+
+impl FromStr for Who {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Who, &'static str> {
+        if text.trim() == "who" {
+            Ok(Who)
+        } else {
+            Err("the one operation is `who`: who is the coordinator?")
+        }
+    }
+}
+
+/// The response to a client: the coordinator of the node that it asked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Coordinator(pub Option<NodeId>);
+
+impl fmt::Display for Coordinator {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Some(node) => node.fmt(f),
+            None => f.write_str("nobody"),
+        }
+    }
+}
+
+impl fmt::Display for Standing {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self, f)
+    }
+}
+
+impl StateVector {
+    /// The coordinator that this node follows, once it does.
+    pub fn follows(&self) -> Option<NodeId> {
+        self.coordinator.filter(|_| matches!(self.standing, Standing::Reorganization | Standing::Normal))
+    }
+}
+
+fn names(nodes: &Set<NodeId>) -> String {
+    nodes.iter().join_or(", ", "nobody")
+}
+
+/// Clients.
+impl Bully {
+    fn on_client(&self, calls: &mut Calls<Who>, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
+        let pending_id = calls.current().map(|call| call.id);
+        match event {
+            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Message { msg: Msg::Follows(id, coordinator), .. } if pending_id == Some(*id) => {
+                calls.finish();
+                ctx.cancel(Timer::NoAnswer);
+                ctx.reply(*id, Coordinator(*coordinator));
+            }
+            Event::Timer(_) => {
+                calls.try_next_server(ctx.server_count());
+                return self.ask(calls, ctx);
+            }
+            Event::Message { .. } => {}
+        }
+        if calls.start_next().is_some() {
+            self.ask(calls, ctx);
+        }
+    }
+
+    fn ask(&self, calls: &Calls<Who>, ctx: &mut Ctx<'_, Bully>) {
+        if let Some(call) = calls.current() {
+            ctx.send(calls.server(), Msg::Who(call.id));
+            ctx.set_timer(Timer::NoAnswer, self.params.silence, self.params.silence);
+        }
+    }
+}
+
+impl Protocol for Bully {
+    type Params = Params;
+    type State = State;
+    type Stable = StateVector;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Who;
+    type Ret = Coordinator;
+    const NAME: &'static str = "bully";
+    const TITLE: &'static str = "Bully election";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str =
+        "The highest node that is up becomes the coordinator; safe only where messages arrive in time";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("answer_within", "T: a node that has not answered by then is down, in ns"),
+        ("check_every", "how often the coordinator checks the others, in ns"),
+        ("silence", "how long a node waits for a silent coordinator before it calls it, in ns"),
+        ("variant", "the rule that is left out: correct (none), follow-anybody, no-halt"),
+    ];
+    const OPS: &'static [&'static str] = &["who"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Bully, String> {
+        let spans = [
+            ("answer_within", params.answer_within),
+            ("check_every", params.check_every),
+            ("silence", params.silence),
+        ];
+        match spans.iter().find(|(_, span)| *span == Ns::ZERO) {
+            _ if nodes.servers == 0 => Err("there must be a server to elect".to_owned()),
+            Some((name, _)) => Err(format!("`{name}` must be more than 0")),
+            None => Ok(Bully { params, servers: nodes.servers }),
+        }
+    }
+
+    /// Four nodes that start together. The coordinator crashes after a second, and comes back after another.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let servers = nodes.unwrap_or(4);
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, servers) };
+        // In time: a call and its answer take 30 ms at most.
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(15) };
+        scenario.workload.clients = 0;
+        let highest = NodeId::server(servers.saturating_sub(1));
+        scenario.push(Ns::s(1), Action::Crash { node: highest });
+        scenario.push(Ns::s(2), Action::Recover { node: highest });
+        scenario
+    }
+
+    /// A node that starts forgets who halted it, and calls an election at once (procedure Recovery).
+    fn boot(&self, ctx: &mut Ctx<'_, Bully>) -> State {
+        let me = ctx.me();
+        if me.is_client() {
+            return State::Client(Calls::new(NodeId::server(0)));
+        }
+        let mut server = Server { me, waits: Waits::Nothing };
+        ctx.persist(|vector| {
+            vector.standing = Standing::Down;
+            vector.halted_by = None;
+        });
+        self.wait(&mut server, Waits::Recovery, ctx);
+        State::Server(server)
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
+        match state {
+            State::Server(server) => self.on_server(server, event, ctx),
+            State::Client(calls) => self.on_client(calls, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, vector: &StateVector) -> Status {
+        let State::Server(server) = state else {
+            return Status { role: "client", weight: Weight::Thin, epoch: None };
+        };
+        let coordinator = vector.follows();
+        let leads = coordinator == Some(server.me);
+        let takes_over = vector.standing == Standing::Election && vector.halted_by == Some(server.me);
+        let role = match vector.standing {
+            Standing::Down => "recovery",
+            Standing::Election => "election",
+            Standing::Reorganization => "reorganization",
+            Standing::Normal if leads => "coordinator",
+            Standing::Normal => "normal",
+        };
+        let weight = match () {
+            () if leads => Weight::Thick,
+            () if takes_over => Weight::Dashed,
+            () => Weight::Thin,
+        };
+        Status { role, weight, epoch: coordinator.map(colour) }
+    }
+
+    /// The role and the colour say it: nodes of one coordinator have its colour.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, vector: &StateVector) -> View {
+        let name = |node: Option<NodeId>| node.text_or("nobody");
+        match state {
+            State::Client(calls) => View::default().field("waiting", calls.waiting()),
+            State::Server(_) => View::default()
+                .durable("status", vector.standing)
+                .durable("coordinator", name(vector.follows()))
+                .durable("halted by", name(vector.halted_by))
+                .durable("task", names(&vector.task)),
+        }
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Recovery => "first election",
+            Timer::NoAnswer => "answer timeout",
+            Timer::Check => "check the others",
+            Timer::Timeout => "coordinator timeout",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Bully>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A node takes another for down if its answer is late, so a message may take half that time.
+        Promises::invariants(hunted::FAIL_STOP).latency(Ns(self.params.answer_within.0 / 2)).sizes(&[3, 4, 5])
+    }
+}
+
+/// A coordinator's colour, which all that follow it have.
+fn colour(coordinator: NodeId) -> u64 {
+    u64::from(coordinator.number()) + 1
+}

@@ -1,0 +1,107 @@
+//! `Hist`: the updates that a server has, in the order in which the head took them (§3.1).
+
+use std::hash::{Hash, Hasher};
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::digest::Digest;
+use lightcone_kit::stack::Stack;
+use lightcone_sim::ids::OpId;
+
+/// A write, with its place in the order of all writes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Update {
+    /// The head numbers updates from 1.
+    pub number: u64,
+    /// The client's call.
+    pub id: OpId,
+    /// What is written.
+    pub key: EcoString,
+    /// Its value from then on.
+    pub value: EcoString,
+}
+
+impl Update {
+    /// The update as an entry shows it: `x=1`.
+    pub fn short(&self) -> String {
+        format!("{}={}", self.key, self.value)
+    }
+}
+
+/// All updates of a server, oldest first. Copies share what they have in common.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct History {
+    /// Each update with a digest of the history up to it. Only invariants look at digests.
+    updates: Stack<(Update, Digest)>,
+}
+
+impl Hash for History {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        // The digest stands for all updates.
+        (self.updates.height() as u64, self.digest_at(self.updates.height())).hash(state);
+    }
+}
+
+impl History {
+    /// The number of the last update; 0 if there is none.
+    pub fn last(&self) -> u64 {
+        self.updates.last().map_or(0, |(update, _)| update.number)
+    }
+
+    /// How many updates there are.
+    pub fn len(&self) -> usize {
+        self.updates.height()
+    }
+
+    /// Whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Adds an update at the end.
+    pub fn append(&mut self, update: Update) {
+        let before = self.digest_at(self.len());
+        let client = u64::from(update.id.client.number());
+        let digest = before.word(update.number).word(client).text(&update.key).text(&update.value);
+        self.updates.push((update, digest));
+    }
+
+    /// The updates with a higher number than this.
+    pub fn after(&self, number: u64) -> Vec<Update> {
+        // Numbers have no gaps, unless a rule is left out.
+        let mut place = self.len().min(usize::try_from(number).unwrap_or(usize::MAX));
+        while place > 0 && self.updates.get(place - 1).is_some_and(|(update, _)| update.number > number) {
+            place -= 1;
+        }
+        self.updates.span(place, usize::MAX).into_iter().map(|(update, _)| update.clone()).collect_vec()
+    }
+
+    /// The update of this number.
+    pub fn get(&self, number: u64) -> Option<&Update> {
+        let places = (0..self.len().min(usize::try_from(number).unwrap_or(usize::MAX))).rev();
+        let mut updates = places.filter_map(|place| self.updates.get(place));
+        let (update, _) = updates.find(|(update, _)| update.number <= number)?;
+        Some(update).filter(|update| update.number == number)
+    }
+
+    /// The last update of a key.
+    pub fn newest(&self, key: &str) -> Option<&Update> {
+        let updates = (0..self.len()).rev().filter_map(|place| self.updates.get(place));
+        updates.map(|(update, _)| update).find(|update| update.key == key)
+    }
+
+    /// Whether a client's call is among the updates.
+    pub fn has(&self, id: OpId) -> bool {
+        (0..self.len()).rev().filter_map(|place| self.updates.get(place)).any(|(update, _)| update.id == id)
+    }
+
+    /// A stretch of the history.
+    pub fn span(&self, from: usize, to: usize) -> impl Iterator<Item = &Update> {
+        self.updates.span(from, to).into_iter().map(|(update, _)| update)
+    }
+
+    /// The digest of the first so many updates.
+    pub fn digest_at(&self, len: usize) -> Digest {
+        len.checked_sub(1).and_then(|place| self.updates.get(place)).map_or(Digest(0), |(_, digest)| *digest)
+    }
+}

@@ -1,0 +1,111 @@
+//! The master: it decides who belongs to the chain (§3.3).
+
+use itertools::Itertools;
+use lightcone_kit::register::Op;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::{Chain, Config, Member, Msg, Timer};
+
+impl Chain {
+    /// The master starts. It gives everybody time to be heard.
+    pub(super) fn boot_master(&self, ctx: &mut Ctx<'_, Chain>) {
+        for member in ctx.stable().config.chain.clone() {
+            self.watch(member.node, ctx);
+        }
+    }
+
+    fn watch(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) {
+        let patience = self.params.fail_after;
+        ctx.set_timer(Timer::Silent(node), patience, patience);
+    }
+
+    pub(super) fn on_master(&self, event: Event<'_, Chain>, ctx: &mut Ctx<'_, Chain>) {
+        match event {
+            Event::Message { from, msg: &Msg::Alive { epoch, since, is_complete, at } } => {
+                self.on_alive(from, epoch, (since, is_complete), ctx);
+                let config = ctx.stable().config.clone();
+                // Without leases nothing needs to be confirmed.
+                if self.params.lease.0 > 0 || epoch != config.epoch {
+                    ctx.send(from, Msg::Chain { config, at: Some(at) });
+                }
+            }
+            Event::Message { msg: Msg::Ask(id, op), .. } => {
+                // It keeps no data, but knows who does.
+                let config = &ctx.stable().config;
+                let to = if matches!(op, Op::Put(..)) { config.head() } else { config.tail() };
+                if let Some(to) = to {
+                    ctx.send(to, Msg::PassedOn(*id, op.clone()));
+                }
+            }
+            Event::Timer(Timer::Silent(node)) => {
+                ctx.note(|| format!("I have not heard {node} for {}.", self.params.fail_after));
+                if !self.remove(node, ctx) {
+                    self.watch(node, ctx);
+                }
+            }
+            // The rest is for servers and clients.
+            Event::Message { .. } | Event::Timer(_) | Event::Op { .. } => {}
+        }
+    }
+
+    fn on_alive(
+        &self,
+        from: NodeId,
+        epoch: u64,
+        (since, is_complete): (u64, bool),
+        ctx: &mut Ctx<'_, Chain>,
+    ) {
+        let disk = ctx.stable();
+        let Some(joined) = disk.config.since(from) else { return self.add(from, ctx) };
+        if epoch == 0 && disk.complete.contains(&from) {
+            ctx.note(|| format!("{from} has lost its disk."));
+            if self.remove(from, ctx) {
+                return;
+            }
+        } else if since == joined && is_complete && !disk.complete.contains(&from) {
+            ctx.persist(|disk| _ = disk.complete.insert(from));
+        }
+        self.watch(from, ctx);
+    }
+
+    /// Removes a server, unless only that one has all data.
+    fn remove(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) -> bool {
+        let disk = ctx.stable();
+        if !disk.complete.iter().any(|&other| other != node) {
+            ctx.note(|| format!("No other server has all data: {node} stays."));
+            return false;
+        }
+        let chain = disk.config.chain.iter().copied().filter(|member| member.node != node).collect_vec();
+        ctx.cancel(Timer::Silent(node));
+        self.decide(chain, ctx);
+        true
+    }
+
+    /// A server that is up and does not belong to the chain becomes its tail (§3.3), one at a time.
+    fn add(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) {
+        let disk = ctx.stable();
+        let mut chain = disk.config.chain.clone();
+        if chain.iter().all(|member| disk.complete.contains(&member.node)) {
+            chain.push(Member { node, since: disk.config.epoch + 1 });
+            self.watch(node, ctx);
+            self.decide(chain, ctx);
+        }
+    }
+
+    /// The decision is on disk before anybody hears of it.
+    fn decide(&self, chain: Vec<Member>, ctx: &mut Ctx<'_, Chain>) {
+        let epoch = ctx.stable().config.epoch + 1;
+        let config = Config { epoch, chain };
+        ctx.persist(|disk| {
+            let old = disk.complete.iter().copied();
+            let stays = |node: &NodeId| config.since(*node).is_some_and(|since| since < epoch);
+            disk.complete = old.filter(stays).collect();
+            disk.config = config.clone();
+        });
+        ctx.note(|| format!("The chain is {} from now on.", super::describe::chain(&config)));
+        for node in ctx.peers().collect_vec() {
+            ctx.send(node, Msg::Chain { config: config.clone(), at: None });
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! Scenarios worth opening.
+
+use lightcone_kit::register;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+
+use super::Chain;
+
+/// Three servers, their master, and two clients.
+pub(super) fn usual(nodes: Option<u16>) -> Scenario {
+    let mut scenario = register::usual_scenario(Chain::NAME, Some(nodes.unwrap_or(4)), 2);
+    scenario.workload.start = Ns::ms(200); // The master has confirmed the chain by then.
+    scenario
+}
+
+/// All examples, by title.
+pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
+    let crash = |place: u16| {
+        let mut scenario = usual(None);
+        scenario.push(Ns::s(1), Action::Crash { node: NodeId::server(place) });
+        scenario.push(Ns::ms(2_800), Action::Recover { node: NodeId::server(place) });
+        scenario
+    };
+    let mut craq = usual(None);
+    craq.params.insert("reads".to_owned(), "any".into());
+    vec![
+        ("The head crashes", crash(0)),
+        ("A middle server crashes", crash(1)),
+        ("The tail crashes", crash(2)),
+        ("CRAQ: every server answers reads", craq),
+    ]
+}

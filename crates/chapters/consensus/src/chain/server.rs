@@ -1,0 +1,266 @@
+//! One server of the chain: it takes updates from its predecessor and hands them on.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::register::{Answer, Op, Ret};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::time::Ns;
+
+use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
+
+/// What a crash takes away.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Its own name, to find itself in the chain.
+    pub me: NodeId,
+    /// When it asked the question that the master answered last, by its own clock. Its lease begins there.
+    pub confirmed: Option<Ns>,
+    /// Whether its successor has answered in this epoch.
+    pub is_heard: bool,
+    /// The deviation `no-resend`: updates up to this one are not sent again.
+    pub skipped: u64,
+}
+
+/// One activation of a server.
+pub(super) struct Step<'a, 'c> {
+    pub chain: &'a Chain,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Chain>,
+}
+
+impl Chain {
+    /// A server starts, empty or from its disk.
+    pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Chain>) -> Server {
+        let mut server = Server { me: ctx.me(), confirmed: None, is_heard: false, skipped: 0 };
+        let mut step = Step { chain: self, server: &mut server, ctx };
+        step.beat();
+        // A tail that has joined may still wait for this server's history.
+        let config = step.config();
+        let joined = config.chain.last().filter(|tail| tail.since > 1).map(|tail| tail.node);
+        let may_copy = joined.is_some() && joined == config.successor(step.ctx.me());
+        if may_copy || step.disk().acked < step.disk().history.last() {
+            step.hand_on();
+        }
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn disk(&self) -> &Stable {
+        self.ctx.stable()
+    }
+
+    pub(super) fn config(&self) -> &Config {
+        &self.disk().config
+    }
+
+    pub(super) fn is_tail(&self) -> bool {
+        self.config().tail() == Some(self.ctx.me())
+    }
+
+    pub(super) fn on(&mut self, event: Event<'_, Chain>) {
+        match event {
+            Event::Message { from, msg } => self.on_message(from, msg),
+            Event::Timer(Timer::Beat) => self.beat(),
+            Event::Timer(Timer::Resend) => self.hand_on(),
+            // Only clients and the master have others.
+            Event::Timer(Timer::Patience | Timer::Silent(_)) | Event::Op { .. } => {}
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Ask(id, Op::Put(key, value)) => self.write(*id, key, value, false),
+            Msg::PassedOn(id, Op::Put(key, value)) => self.write(*id, key, value, true),
+            Msg::Ask(id, Op::Get(key)) => self.read(*id, key, false),
+            Msg::PassedOn(id, Op::Get(key)) => self.read(*id, key, true),
+            Msg::Which(id, key) => self.which(from, *id, key),
+            Msg::Version(id, number) => self.version(*id, *number),
+            Msg::Chain { config, at } => self.on_config(config, *at),
+            Msg::Forward { epoch, .. } | Msg::Ack { epoch, .. } | Msg::Missing { epoch, .. }
+                if *epoch != self.config().epoch =>
+            {
+                let mine = self.config().epoch;
+                self.ctx.note(|| {
+                    format!("{from} speaks of chain {epoch}, and I know chain {mine}. It will send again.")
+                });
+            }
+            Msg::Forward { before, updates, .. } => self.take(from, *before, updates),
+            Msg::Ack { number, .. } => self.acked(from, *number),
+            Msg::Missing { last, .. } => self.send_after(from, *last),
+            // These are for clients and for the master.
+            Msg::Answer(_) | Msg::Alive { .. } => {}
+        }
+    }
+
+    fn beat(&mut self) {
+        let (disk, at) = (self.disk(), self.ctx.monotonic());
+        let alive =
+            Msg::Alive { epoch: disk.config.epoch, since: disk.since, is_complete: disk.is_complete, at };
+        self.ctx.send(self.chain.master(), alive);
+        self.ctx.set_timer(Timer::Beat, BEAT, BEAT);
+    }
+
+    /// The master says who belongs to the chain. An answer to this server's question prolongs its lease, too.
+    fn on_config(&mut self, config: &Config, at: Option<Ns>) {
+        self.server.confirmed = self.server.confirmed.max(at);
+        if config.epoch <= self.config().epoch {
+            return;
+        }
+        let me = self.ctx.me();
+        let since = config.since(me);
+        let joins = since.is_some_and(|since| since != self.disk().since);
+        if joins && (since == Some(1) || config.tail() != Some(me)) {
+            // Servers join as the tail of a later chain. Staying in epoch 0 tells the master what has happened.
+            return self
+                .ctx
+                .note(|| "This chain counts on the disk that I have lost. I stay out of it.".to_owned());
+        }
+        let had = self.config().successor(me);
+        // The deviation: a new tail takes itself to be complete.
+        let is_complete = self.chain.is(Variant::TailBeforeCopy);
+        self.ctx.persist(|disk| {
+            disk.config = config.clone();
+            if joins {
+                // What it had may never have counted.
+                (disk.history, disk.acked) = (History::default(), 0);
+                (disk.since, disk.is_complete) = (since.unwrap_or_default(), is_complete);
+            }
+        });
+        if joins {
+            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".to_owned());
+        }
+        let successor = self.config().successor(me);
+        self.server.is_heard = false;
+        if successor != had && self.chain.is(Variant::NoResend) {
+            self.server.skipped = self.disk().history.last();
+        }
+        if since.is_none() || successor.is_none() {
+            self.ctx.cancel(Timer::Resend);
+        }
+        match successor {
+            Some(_) => self.hand_on(),
+            None if since.is_some() => self.settle(),
+            None => {}
+        }
+    }
+
+    /// A client writes (§3.2): the head gives the update its number.
+    fn write(&mut self, id: OpId, key: &EcoString, value: &EcoString, is_passed_on: bool) {
+        let (me, head) = (self.ctx.me(), self.config().head());
+        match head {
+            Some(head) if head != me && !is_passed_on => {
+                self.ctx.send(head, Msg::PassedOn(id, Op::Put(key.clone(), value.clone())));
+            }
+            Some(head) if head == me && self.disk().is_complete => {
+                if self.disk().history.has(id) {
+                    return self.ctx.note(|| "I was asked for this before.".to_owned());
+                }
+                let number = self.disk().history.last() + 1;
+                let update = Update { number, id, key: key.clone(), value: value.clone() };
+                self.add(vec![update]);
+            }
+            _ => self.ctx.note(|| "I am not the head, and do not know who is.".to_owned()),
+        }
+    }
+
+    /// The predecessor hands on updates.
+    fn take(&mut self, from: NodeId, before: u64, updates: &[Update]) {
+        let (me, last, epoch) = (self.ctx.me(), self.disk().history.last(), self.config().epoch);
+        if self.config().predecessor(me) != Some(from) {
+            return;
+        }
+        // The deviation leaves a gap, and so this server must not mind it.
+        if before > last && !self.chain.is(Variant::NoResend) {
+            self.ctx.note(|| format!("I have {last} updates, and lack those before {}.", before + 1));
+            return self.ctx.send(from, Msg::Missing { epoch, last });
+        }
+        if !self.disk().is_complete {
+            self.ctx.note(|| "I have all that my predecessor has.".to_owned());
+            self.ctx.persist(|disk| disk.is_complete = true);
+        }
+        let fresh = updates.iter().filter(|update| update.number > last).cloned().collect_vec();
+        if !fresh.is_empty() {
+            return self.add(fresh);
+        }
+        // It heard this before: what it can acknowledge may have been lost.
+        self.settle();
+        let acked = self.disk().acked;
+        if acked == self.disk().history.last() {
+            self.ctx.send(from, Msg::Ack { epoch, number: acked });
+        }
+    }
+
+    /// Adds updates, and hands them on or, at the tail, answers them.
+    fn add(&mut self, updates: Vec<Update>) {
+        let before = self.disk().history.last();
+        self.ctx.persist(|disk| updates.iter().for_each(|update| disk.history.append(update.clone())));
+        match self.config().successor(self.ctx.me()) {
+            Some(successor) => {
+                let epoch = self.config().epoch;
+                self.ctx.send(successor, Msg::Forward { epoch, before, updates });
+                self.ctx.set_timer(Timer::Resend, RESEND, RESEND);
+            }
+            None => self.settle(),
+        }
+    }
+
+    /// At the tail, whatever has come is done: everybody has it. It tells the clients, and the others of the chain.
+    fn settle(&mut self) {
+        if !self.is_tail() || !self.disk().is_complete {
+            return;
+        }
+        let done = self.disk().history.after(self.disk().acked);
+        if done.is_empty() {
+            return;
+        }
+        self.ctx.persist(|disk| disk.acked = disk.history.last());
+        for update in done {
+            let answer = Answer { id: update.id, ret: Ret::Ok, version: Some(update.number) };
+            self.ctx.send(update.id.client, Msg::Answer(answer));
+        }
+        self.acknowledge();
+    }
+
+    fn acknowledge(&mut self) {
+        let (epoch, number) = (self.config().epoch, self.disk().acked);
+        if let Some(predecessor) = self.config().predecessor(self.ctx.me()) {
+            self.ctx.send(predecessor, Msg::Ack { epoch, number });
+        }
+    }
+
+    /// The tail has all updates up to this one: they are no longer `Sent` (§3.3.3).
+    fn acked(&mut self, from: NodeId, number: u64) {
+        if self.config().successor(self.ctx.me()) != Some(from) {
+            return;
+        }
+        self.server.is_heard = true;
+        let last = self.disk().history.last();
+        let number = number.min(last);
+        if number > self.disk().acked {
+            self.ctx.persist(|disk| disk.acked = number);
+            self.acknowledge();
+        }
+        if self.disk().acked == last {
+            self.ctx.cancel(Timer::Resend);
+        }
+    }
+
+    /// Sends `Sent` to the successor, until that has answered and the tail has everything.
+    fn hand_on(&mut self) {
+        if let Some(successor) = self.config().successor(self.ctx.me())
+            && (!self.server.is_heard || self.disk().acked < self.disk().history.last())
+        {
+            self.send_after(successor, self.disk().acked.max(self.server.skipped));
+            self.ctx.set_timer(Timer::Resend, RESEND, RESEND);
+        }
+    }
+
+    fn send_after(&mut self, to: NodeId, before: u64) {
+        if self.config().successor(self.ctx.me()) == Some(to) {
+            let (epoch, updates) = (self.config().epoch, self.disk().history.after(before));
+            self.ctx.send(to, Msg::Forward { epoch, before, updates });
+        }
+    }
+}

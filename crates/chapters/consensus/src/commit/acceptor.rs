@@ -1,0 +1,97 @@
+//! The acceptor: remembers, for each transaction, the managers' votes. One promise holds for all its instances.
+
+use lightcone_kit::commit::Vote;
+use lightcone_sim::ids::NodeId;
+
+use super::messages::{Ballot, Msg, Txn, Votes, name};
+use super::{Commit, Step, Variant};
+
+impl Step<'_, '_> {
+    /// Phase 2b of ballot 0. One write and one message do for all instances (§4): as soon as all managers have spoken, or one
+    /// has said no.
+    pub(super) fn collect(&mut self, from: NodeId, txn: Txn, vote: Vote, leader: NodeId) {
+        let instances = self.ctx.stable().instances.get(&txn);
+        let promised = instances.and_then(|acceptor| acceptor.promised);
+        if promised.is_some() && !self.commit.is(Variant::AcceptOldBallot) {
+            return self
+                .ctx
+                .note(|| format!("I have promised ballot {}: ballot 0 comes too late.", name(promised)));
+        }
+        let accepted = instances.and_then(|acceptor| acceptor.accepted.as_ref());
+        let mut votes = accepted.map_or_else(Votes::default, |(_, votes)| votes.clone());
+        votes.extend(
+            self.server.collected.remove(&txn).unwrap_or_default().iter().map(|(who, vote)| (*who, *vote)),
+        );
+        votes.insert(from, vote);
+        let is_complete =
+            votes.len() == self.commit.managers.len() || votes.values().any(|vote| *vote == Vote::No);
+        if !is_complete {
+            self.server.collected.insert(txn, votes);
+            return;
+        }
+        if accepted.is_none_or(|(_, before)| *before != votes) {
+            self.write(txn, None, &votes);
+        }
+        self.send_accepted(txn, None, votes, leader);
+    }
+
+    /// Accepts, on disk. The deviation forgets what was promised.
+    fn write(&mut self, txn: Txn, ballot: Ballot, votes: &Votes) {
+        self.ctx.persist(|disk| {
+            let mut acceptor = disk.instances.get(&txn).cloned().unwrap_or_default();
+            if !acceptor.accept(ballot, votes.clone()) {
+                acceptor.accepted = Some((ballot, votes.clone()));
+            }
+            disk.instances.insert(txn, acceptor);
+        });
+    }
+
+    /// To the leader of the ballot; or to all managers, and to any leader that has taken over.
+    fn send_accepted(&mut self, txn: Txn, ballot: Ballot, votes: Votes, leader: NodeId) {
+        let msg = Msg::Accepted { txn, ballot, votes };
+        let mut is_told = false;
+        if self.commit.params.faster {
+            self.send_all(&self.commit.managers.clone(), &msg);
+            is_told = ballot.is_none() || Commit::plays(&self.commit.managers, leader);
+        }
+        if !is_told {
+            self.send(leader, msg);
+        }
+    }
+
+    /// Phase 1b. The managers' votes so far are accepted with it.
+    pub(super) fn promise(&mut self, from: NodeId, txn: Txn, ballot: Ballot) {
+        if self.is_too_late(from, txn, ballot) {
+            return;
+        }
+        let collected = self.server.collected.remove(&txn);
+        self.ctx.persist(|disk| {
+            let mut acceptor = disk.instances.get(&txn).cloned().unwrap_or_default();
+            if let Some(votes) = collected {
+                acceptor.accept(None, votes);
+            }
+            acceptor.promise(ballot);
+            disk.instances.insert(txn, acceptor);
+        });
+        let accepted = self.ctx.stable().instances.get(&txn).and_then(|acceptor| acceptor.accepted.clone());
+        self.send(from, Msg::Promise { txn, ballot, accepted });
+    }
+
+    /// Phase 2b of a later ballot.
+    pub(super) fn accept(&mut self, from: NodeId, txn: Txn, ballot: Ballot, votes: &Votes) {
+        if !self.is_too_late(from, txn, ballot) {
+            self.write(txn, ballot, votes);
+            self.send_accepted(txn, ballot, votes.clone(), from);
+        }
+    }
+
+    /// Whether this acceptor has promised a higher ballot. Then it says so.
+    fn is_too_late(&mut self, from: NodeId, txn: Txn, ballot: Ballot) -> bool {
+        let promised = self.ctx.stable().instances.get(&txn).and_then(|acceptor| acceptor.promised);
+        self.server.round = self.server.round.max(super::messages::round(ballot));
+        if promised > ballot {
+            self.send(from, Msg::Nack { txn, promised });
+        }
+        promised > ballot
+    }
+}

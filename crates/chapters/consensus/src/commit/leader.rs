@@ -1,0 +1,126 @@
+//! The leader: gets a transaction to its end. Anybody may take over at any time (§4).
+
+use itertools::Itertools;
+use lightcone_kit::commit::Vote;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Ballot, Msg, Timer, Txn, Votes, name};
+use super::{Commit, Step, Variant};
+
+/// How far a leader has come with a transaction.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Ballots {
+    /// Ballot 0 is under way.
+    Zero,
+    /// Collects promises (phase 1).
+    Preparing {
+        /// For this ballot.
+        ballot: Ballot,
+        /// Who has promised, with what each had accepted.
+        promises: Map<NodeId, Option<(Ballot, Votes)>>,
+    },
+    /// Has proposed in this ballot.
+    Proposed(Ballot),
+}
+
+impl Step<'_, '_> {
+    /// The first manager is prepared: ask the others.
+    pub(super) fn begin(&mut self, from: NodeId, txn: Txn, no: &[NodeId]) {
+        if let Some(&decision) = self.server.known.get(&txn) {
+            return self.send(from, Msg::Outcome { txn, decision });
+        }
+        if self.server.ballots.contains_key(&txn) {
+            return;
+        }
+        self.server.ballots.insert(txn, Ballots::Zero);
+        if !self.commit.params.faster {
+            self.wait(Timer::Decide(txn));
+        }
+        let me = self.ctx.me();
+        let others = Commit::all(&self.commit.managers).filter(|&to| to != from && to != me).collect_vec();
+        for manager in others {
+            self.ctx.send(manager, Msg::Prepare { txn, no: no.to_vec() });
+        }
+        if from != me && Commit::plays(&self.commit.managers, me) {
+            self.prepare(me, txn, no);
+        }
+    }
+
+    /// A manager does not know how a transaction ends.
+    pub(super) fn on_ask(&mut self, from: NodeId, txn: Txn) {
+        match self.server.known.get(&txn) {
+            Some(&decision) => self.send(from, Msg::Outcome { txn, decision }),
+            // Its leader continues unprompted.
+            None if matches!(
+                self.server.ballots.get(&txn),
+                Some(Ballots::Preparing { .. } | Ballots::Proposed(_))
+            ) => {}
+            None => self.take_over(txn),
+        }
+    }
+
+    /// Phase 1a of a ballot of its own, for all instances.
+    pub(super) fn take_over(&mut self, txn: Txn) {
+        if self.server.known.contains_key(&txn) {
+            return;
+        }
+        let me = self.ctx.me();
+        let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
+        let ballot = Some(lightcone_kit::synod::Ballot { round, proposer: me });
+        self.ctx
+            .note(|| format!("{txn} has not ended: I begin ballot {} for all its instances.", name(ballot)));
+        self.ctx.persist(|disk| disk.last = round);
+        self.server.ballots.insert(txn, Ballots::Preparing { ballot, promises: Map::new() });
+        self.wait(Timer::Decide(txn));
+        self.send_all(&self.commit.acceptors.clone(), &Msg::NewBallot { txn, ballot });
+    }
+
+    /// Phase 2a, once a quorum has promised.
+    pub(super) fn promised(
+        &mut self,
+        from: NodeId,
+        txn: Txn,
+        ballot: Ballot,
+        accepted: &Option<(Ballot, Votes)>,
+    ) {
+        let quorum = self.commit.quorum();
+        let Some(Ballots::Preparing { ballot: mine, promises }) = self.server.ballots.get_mut(&txn) else {
+            return;
+        };
+        if *mine != ballot || from.is_client() {
+            return;
+        }
+        promises.insert(from, accepted.clone());
+        if promises.len() < quorum {
+            return;
+        }
+        let promises = std::mem::take(promises);
+        let votes = self.votes_to_propose(txn, &promises);
+        self.server.ballots.insert(txn, Ballots::Proposed(ballot));
+        self.send_all(&self.commit.acceptors.clone(), &Msg::Accept { txn, ballot, votes });
+    }
+
+    /// For each instance the value of the highest ballot, or *no* where there is none: then that manager has not been heard, and
+    /// never will be (§4).
+    fn votes_to_propose(&mut self, txn: Txn, promises: &Map<NodeId, Option<(Ballot, Votes)>>) -> Votes {
+        let ignores = self.commit.is(Variant::IgnoreAccepted);
+        let of = |manager: NodeId| {
+            let accepted = promises.values().flatten().filter(|_| !ignores);
+            let accepted = accepted.filter_map(|(ballot, votes)| Some((*ballot, *votes.get(&manager)?)));
+            accepted.max_by_key(|(ballot, _)| *ballot).map(|(_, vote)| vote)
+        };
+        let votes: Votes = Commit::all(&self.commit.managers)
+            .map(|manager| (manager, of(manager).unwrap_or(Vote::No)))
+            .collect();
+        self.ctx.note(|| {
+            let mut silent = Commit::all(&self.commit.managers).filter(|manager| of(*manager).is_none());
+            let silent = silent.join(", ");
+            match silent.is_empty() {
+                true => format!("The acceptors know what all managers said of {txn}: I propose that again."),
+                false => format!("No acceptor knows what {silent} said of {txn}: I propose no."),
+            }
+        });
+        votes
+    }
+}

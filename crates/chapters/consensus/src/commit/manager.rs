@@ -1,0 +1,85 @@
+//! The resource manager: prepares, says so in its own instance of Paxos, and waits for the end.
+
+use itertools::Itertools;
+use lightcone_kit::commit::{Decision, Vote};
+use lightcone_sim::ids::NodeId;
+
+use super::messages::{Msg, Timer, Txn};
+use super::{Commit, Step};
+
+impl Step<'_, '_> {
+    /// A manager starts: whatever it is prepared for may have ended.
+    pub(super) fn wait_for_decisions(&mut self) {
+        let disk = self.ctx.stable();
+        let open = disk.votes.iter().filter(|(txn, _)| !disk.decisions.contains_key(*txn));
+        let open = open.map(|(txn, _)| *txn).collect_vec();
+        for txn in open {
+            self.server.uncertain.insert(txn, false);
+            self.wait(Timer::Uncertain(txn));
+        }
+    }
+
+    /// A client wants a transaction to commit. The first manager prepares, then has the leader ask the others (§4).
+    pub(super) fn run(&mut self, txn: Txn, no: &[NodeId]) {
+        if let Some(&decision) = self.server.known.get(&txn) {
+            return self.ctx.send(txn.client, Msg::Outcome { txn, decision });
+        }
+        self.server.asked.insert(txn);
+        let leader = self.commit.leader(self.server.leader);
+        self.prepare(leader, txn, no);
+        if !self.server.known.contains_key(&txn) {
+            self.send(leader, Msg::Begin { txn, no: no.to_vec() });
+        }
+    }
+
+    /// Phase 2a of ballot 0. What a manager says is on its disk before anybody hears it, and stays.
+    pub(super) fn prepare(&mut self, leader: NodeId, txn: Txn, no: &[NodeId]) {
+        if self.server.known.contains_key(&txn) {
+            return;
+        }
+        let vote = match self.ctx.stable().votes.get(&txn) {
+            Some(&vote) => vote,
+            None => {
+                let vote = if no.contains(&self.ctx.me()) { Vote::No } else { Vote::Yes };
+                self.ctx.persist(|disk| _ = disk.votes.insert(txn, vote));
+                self.server.uncertain.insert(txn, false);
+                self.wait(Timer::Uncertain(txn));
+                vote
+            }
+        };
+        // F + 1 acceptors are enough where none fails (§4).
+        let acceptors = self.commit.acceptors.clone();
+        let enough = acceptors.start..acceptors.start + self.commit.params.faults + 1;
+        self.send_all(&enough, &Msg::Vote { txn, vote, leader });
+    }
+
+    /// Prepared, and no word: it asks the leader. If that does not help, the leader may be gone, and the next one takes its place.
+    pub(super) fn ask(&mut self, txn: Txn) {
+        let Some(has_asked) = self.server.uncertain.get_mut(&txn) else { return };
+        if std::mem::replace(has_asked, true) {
+            self.server.leader = self.server.leader.wrapping_add(1) % self.commit.leaders.len().max(1) as u16;
+        }
+        let leader = self.commit.leader(self.server.leader);
+        self.ctx.note(|| format!("I have spoken on {txn}, and do not know how it ends: I ask {leader}."));
+        self.wait(Timer::Uncertain(txn));
+        self.send(leader, Msg::Ask { txn });
+    }
+
+    /// It is known how a transaction ends.
+    pub(super) fn end(&mut self, txn: Txn, decision: Decision) {
+        self.server.known.insert(txn, decision);
+        let me = self.ctx.me();
+        if Commit::plays(&self.commit.managers, me) && !self.ctx.stable().decisions.contains_key(&txn) {
+            self.ctx.persist(|disk| _ = disk.decisions.insert(txn, decision));
+        }
+        if self.server.uncertain.remove(&txn).is_some() {
+            self.ctx.cancel(Timer::Uncertain(txn));
+        }
+        if self.server.ballots.remove(&txn).is_some() {
+            self.ctx.cancel(Timer::Decide(txn));
+        }
+        if self.server.asked.remove(&txn) {
+            self.ctx.send(txn.client, Msg::Outcome { txn, decision });
+        }
+    }
+}

@@ -1,0 +1,378 @@
+//! Paxos Commit, after Gray and Lamport, *Consensus on Transaction Commit* (2006); section numbers are that paper's.
+//!
+//! # The idea
+//!
+//! In two-phase commit one coordinator knows how a transaction ends, and if it crashes, all others wait. Paxos Commit runs one
+//! instance of Paxos **for each resource manager**, to agree on whether that one is prepared (§4). The transaction commits if all
+//! instances choose *prepared*. 2F + 1 acceptors remember, so that any F of them may fail, and the leader, too: anybody who takes
+//! over learns from the acceptors what was chosen.
+//!
+//! | ballot | from | to | message | says |
+//! |---|---|---|---|---|
+//! | | first manager | leader | `begin` | I am prepared: let us commit |
+//! | | leader | managers | `prepare` | are you, too? |
+//! | 0 | manager | acceptors | `yes`, `no` | phase 2a of its own instance: I am prepared, or abort |
+//! | 0 | acceptor | leader | `accepted` | phase 2b, for all instances in one message |
+//! | | leader | managers | `commit`, `abort` | this is how it ends |
+//!
+//! Ballot 0 needs no phase 1, for nothing lies below it, and only the manager itself proposes in it.
+//!
+//! # When somebody fails
+//!
+//! A leader that waits too long begins a higher ballot for all instances (phase 1). Where an acceptor tells of a value, the
+//! leader proposes it again. Where a quorum knows of none, that manager has not decided yet, and the leader proposes
+//! *abort*. A manager that is prepared and hears nothing asks the leader, then the next one, and so on (§4).
+//!
+//! # Special cases
+//!
+//! - With F = 0 there is one acceptor. If it is on the leader's machine, this **is** two-phase commit (§5).
+//! - [`Params::faster`]: acceptors tell all managers themselves, which saves a message delay and costs messages (§4).
+//!
+//! Where to find what: `manager.rs`, `acceptor.rs` and `leader.rs` are the three roles of a server, `learning.rs` tells how a
+//! transaction ends from what acceptors say, `client.rs` runs transactions.
+
+mod acceptor;
+mod client;
+mod describe;
+mod explored;
+mod leader;
+mod learning;
+mod manager;
+mod messages;
+mod monitors;
+mod scenarios;
+
+use std::ops::Range;
+
+use lightcone_kit::commit::{Decision, Op, Vote};
+use lightcone_kit::hunted;
+use lightcone_kit::synod::Acceptor;
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use client::Client;
+pub use leader::Ballots;
+pub use messages::{Ballot, Msg, Ret, Timer, Txn, Votes};
+
+/// What a person can set. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Paxos Commit, or Paxos Commit without one of its rules.
+    pub variant: Variant,
+    /// How many acceptors may fail (F): there are 2F + 1.
+    pub faults: u16,
+    /// How many servers manage resources (N), the first ones; 0: all, or all that have no other part.
+    pub managers: u16,
+    /// Whether acceptors and leaders have machines of their own: 2F + 1 and F + 1 of them, after the managers.
+    pub apart: bool,
+    /// Whether acceptors tell all managers what they have accepted, and not just the leader.
+    pub faster: bool,
+    /// How long a leader or a manager waits for the end of a transaction before it does something about it, at least.
+    pub timeout: Ns,
+    /// How long a client waits before it asks another manager.
+    pub client_timeout: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            variant: Variant::Correct,
+            faults: 1,
+            managers: 0,
+            apart: false,
+            faster: false,
+            timeout: Ns::ms(200),
+            client_timeout: Ns::s(1),
+        }
+    }
+}
+
+/// Paxos Commit, or Paxos Commit without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// A leader that takes over proposes *abort*, whatever acceptors tell it.
+    IgnoreAccepted,
+    /// An acceptor accepts what a manager says in ballot 0, although it has promised a higher one.
+    AcceptOldBallot,
+    /// F acceptors are taken for a quorum.
+    QuorumTooSmall,
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Commit {
+    params: Params,
+    managers: Range<u16>,
+    acceptors: Range<u16>,
+    leaders: Range<u16>,
+}
+
+/// What survives a crash.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Stable {
+    /// Manager: what it has said, by transaction.
+    pub votes: TreeMap<Txn, Vote>,
+    /// Manager: how transactions ended.
+    pub decisions: TreeMap<Txn, Decision>,
+    /// Acceptor: the instances of each transaction.
+    pub instances: TreeMap<Txn, Acceptor<Ballot, Votes>>,
+    /// Leader: the round of the last ballot that it began. Client: the number of its last transaction.
+    pub last: u32,
+}
+
+/// What a server keeps in memory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Manager: transactions whose clients wait for its answer.
+    pub asked: Set<Txn>,
+    /// Manager: transactions that it has spoken on and that have not ended, and whether it has asked a leader.
+    pub uncertain: Map<Txn, bool>,
+    /// Manager: whom it takes for the leader, by its place among all that can lead.
+    pub leader: u16,
+    /// Acceptor: what managers have said in ballot 0 and what is not on disk yet.
+    pub collected: Map<Txn, Votes>,
+    /// Leader: transactions that it has begun or taken over.
+    pub ballots: Map<Txn, Ballots>,
+    /// What acceptors have accepted, as far as it has heard.
+    pub heard: Map<(Txn, Ballot), Map<NodeId, Votes>>,
+    /// How transactions ended, as far as it knows.
+    pub known: TreeMap<Txn, Decision>,
+    /// The highest round that it has heard of.
+    pub round: u32,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server, in one, two or three roles.
+    Server(Server),
+    /// A client.
+    Client(Client),
+}
+
+/// One activation of a server.
+struct Step<'a, 'c> {
+    commit: &'a Commit,
+    server: &'a mut Server,
+    ctx: &'a mut Ctx<'c, Commit>,
+}
+
+impl Commit {
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    fn all(role: &Range<u16>) -> impl Iterator<Item = NodeId> + use<> {
+        role.clone().map(NodeId::server)
+    }
+
+    fn plays(role: &Range<u16>, node: NodeId) -> bool {
+        !node.is_client() && role.contains(&node.number())
+    }
+
+    /// How many acceptors are a quorum: F + 1.
+    pub fn quorum(&self) -> usize {
+        let faults = usize::from(self.params.faults);
+        if self.is(Variant::QuorumTooSmall) { faults.max(1) } else { faults + 1 }
+    }
+
+    /// The leader at a place among all that can lead, round and round.
+    fn leader(&self, place: u16) -> NodeId {
+        NodeId::server(self.leaders.start + place % self.leaders.len().max(1) as u16)
+    }
+
+    /// Which servers play which roles: managers, acceptors and leaders.
+    fn roles(params: &Params, servers: u16) -> Result<[Range<u16>; 3], String> {
+        let acceptors = params.faults.saturating_mul(2).saturating_add(1);
+        let others = if params.apart { acceptors.saturating_add(params.faults).saturating_add(1) } else { 0 };
+        let managers = if params.managers == 0 { servers.saturating_sub(others) } else { params.managers };
+        let needed = managers.max(1).saturating_add(others).max(acceptors);
+        if managers == 0 || needed > servers {
+            return Err(format!(
+                "{} managers and {acceptors} acceptors (2F + 1, with F = {}) need {needed} servers, and there are {servers}",
+                managers.max(1),
+                params.faults
+            ));
+        }
+        if !params.apart {
+            return Ok([0..managers, 0..acceptors, 0..acceptors]);
+        }
+        let first_leader = managers + acceptors;
+        Ok([0..managers, managers..first_leader, first_leader..first_leader + params.faults + 1])
+    }
+}
+
+impl Step<'_, '_> {
+    /// Sends; what a server tells itself needs no message.
+    fn send(&mut self, to: NodeId, msg: Msg) {
+        if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
+    }
+
+    /// Sends to all of a role: to itself last.
+    fn send_all(&mut self, role: &Range<u16>, msg: &Msg) {
+        let me = self.ctx.me();
+        for to in Commit::all(role).filter(|&to| to != me) {
+            self.ctx.send(to, msg.clone());
+        }
+        if Commit::plays(role, me) {
+            self.on_message(me, msg);
+        }
+    }
+
+    fn wait(&mut self, timer: Timer) {
+        let least = self.commit.params.timeout;
+        self.ctx.set_timer(timer, least, least + least);
+    }
+
+    /// Each message goes to the role that it is for.
+    fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Run { txn, no } => self.run(*txn, no),
+            Msg::Begin { txn, no } => self.begin(from, *txn, no),
+            Msg::Prepare { txn, no } => self.prepare(from, *txn, no),
+            Msg::Vote { txn, vote, leader } => self.collect(from, *txn, *vote, *leader),
+            Msg::NewBallot { txn, ballot } => self.promise(from, *txn, *ballot),
+            Msg::Promise { txn, ballot, accepted } => self.promised(from, *txn, *ballot, accepted),
+            Msg::Accept { txn, ballot, votes } => self.accept(from, *txn, *ballot, votes),
+            Msg::Accepted { txn, ballot, votes } => self.learn(from, *txn, *ballot, votes),
+            Msg::Nack { promised, .. } => {
+                self.server.round = self.server.round.max(messages::round(*promised))
+            }
+            Msg::Ask { txn } => self.on_ask(from, *txn),
+            Msg::Outcome { txn, decision } => self.end(*txn, *decision),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer) {
+        match timer {
+            Timer::Decide(txn) => self.take_over(txn),
+            Timer::Uncertain(txn) => self.ask(txn),
+            // Only clients set it.
+            Timer::Retry => {}
+        }
+    }
+}
+
+impl Protocol for Commit {
+    type Params = Params;
+    type State = State;
+    type Stable = Stable;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "commit";
+    const TITLE: &'static str = "Paxos Commit";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str =
+        "Acceptors remember who is prepared to commit, so a transaction ends although leaders fail";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "variant",
+            "the rule that is left out: correct, ignore-accepted, accept-old-ballot or quorum-too-small",
+        ),
+        ("faults", "how many acceptors may fail (F): there are 2F + 1. 0: two-phase commit"),
+        ("managers", "how many servers manage resources, the first ones; 0: all that have no other part"),
+        ("apart", "whether acceptors and leaders have machines of their own, after the managers"),
+        ("faster", "whether acceptors tell all managers, and not just the leader"),
+        ("timeout", "how long servers wait before they ask or take over, in ns of local time"),
+        ("client_timeout", "how long a client waits before it asks another manager, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] = &["run", "run no=B"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Commit, String> {
+        for (name, span) in [("timeout", params.timeout), ("client_timeout", params.client_timeout)] {
+            if span < Ns::ms(1) {
+                return Err(format!("{name} is {span}; it must be at least {}", Ns::ms(1)));
+            }
+        }
+        let [managers, acceptors, leaders] = Self::roles(&params, nodes.servers)?;
+        Ok(Commit { params, managers, acceptors, leaders })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes)
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Commit>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Client::default());
+        }
+        let mut server = Server { known: ctx.stable().decisions.clone(), ..Server::default() };
+        Step { commit: self, server: &mut server, ctx }.wait_for_decisions();
+        State::Server(server)
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Commit>, ctx: &mut Ctx<'_, Commit>) {
+        match (state, event) {
+            (State::Server(server), Event::Message { from, msg }) => {
+                Step { commit: self, server, ctx }.on_message(from, msg);
+            }
+            (State::Server(server), Event::Timer(timer)) => {
+                Step { commit: self, server, ctx }.on_timer(timer)
+            }
+            (State::Client(client), Event::Message { msg: Msg::Outcome { txn, decision }, .. }) => {
+                client.on_outcome(self, *txn, *decision, ctx);
+            }
+            (State::Client(client), Event::Timer(_)) => client.on_timeout(self, ctx),
+            (State::Client(client), Event::Op { id, op, at }) => client.on_op(self, id, op, at, ctx),
+            // Whatever else arrives is for a role that this node does not play.
+            _ => {}
+        }
+    }
+
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(state, stable)
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        Txn::of_number(epoch).to_string()
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Decide(txn) => format!("{txn} takes too long"),
+            Timer::Uncertain(txn) => format!("how did {txn} end?"),
+            Timer::Retry => "client timeout".to_owned(),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Commit>>> {
+        vec![Box::<monitors::Atomicity>::default(), Box::<monitors::Unanimity>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 5])
+            .option(&["faster=true"])
+            .option(&["faults=0", "faults=2"])
+            .option(&["client_timeout=300ms"])
+            .workload(hunted::COMMITS)
+    }
+}

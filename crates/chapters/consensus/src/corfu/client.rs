@@ -1,0 +1,316 @@
+//! A client appends a command to the log, and plays the log up to there (§3.2).
+
+use std::sync::Arc;
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::replicated::{Command, Index, Log, Machine, Op, Outcome, Request, Ret, Serial};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Msg, Projection, Timer};
+use super::{Corfu, Reads};
+
+/// What a client waits for.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Phase {
+    /// Nothing.
+    #[default]
+    Idle,
+    /// The sequencer names a position.
+    Position,
+    /// A storage node takes an entry.
+    Write {
+        /// Where.
+        position: Index,
+        /// What.
+        command: Command,
+        /// The storage node's place in the projection.
+        place: usize,
+        /// Whether this fills a hole: then any entry will do.
+        fills: bool,
+    },
+    /// The last storage node names the next entries.
+    Play,
+    /// The auxiliary says which projection is in force.
+    Ask {
+        /// Whether it has said that there is no newer one. Then the client gives others some time to make one.
+        is_known: bool,
+    },
+    /// The auxiliary says once more that there is no newer one.
+    Confirm,
+    /// Storage is being sealed.
+    Seal {
+        /// With this epoch.
+        epoch: u64,
+        /// The projection in force.
+        before: Projection,
+        /// Who is sealed, and the last position with an entry there.
+        sealed: Map<NodeId, Index>,
+    },
+    /// The auxiliary takes this new projection in the place of that of an earlier epoch, or has another one.
+    Propose(Projection, u64),
+}
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// What it was asked for.
+    pub calls: Calls<Op>,
+    /// The request under way.
+    pub request: Option<Arc<Request>>,
+    /// How far it must play to answer: its entry stands there.
+    pub goal: Option<Index>,
+    /// What it waits for.
+    pub phase: Phase,
+    /// How often it has asked for that again.
+    pub repeats: u8,
+    /// How often it has looked for another projection since it has begun with the request.
+    pub attempts: u32,
+    /// The projection that it goes by.
+    pub projection: Projection,
+    /// The highest epoch that it has heard of.
+    pub heard: u64,
+    /// The entries that it has played.
+    pub played: Log,
+    /// The store that they make.
+    pub machine: Machine,
+}
+
+impl Client {
+    pub(super) fn new(corfu: &Corfu) -> Client {
+        let projection = corfu.first();
+        Client {
+            calls: Calls::new(projection.sequencer),
+            request: None,
+            goal: None,
+            phase: Phase::Idle,
+            repeats: 0,
+            attempts: 0,
+            heard: projection.epoch,
+            projection,
+            played: Log::default(),
+            machine: Machine::default(),
+        }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub corfu: &'a Corfu,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Corfu>,
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Corfu>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.client.calls.submit(Call { id, op, at });
+                self.start_next();
+            }
+            Event::Timer(Timer::Answer) => self.on_silence(),
+            Event::Timer(Timer::Hole) => self.fill(),
+            Event::Message { from, msg } => self.on_message(from, msg),
+        }
+    }
+
+    fn epoch(&self) -> u64 {
+        self.client.projection.epoch
+    }
+
+    pub(super) fn wait(&mut self) {
+        let timeout = self.corfu.params.timeout;
+        self.ctx.set_timer(Timer::Answer, timeout, timeout + timeout);
+    }
+
+    fn start_next(&mut self) {
+        let Some(Call { id, op, .. }) = self.client.calls.start_next().cloned() else { return };
+        self.request(id, op);
+    }
+
+    fn request(&mut self, id: OpId, op: Op) {
+        self.ctx.persist(|disk| disk.serial = disk.serial.next());
+        let request = Request { client: self.ctx.me(), serial: self.ctx.stable().serial, id, op };
+        self.client.request = Some(Arc::new(request));
+        self.client.goal = None;
+        self.proceed();
+    }
+
+    /// Whether the sequencer's word is enough, and the request needs no entry.
+    fn is_quick(&self, request: &Request) -> bool {
+        self.corfu.params.reads == Reads::Sequencer && request.op.is_read()
+    }
+
+    /// Asks once more: a message may have been lost.
+    pub(super) fn repeat(&mut self) {
+        self.client.repeats += 1;
+        match self.client.phase.clone() {
+            Phase::Write { position, command, place, fills } => self.write(position, command, place, fills),
+            _ => self.proceed(),
+        }
+    }
+
+    /// The next step of the request under way, after the projection has changed, too.
+    pub(super) fn proceed(&mut self) {
+        let Some(request) = self.client.request.clone() else {
+            self.client.phase = Phase::Idle;
+            return self.ctx.cancel(Timer::Answer);
+        };
+        if self.client.goal.is_some() {
+            return self.play();
+        }
+        let (epoch, start) = (self.epoch(), self.client.projection.start);
+        let question = match self.is_quick(&request) {
+            true => Msg::Tail { epoch, start, serial: request.serial },
+            false => Msg::Next { epoch, start, takes: true },
+        };
+        self.client.phase = Phase::Position;
+        self.ctx.send(self.client.projection.sequencer, question);
+        self.wait();
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Refused { epoch, sealed } if *epoch == self.epoch() => {
+                self.client.heard = self.client.heard.max(*sealed);
+                let is_busy =
+                    matches!(self.client.phase, Phase::Position | Phase::Write { .. } | Phase::Play);
+                if is_busy {
+                    self.ctx.note(|| {
+                        format!("{from} takes nothing of epoch {epoch}. Is there another projection?")
+                    });
+                    self.ask();
+                }
+            }
+            Msg::Position { epoch, position } if *epoch == self.epoch() => self.on_position(*position, None),
+            Msg::TailIs { epoch, position, serial } if *epoch == self.epoch() => {
+                self.on_position(*position, Some(*serial));
+            }
+            Msg::Written { epoch, position, command } if *epoch == self.epoch() => {
+                self.on_written(from, *position, command);
+            }
+            Msg::Entries { epoch, position, commands } if *epoch == self.epoch() => {
+                self.on_entries(*position, commands);
+            }
+            Msg::Kept(Some(projection)) => self.on_kept(projection),
+            Msg::Sealed { epoch, last } => self.on_sealed(from, *epoch, *last),
+            // The rest is for servers, or of an epoch that is over.
+            _ => {}
+        }
+    }
+
+    /// The sequencer answers: a read, if it names the request. Any free position will do for a write, however late it comes.
+    fn on_position(&mut self, position: Index, read: Option<Serial>) {
+        let Some(request) = self.client.request.clone().filter(|_| self.client.phase == Phase::Position)
+        else {
+            return;
+        };
+        if read != self.is_quick(&request).then_some(request.serial) {
+            return;
+        }
+        self.client.repeats = 0;
+        if read.is_some() {
+            self.client.goal = Some(position);
+            return self.play();
+        }
+        self.write(position, Command::Client(request), 0, false);
+    }
+
+    /// Writes an entry to one storage node after another, from a place on.
+    fn write(&mut self, position: Index, command: Command, place: usize, fills: bool) {
+        let epoch = self.epoch();
+        match self.client.projection.storage.get(place) {
+            Some(&storage) => {
+                self.ctx.send(storage, Msg::Write { epoch, position, command: command.clone() });
+                self.client.phase = Phase::Write { position, command, place, fills };
+                self.wait();
+            }
+            // All have it.
+            None => {
+                self.client.goal = if fills { self.client.goal } else { Some(position) };
+                self.play();
+            }
+        }
+    }
+
+    fn on_written(&mut self, from: NodeId, at: Index, found: &Command) {
+        let Phase::Write { position, command, place, fills } = self.client.phase.clone() else { return };
+        if position != at || self.client.projection.storage.get(place) != Some(&from) {
+            return;
+        }
+        self.client.repeats = 0;
+        if *found == command || fills {
+            // Who fills a hole finishes what somebody else has begun.
+            return self.write(position, found.clone(), place + 1, fills);
+        }
+        self.ctx.note(|| format!("Somebody has filled position {position}: I need another one."));
+        self.proceed();
+    }
+
+    /// Reads the next entry.
+    fn play(&mut self) {
+        let next = self.client.played.last_index().next();
+        if self.client.goal.is_none_or(|goal| goal < next) {
+            return self.finish();
+        }
+        let epoch = self.epoch();
+        self.client.phase = Phase::Play;
+        if let Some(&last) = self.client.projection.storage.last() {
+            self.ctx.send(last, Msg::Read { epoch, position: next });
+        }
+        self.wait();
+    }
+
+    fn on_entries(&mut self, position: Index, commands: &[Command]) {
+        if self.client.phase != Phase::Play || position != self.client.played.last_index().next() {
+            return;
+        }
+        self.client.repeats = 0;
+        if commands.is_empty() {
+            self.ctx.note(|| format!("Nothing is at position {position} yet. I wait a little."));
+            self.ctx.cancel(Timer::Answer);
+            let patience = self.corfu.params.hole_timeout;
+            return self.ctx.set_timer(Timer::Hole, patience, patience);
+        }
+        for command in commands {
+            if let Command::Client(request) = command {
+                self.client.machine.execute(request);
+            }
+            self.client.played.push(command.clone());
+        }
+        self.play();
+    }
+
+    /// A hole (§3.2).
+    fn fill(&mut self) {
+        if self.client.phase == Phase::Play {
+            let position = self.client.played.last_index().next();
+            self.ctx.note(|| format!("Position {position} is a hole: I fill it."));
+            self.write(position, Command::NoOp, 0, true);
+        }
+    }
+
+    /// The log is played up to the goal.
+    fn finish(&mut self) {
+        let Some(request) = self.client.request.take() else { return };
+        let ret = if self.is_quick(&request) {
+            self.client.machine.read(&request.op)
+        } else {
+            match self.client.machine.executed(&request) {
+                Some(Outcome::Done(ret)) => ret,
+                // It has lost its disk, and its number was used before.
+                Some(Outcome::Stale { latest }) => {
+                    self.ctx.persist(|disk| disk.serial = disk.serial.max(latest));
+                    return self.request(request.id, request.op.clone());
+                }
+                None => Ret::Failed,
+            }
+        };
+        self.ctx.reply(request.id, ret);
+        self.ctx.cancel(Timer::Answer);
+        (self.client.phase, self.client.goal, self.client.attempts) = (Phase::Idle, None, 0);
+        self.client.calls.finish();
+        self.start_next();
+    }
+}

@@ -1,0 +1,100 @@
+//! Fast Paxos: text for lanes, arrows and the inspector.
+
+use itertools::Itertools;
+use lightcone_kit::words::TextOr;
+use lightcone_sim::protocol::{MsgView, Status, View, Weight};
+
+use super::messages::{Msg, Vote};
+use super::{Coordinator, Fast, Server, Stable, State};
+
+pub(super) fn status(fast: &Fast, state: &State, stable: &Stable) -> Status {
+    let State::Server(server) = state else {
+        return Status { role: "client", weight: Weight::Thin, epoch: None };
+    };
+    let (role, weight) = match server.coordinator {
+        _ if server.learned.is_some() => ("learned", Weight::Thin),
+        Coordinator::Idle => ("acceptor", Weight::Thin),
+        Coordinator::Preparing { .. } => ("preparing", Weight::Dashed),
+        Coordinator::Free(_) | Coordinator::Proposed(_) => ("coordinator", Weight::Thick),
+    };
+    // The last round that a learner took part in need not be the one that chose its value.
+    let round = stable.round.filter(|_| server.learned.is_none());
+    Status { role, weight, epoch: round.map(|round| fast.quorums.number(round)) }
+}
+
+pub(super) fn view(state: &State, stable: &Stable) -> View {
+    match state {
+        State::Client(client) => View::default()
+            .field("call", client.calls.current().map(|call| &call.op).text_or("none"))
+            .field("waiting", client.calls.waiting())
+            .field("learned", client.learned.as_ref().text_or("none")),
+        State::Server(server) => server_view(server, stable),
+    }
+}
+
+fn server_view(server: &Server, stable: &Stable) -> View {
+    let vote = stable.vote.as_ref();
+    let mut view = View::default()
+        .durable("rnd", stable.round.text_or("none"))
+        .durable("vrnd", vote.map(|vote| vote.round).text_or("none"))
+        .durable("vval", vote.map(|vote| &vote.value).text_or("none"))
+        .field("any", server.any.text_or("none"));
+    for (round, votes) in server.votes.iter() {
+        let votes = votes.iter().map(|(node, value)| format!("{node}: {value}")).join(", ");
+        view = view.field("votes", format!("{round}: {votes}"));
+    }
+    view.field("learned", server.learned.as_ref().text_or("none"))
+}
+
+pub(super) fn message(fast: &Fast, msg: &Msg) -> MsgView {
+    let (kind, label, sentence, round) = match msg {
+        Msg::Propose { value } => {
+            ("propose", format!("propose {value}"), format!("Please choose {value}."), None)
+        }
+        Msg::Prepare { round } => (
+            "prepare",
+            format!("prepare {round}"),
+            format!("Take part in no round below {round}, and tell me your last vote."),
+            Some(*round),
+        ),
+        Msg::Promise { round, vote: None } => (
+            "promise",
+            format!("promise {round}"),
+            format!("I take part in no round below {round}. I have not voted yet."),
+            Some(*round),
+        ),
+        Msg::Promise { round, vote: Some(Vote { round: last, value }) } => (
+            "promise",
+            format!("promise {round} ({value})"),
+            format!("I take part in no round below {round}. In {last} I voted for {value}."),
+            Some(*round),
+        ),
+        Msg::Any { round } => (
+            "any",
+            format!("any {round}"),
+            format!("Round {round} is fast: vote for the first proposal that you hear."),
+            Some(*round),
+        ),
+        Msg::Accept { vote: Vote { round, value } } => (
+            "accept",
+            format!("accept {round} {value}"),
+            format!("Vote for {value} in round {round}."),
+            Some(*round),
+        ),
+        Msg::Accepted { vote: Vote { round, value } } => (
+            "accepted",
+            format!("accepted {value}"),
+            format!("I have voted for {value} in round {round}."),
+            Some(*round),
+        ),
+        Msg::Nack { round } => (
+            "nack",
+            format!("nack {round}"),
+            format!("Too late: I take part in round {round}."),
+            Some(*round),
+        ),
+        Msg::Chosen { value } => ("chosen", format!("chosen {value}"), format!("{value} is chosen."), None),
+    };
+    let epoch = round.map(|round| fast.quorums.number(round));
+    MsgView { kind, label, sentence, epoch, routine: matches!(msg, Msg::Chosen { .. }) }
+}

@@ -1,0 +1,279 @@
+//! Fast Paxos, after Lamport, *Fast Paxos* (2006); section numbers are that paper's.
+//!
+//! # The idea
+//!
+//! With Paxos and a stable leader, a client hears what was chosen after three message delays: client, leader, acceptors, client.
+//! Fast Paxos leaves the leader out. The coordinator of a **fast round** tells the acceptors once that they may accept *any* value.
+//! Clients then send their proposals to all acceptors, and hear two delays later which value was chosen (§3.1).
+//!
+//! | | from | to | message | says |
+//! |---|---|---|---|---|
+//! | 1a | coordinator | acceptors | `prepare i` | take part in no round below i; what have you voted for? |
+//! | 1b | acceptor | coordinator | `promise i` | I promise; and this was my last vote |
+//! | 2a | coordinator | acceptors | `accept i v` | vote for v |
+//! | 2a | coordinator | acceptors | `any i` | fast round: vote for the first proposal that you hear |
+//! | 2b | acceptor | learners | `accepted i v` | I voted for v |
+//!
+//! # What it costs
+//!
+//! Two clients can split the votes: a **collision**. And a coordinator that looks at the votes of a fast round can find two values
+//! in it. It must tell which of them may have been chosen, so quorums of fast rounds are larger: any two of them and a quorum of
+//! another round must have a member in common. With quorums of all but E and all but F of N acceptors, N > 2E + F.
+//!
+//! # After a collision (§3.2)
+//!
+//! - **Coordinated recovery**: the coordinator takes the votes of round i for promises of round i + 1, and goes on with phase 2a.
+//! - **Uncoordinated recovery**: acceptors hear one another's votes. Each picks the value that a coordinator would pick, and votes
+//!   for it in round i + 1, which is a fast round, too.
+//!
+//! Where to find what: `round.rs` numbers rounds and knows their quorums, `picking.rs` is the rule for the value of phase 2a,
+//! `server.rs` is acceptor and learner, `coordinator.rs` begins rounds and recovers, `client.rs` proposes and learns.
+
+mod client;
+mod coordinator;
+mod describe;
+mod explored;
+mod messages;
+mod monitors;
+mod picking;
+pub mod round;
+mod scenarios;
+mod server;
+
+use itertools::Itertools;
+use lightcone_kit::hunted;
+use lightcone_kit::quorum::{fast_quorum, majority};
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::paxos::messages::{Op, Ret};
+use round::Quorums;
+
+pub use client::Client;
+pub use coordinator::Coordinator;
+pub use messages::{Msg, Timer, Vote, Votes};
+pub use server::{Server, Stable};
+
+/// What a person can set. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Fast Paxos, or Fast Paxos without one of its rules.
+    pub variant: Variant,
+    /// Whether the first round is fast. Otherwise it is Paxos with a stable leader.
+    pub fast: bool,
+    /// Who sees to it that a collision is recovered from.
+    pub recovery: Recovery,
+    /// How many acceptors are a quorum of a classic round; 0: a majority.
+    pub classic_quorum: u16,
+    /// How many acceptors are a quorum of a fast round; 0: the fewest that will do.
+    pub fast_quorum: u16,
+    /// How long a server waits for a value to be chosen before it begins a round, at least.
+    pub timeout: Ns,
+    /// How long a client waits before it proposes again.
+    pub client_timeout: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            variant: Variant::Correct,
+            fast: true,
+            recovery: Recovery::Coordinated,
+            classic_quorum: 0,
+            fast_quorum: 0,
+            timeout: Ns::ms(200),
+            client_timeout: Ns::s(1),
+        }
+    }
+}
+
+/// Fast Paxos, or Fast Paxos without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// A quorum of a fast round is one acceptor too small.
+    QuorumTooSmall,
+    /// A coordinator picks values as in Paxos: that of the highest vote, though others may have voted otherwise in that round.
+    ClassicRule,
+    /// An acceptor votes for each proposal that it hears in a fast round.
+    VoteTwice,
+}
+
+/// Who sees to it that a collision is recovered from (§3.2).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Recovery {
+    /// The coordinator of the round.
+    #[default]
+    Coordinated,
+    /// Each acceptor for itself.
+    Uncoordinated,
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Fast {
+    params: Params,
+    quorums: Quorums,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server: acceptor, learner, and coordinator if need be.
+    Server(Server),
+    /// A client: proposer and learner.
+    Client(Client),
+}
+
+impl Fast {
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    /// The quorums for these parameters, or what is wrong with them.
+    fn quorums(params: &Params, acceptors: usize) -> Result<Quorums, String> {
+        let or = |set: u16, usual| if set == 0 { usual } else { usize::from(set) };
+        let classic = or(params.classic_quorum, majority(acceptors));
+        let least = fast_quorum(acceptors, classic);
+        let too_small = params.variant == Variant::QuorumTooSmall;
+        let usual = if too_small { (least - 1).max(1) } else { least };
+        let fast = or(params.fast_quorum, usual);
+        if classic.max(fast) > acceptors {
+            let most = classic.max(fast);
+            return Err(format!("a quorum of {most} cannot be had from {acceptors} servers"));
+        }
+        if !too_small && (2 * classic <= acceptors || fast < least) {
+            return Err(format!(
+                "classic_quorum {classic} and fast_quorum {fast} of {acceptors} servers are too small: a fast quorum needs at least \
+                 {least}, and a classic one {} (or choose the variant quorum-too-small)",
+                majority(acceptors)
+            ));
+        }
+        Ok(Quorums { acceptors, classic, fast })
+    }
+}
+
+impl Protocol for Fast {
+    type Params = Params;
+    type State = State;
+    type Stable = Stable;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "fast_paxos";
+    const TITLE: &'static str = "Fast Paxos";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str =
+        "Clients send proposals to all acceptors and learn the choice two delays later, unless two collide";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("variant", "the rule that is left out: correct, quorum-too-small, classic-rule or vote-twice"),
+        ("fast", "whether the first round is fast; false: Paxos with a stable leader"),
+        ("recovery", "who recovers from a collision: coordinated or uncoordinated"),
+        ("classic_quorum", "how many acceptors are a quorum of a classic round; 0: a majority"),
+        ("fast_quorum", "how many acceptors are a quorum of a fast round; 0: the fewest that will do"),
+        ("timeout", "how long a server waits for a choice before it begins a round, in ns of local time"),
+        ("client_timeout", "how long a client waits before it proposes again, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {
+        if nodes.servers == 0 {
+            return Err("Fast Paxos needs at least one server".to_owned());
+        }
+        for (name, span) in [("timeout", params.timeout), ("client_timeout", params.client_timeout)] {
+            if span < Ns::ms(1) {
+                return Err(format!("{name} is {span}; it must be at least {}", Ns::ms(1)));
+            }
+        }
+        let quorums = Self::quorums(&params, usize::from(nodes.servers))?;
+        Ok(Fast { params, quorums })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(4))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Fast>) -> State {
+        if ctx.me().is_client() {
+            State::Client(Client::default())
+        } else {
+            State::Server(self.boot_server(ctx))
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Fast>, ctx: &mut Ctx<'_, Fast>) {
+        match (state, event) {
+            (State::Server(server), Event::Message { from, msg }) => {
+                server::Step { fast: self, server, ctx }.on_message(from, msg);
+            }
+            (State::Server(server), Event::Timer(_)) => {
+                server::Step { fast: self, server, ctx }.begin_round();
+            }
+            (State::Client(client), Event::Message { from, msg }) => client.on_message(self, from, msg, ctx),
+            (State::Client(client), Event::Timer(_)) => client.propose(self, ctx),
+            (State::Client(client), Event::Op { id, op, .. }) => client.on_op(self, id, op, ctx),
+            // Operations are clients' business.
+            (State::Server(_), Event::Op { .. }) => {}
+        }
+    }
+
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        self.quorums.round(epoch).to_string()
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Progress => "nothing chosen",
+            Timer::Retry => "propose again",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Fast>>> {
+        let mut monitors = lightcone_sim::explored::monitors();
+        monitors.push(Box::<monitors::Validity>::default());
+        monitors
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 4, 5, 6])
+            .option(&["recovery=uncoordinated", "recovery=uncoordinated", "fast=false"])
+            .workload(hunted::PROPOSALS)
+    }
+}
+
+/// All servers but this one.
+fn peers(ctx: &Ctx<'_, Fast>) -> Vec<NodeId> {
+    ctx.peers().collect_vec()
+}

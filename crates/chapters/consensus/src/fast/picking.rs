@@ -1,0 +1,96 @@
+//! Which value a coordinator may propose (§3.1): the rule that differs from Paxos.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
+
+use super::messages::Vote;
+use super::round::{Quorums, Round};
+use crate::paxos::messages::Value;
+
+/// What the last votes of a quorum leave a coordinator to propose.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Picked {
+    /// Nobody has voted: any value.
+    Free,
+    /// This value may have been chosen in this round, so it must be this one.
+    Chosen(Round, Value),
+    /// None of those that were voted for in the round can have been chosen: any value, such as this one, which most voted for.
+    Collided(Round, Value),
+}
+
+/// The votes in a round, counted by value.
+pub(super) fn count<'a>(votes: impl Iterator<Item = &'a Value>) -> Map<Value, usize> {
+    let mut counted: Map<Value, usize> = Map::new();
+    for value in votes {
+        *counted.or_default(value.clone()) += 1;
+    }
+    counted
+}
+
+/// Whether so many votes for a value may be a quorum, if those who have not answered voted for it as well.
+pub(super) fn may_be_chosen(quorums: &Quorums, round: Round, votes: usize, answered: usize) -> bool {
+    votes + quorums.acceptors.saturating_sub(answered) >= quorums.of(round)
+}
+
+/// The rule of phase 2a, for what acceptors have said of their last votes. Only the highest round with votes counts. If a quorum of
+/// it can have voted for a value, as far as these acceptors know, it must be that one. Quorums are so large that there is one at most.
+pub(super) fn pick(quorums: &Quorums, answers: &Map<NodeId, Option<Vote>>) -> Picked {
+    let votes = || answers.values().flatten();
+    let Some(round) = votes().map(|vote| vote.round).max() else { return Picked::Free };
+    let counted = count(votes().filter(|vote| vote.round == round).map(|vote| &vote.value));
+    let most = counted.iter().rev().max_by_key(|(_, count)| **count);
+    match most {
+        None => Picked::Free,
+        Some((value, &votes)) if may_be_chosen(quorums, round, votes, answers.len()) => {
+            Picked::Chosen(round, value.clone())
+        }
+        Some((value, _)) => Picked::Collided(round, value.clone()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn answers(round: Round, votes: &[Option<&str>]) -> Map<NodeId, Option<Vote>> {
+        let vote = |value: &str| Vote { round, value: Value::new(value) };
+        (0..).map(NodeId::server).zip(votes.iter().map(|value| value.map(vote))).collect()
+    }
+
+    /// Whatever a fast quorum has chosen is picked, whichever quorum answers: all cases of up to seven acceptors.
+    #[test]
+    fn what_may_have_been_chosen_is_picked() {
+        let round = Round::first(1, NodeId::server(0), true);
+        for acceptors in 1..=7_usize {
+            let classic = lightcone_kit::quorum::majority(acceptors);
+            let fast = lightcone_kit::quorum::fast_quorum(acceptors, classic);
+            let quorums = Quorums { acceptors, classic, fast };
+            for (tea, asked) in
+                (0..1_u32 << acceptors).flat_map(|tea| (0..1_u32 << acceptors).map(move |q| (tea, q)))
+            {
+                if asked.count_ones() as usize != classic || (tea.count_ones() as usize) < fast {
+                    continue;
+                }
+                let votes: Vec<_> = (0..acceptors)
+                    .filter(|place| asked >> place & 1 == 1)
+                    .map(|place| Some(if tea >> place & 1 == 1 { "tea" } else { "coffee" }))
+                    .collect();
+                let picked = pick(&quorums, &answers(round, &votes));
+                assert_eq!(
+                    picked,
+                    Picked::Chosen(round, Value::new("tea")),
+                    "{acceptors}: {tea:b} {asked:b}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_split_leaves_the_choice_free() {
+        let round = Round::first(1, NodeId::server(0), true);
+        let quorums = Quorums { acceptors: 4, classic: 3, fast: 3 };
+        assert_eq!(pick(&quorums, &answers(round, &[None, None, None])), Picked::Free);
+        let split = [Some("tea"), Some("coffee"), Some("tea"), Some("coffee")];
+        assert_eq!(pick(&quorums, &answers(round, &split)), Picked::Collided(round, Value::new("coffee")));
+    }
+}

@@ -1,0 +1,104 @@
+//! Generalized Paxos: text for lanes, arrows and the inspector.
+
+use itertools::Itertools;
+use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::protocol::{MsgView, Status, View, Weight};
+
+use super::history::{History, Sequence};
+use super::messages::{Accepted, Msg};
+use super::{Generalized, Leader, Stable, State};
+
+pub(super) fn status(protocol: &Generalized, state: &State, stable: &Stable) -> Status {
+    let State::Server(server) = state else {
+        return Status { role: "client", weight: Weight::Thin, epoch: None };
+    };
+    let is_led = |ballot| stable.promised == Some(ballot);
+    let (role, weight) = match &server.leader {
+        Leader::Preparing { .. } => ("preparing", Weight::Dashed),
+        Leader::Started { ballot, .. } if is_led(*ballot) => ("leader", Weight::Thick),
+        _ => ("acceptor", Weight::Thin),
+    };
+    Status { role, weight, epoch: stable.promised.map(|ballot| protocol.number(ballot)) }
+}
+
+/// So many commands of a key are shown, the last ones.
+const SHOWN: usize = 8;
+
+fn commands(sequence: &Sequence) -> String {
+    let before = sequence.len().saturating_sub(SHOWN);
+    let shown = sequence.iter().skip(before).map(|request| request.op.short()).join(" ");
+    if before > 0 { format!("… {shown}") } else { shown }
+}
+
+/// So many keys of a history are shown.
+const KEYS_SHOWN: usize = 4;
+
+fn text(history: &History) -> String {
+    history.iter().take(KEYS_SHOWN).map(|(_, sequence)| commands(sequence)).join_or(" | ", "nothing")
+}
+
+pub(super) fn view(state: &State, stable: &Stable) -> View {
+    match state {
+        State::Client(client) => {
+            let request = client.request.as_ref().map(|request| &request.op).text_or("none");
+            View::default()
+                .field("request", request)
+                .field("waiting", client.calls.waiting())
+                .field("learned", commands(&client.learned))
+        }
+        State::Server(server) => {
+            let promised = stable.promised.text_or("none");
+            let ballot = stable.accepted.as_ref().map(|it| &it.ballot).text_or("none");
+            let mut view = View::default().durable("mbal", promised).durable("bal", ballot);
+            for (_, sequence) in
+                stable.accepted.iter().flat_map(|accepted| accepted.history.iter()).take(SHOWN)
+            {
+                view = view.durable("history", commands(sequence));
+            }
+            view.field("waiting", server.waiting.len())
+        }
+    }
+}
+
+pub(super) fn message(protocol: &Generalized, msg: &Msg) -> MsgView {
+    let (kind, label, sentence, ballot) = match msg {
+        Msg::Propose { request, .. } => {
+            ("propose", request.op.short(), format!("Add this to your history: {}.", request.op), None)
+        }
+        Msg::Prepare { ballot } => (
+            "prepare",
+            format!("prepare {ballot}"),
+            format!("Add nothing to your history in a ballot below {ballot}, and show it to me."),
+            Some(*ballot),
+        ),
+        Msg::Promise { ballot, accepted } => {
+            let history =
+                accepted.as_ref().map_or_else(|| "nothing".to_owned(), |accepted| text(&accepted.history));
+            (
+                "promise",
+                format!("promise {ballot}"),
+                format!("I add nothing in a ballot below {ballot}. My history: {history}."),
+                Some(*ballot),
+            )
+        }
+        Msg::Start(Accepted { ballot, history }) => (
+            "start",
+            format!("start {ballot}"),
+            format!("Ballot {ballot} goes on from this history: {}.", text(history)),
+            Some(*ballot),
+        ),
+        Msg::Accepted(Accepted { ballot, history }) => (
+            "accepted",
+            text(history),
+            format!("In ballot {ballot}, this is my history: {}.", text(history)),
+            Some(*ballot),
+        ),
+        Msg::Nack { promised } => (
+            "nack",
+            format!("nack {promised}"),
+            format!("Too late: I have promised ballot {promised}."),
+            Some(*promised),
+        ),
+    };
+    MsgView { kind, label, sentence, epoch: ballot.map(|ballot| protocol.number(ballot)), routine: false }
+}

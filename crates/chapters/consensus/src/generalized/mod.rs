@@ -1,0 +1,222 @@
+//! Generalized Paxos, after Lamport, *Generalized Consensus and Paxos* (2005), whose names are used here.
+//!
+//! # The idea
+//!
+//! In Fast Paxos two proposals collide if acceptors hear them in different orders. But for a replicated store the order of `put x 1`
+//! and `put y 2` does not matter: they **commute**. So acceptors need not agree on a sequence of commands, but only on a *history*,
+//! in which commands that commute have no order. A history grows; what was chosen stays, as its beginning.
+//!
+//! | | from | to | message | says |
+//! |---|---|---|---|---|
+//! | | client | acceptors | `put x 1` | add this to your history |
+//! | 2b | acceptor | client, leader | `accepted` | this is my history |
+//! | 1a | leader | acceptors | `prepare b` | add nothing in ballots below b; what is your history? |
+//! | 1b | acceptor | leader | `promise b` | I promise; and this it is |
+//! | 2a | leader | acceptors | `start b` | go on from this history |
+//!
+//! A command is chosen once a quorum has accepted histories that agree on all up to it. That takes two message delays, unless two
+//! commands that do not commute come in different orders. Then the leader begins a new ballot, which begins with everything that may
+//! have been chosen (*ProvedSafe*), and goes on with what has collided, in one order.
+//!
+//! Quorums are those of Fast Paxos. With [`Params::commute`] off, any two commands collide, as there.
+//!
+//! Where to find what: `history.rs` has histories, `choosing.rs` what quorums have chosen, `server.rs` acceptor and leader,
+//! `client.rs` proposes and learns.
+
+mod choosing;
+mod client;
+mod describe;
+mod explored;
+mod history;
+mod messages;
+mod monitors;
+mod scenarios;
+mod server;
+
+use lightcone_kit::hunted;
+use lightcone_kit::quorum::{fast_quorum, majority};
+use lightcone_kit::replicated::{Op, Ret};
+use lightcone_kit::synod::Ballot;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use choosing::Quorums;
+pub use client::Client;
+pub use history::{History, Key, Sequence};
+pub use messages::{Accepted, Msg, Timer};
+pub use server::{Leader, Server, Stable};
+
+/// What a person can set. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Generalized Paxos, or Generalized Paxos without one of its rules.
+    pub variant: Variant,
+    /// Whether commands that touch different keys commute. Otherwise all commands have one order.
+    pub commute: bool,
+    /// How long a client waits for an answer before it asks for a new leader.
+    pub client_timeout: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { variant: Variant::Correct, commute: true, client_timeout: Ns::ms(300) }
+    }
+}
+
+/// Generalized Paxos, or Generalized Paxos without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// The quorum that chooses is one acceptor too small.
+    QuorumTooSmall,
+    /// A new ballot begins with the history of one acceptor, whatever others have accepted.
+    AnyHistory,
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Generalized {
+    params: Params,
+    quorums: Quorums,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server: acceptor, and leader if need be.
+    Server(Server),
+    /// A client: proposer and learner.
+    Client(Client),
+}
+
+impl Generalized {
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    /// What an operation has to be in order with.
+    fn key(&self, op: &Op) -> Key {
+        if self.params.commute { history::key(op) } else { Key::new() }
+    }
+
+    /// A ballot as one number.
+    fn number(&self, ballot: Ballot) -> u64 {
+        let round = u64::from(ballot.round).saturating_sub(1);
+        round * self.quorums.acceptors as u64 + u64::from(ballot.proposer.number()) + 1
+    }
+}
+
+impl Protocol for Generalized {
+    type Params = Params;
+    type State = State;
+    type Stable = Stable;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "generalized_paxos";
+    const TITLE: &'static str = "Generalized Paxos";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str =
+        "Clients send commands to all acceptors, and only those that do not commute can collide";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("variant", "the rule that is left out: correct, quorum-too-small or any-history"),
+        ("commute", "whether commands that touch different keys commute; false: all have one order"),
+        ("client_timeout", "how long a client waits before it asks for a new leader, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "append x 2"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {
+        if nodes.servers == 0 {
+            return Err("Generalized Paxos needs at least one server".to_owned());
+        }
+        if params.client_timeout < Ns::ms(1) {
+            return Err(format!(
+                "client_timeout is {}; it must be at least {}",
+                params.client_timeout,
+                Ns::ms(1)
+            ));
+        }
+        let acceptors = usize::from(nodes.servers);
+        let classic = majority(acceptors);
+        let less = usize::from(params.variant == Variant::QuorumTooSmall);
+        let fast = (fast_quorum(acceptors, classic) - less).max(1);
+        Ok(Generalized { params, quorums: Quorums { acceptors, classic, fast } })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(4))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Generalized>) -> State {
+        if ctx.me().is_client() {
+            State::Client(Client::new(ctx.me(), self.quorums.acceptors))
+        } else {
+            State::Server(self.boot_server(ctx))
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Generalized>, ctx: &mut Ctx<'_, Generalized>) {
+        match (state, event) {
+            (State::Server(server), Event::Message { from, msg }) => {
+                server::Step { protocol: self, server, ctx }.on_message(from, msg);
+            }
+            (State::Client(client), Event::Message { from, msg: Msg::Accepted(accepted) }) => {
+                client.on_accepted(self, from, accepted, ctx);
+            }
+            (State::Client(client), Event::Timer(_)) => client.on_timeout(self, ctx),
+            (State::Client(client), Event::Op { id, op, .. }) => client.on_op(self, id, op, ctx),
+            // Whatever else comes is for somebody else.
+            _ => {}
+        }
+    }
+
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        let (acceptors, number) = (self.quorums.acceptors.max(1) as u64, epoch.saturating_sub(1));
+        let proposer = NodeId::server((number % acceptors) as u16);
+        Ballot { round: (number / acceptors) as u32 + 1, proposer }.to_string()
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self, msg)
+    }
+
+    fn describe_timer(&self, _: &Timer) -> String {
+        "client timeout".to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Generalized>>> {
+        vec![Box::<monitors::Consistency>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 4, 5])
+            .option(&["commute=false"])
+            .workload(hunted::STORE)
+    }
+}

@@ -1,0 +1,256 @@
+//! The server: adds commands to its history as an acceptor, and begins ballots as a leader.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use lightcone_kit::replicated::Request;
+use lightcone_kit::synod::Ballot;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::{Map, Set};
+
+use super::history::{History, Key};
+use super::messages::{Accepted, Msg};
+use super::{Generalized, Variant};
+
+/// What survives a crash.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Stable {
+    /// Acceptor: it accepts nothing below this ballot.
+    pub promised: Option<Ballot>,
+    /// Acceptor: its history, and the ballot in which it has accepted it.
+    pub accepted: Option<Accepted>,
+    /// Leader: the round of the last ballot that it began. Client: the number of its last command.
+    pub last: u32,
+}
+
+/// What a crash takes away.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Commands that came while no ballot was open to them.
+    pub waiting: Vec<Arc<Request>>,
+    /// Clients that have sent it a command.
+    pub clients: Set<NodeId>,
+    /// What it does as a leader.
+    pub leader: Leader,
+    /// The highest round that it has heard of.
+    pub round: u32,
+}
+
+/// What a server does as a leader.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Leader {
+    /// Nothing.
+    #[default]
+    Idle,
+    /// Collects promises (phase 1).
+    Preparing {
+        /// For this ballot.
+        ballot: Ballot,
+        /// Who has promised, and what each had accepted.
+        promises: Map<NodeId, Option<Accepted>>,
+    },
+    /// Watches whether commands collide in its ballot.
+    Started {
+        /// The ballot.
+        ballot: Ballot,
+        /// What acceptors have accepted in it.
+        accepted: Map<NodeId, History>,
+    },
+}
+
+/// One activation of a server.
+pub(super) struct Step<'a, 'c> {
+    pub protocol: &'a Generalized,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Generalized>,
+}
+
+impl Generalized {
+    /// The first server opens the lowest ballot of all, with nothing in it. No lower one can have chosen anything, so phase 1 has
+    /// nothing to find out.
+    pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Generalized>) -> Server {
+        let mut server = Server::default();
+        if ctx.me() == NodeId::server(0) && ctx.stable().last == 0 {
+            let ballot = Ballot { round: 1, proposer: ctx.me() };
+            ctx.persist(|disk| disk.last = 1);
+            Step { protocol: self, server: &mut server, ctx }
+                .start(Accepted { ballot, history: History::default() });
+        }
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    fn send(&mut self, to: NodeId, msg: Msg) {
+        if to == self.ctx.me() { self.on_message(to, &msg) } else { self.ctx.send(to, msg) }
+    }
+
+    /// Sends to all servers: to itself last, and without a message.
+    fn broadcast(&mut self, msg: &Msg) {
+        let peers = self.ctx.peers().collect_vec();
+        for peer in peers {
+            self.ctx.send(peer, msg.clone());
+        }
+        self.on_message(self.ctx.me(), msg);
+    }
+
+    pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Propose { request, lead } => self.hear_proposal(from, request, *lead),
+            Msg::Prepare { ballot } => {
+                if self.may_take_part(from, *ballot) {
+                    let accepted = self.ctx.stable().accepted.clone();
+                    self.send(from, Msg::Promise { ballot: *ballot, accepted });
+                }
+            }
+            Msg::Promise { ballot, accepted } => self.promise(from, *ballot, accepted),
+            Msg::Start(start) => self.accept_start(from, start),
+            Msg::Accepted(accepted) => self.watch(from, accepted),
+            Msg::Nack { promised } => self.server.round = self.server.round.max(promised.round),
+        }
+    }
+
+    /// Phase 2b of a fast ballot (*Phase2bFast*): an acceptor adds the command to its history, if it has accepted one in the ballot
+    /// that it has promised.
+    fn hear_proposal(&mut self, from: NodeId, request: &Arc<Request>, lead: bool) {
+        self.server.clients.insert(from);
+        let disk = self.ctx.stable();
+        let open = disk.accepted.as_ref().filter(|accepted| Some(accepted.ballot) == disk.promised).cloned();
+        match open {
+            Some(mut accepted) => {
+                if accepted.history.append(&self.protocol.key(&request.op), request) {
+                    self.ctx.persist(|disk| disk.accepted = Some(accepted.clone()));
+                }
+                self.send_accepted(&accepted, &[from]);
+            }
+            None => {
+                let is_new = self.server.waiting.iter().all(|other| other.id != request.id);
+                self.server.waiting.extend(is_new.then(|| request.clone()));
+            }
+        }
+        if lead {
+            self.ctx.note(|| format!("{from} has waited in vain."));
+            self.begin_ballot();
+        }
+    }
+
+    /// Tells the leader of the ballot, and some clients, what it has accepted.
+    fn send_accepted(&mut self, accepted: &Accepted, clients: &[NodeId]) {
+        for &client in clients {
+            self.ctx.send(client, Msg::Accepted(accepted.clone()));
+        }
+        self.send(accepted.ballot.proposer, Msg::Accepted(accepted.clone()));
+    }
+
+    /// Whether this acceptor may take part in a ballot. If so, it takes part in none below it.
+    fn may_take_part(&mut self, from: NodeId, ballot: Ballot) -> bool {
+        self.server.round = self.server.round.max(ballot.round);
+        let promised = self.ctx.stable().promised;
+        if let Some(promised) = promised.filter(|&promised| promised > ballot) {
+            self.ctx.note(|| format!("I have promised ballot {promised}: {ballot} comes too late."));
+            self.send(from, Msg::Nack { promised });
+            return false;
+        }
+        if promised != Some(ballot) {
+            self.ctx.persist(|disk| disk.promised = Some(ballot));
+        }
+        true
+    }
+
+    /// Phase 1a. Only a leader whose ballot has failed, or whom a client has asked, begins one.
+    fn begin_ballot(&mut self) {
+        let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
+        let ballot = Ballot { round, proposer: self.ctx.me() };
+        self.ctx.note(|| format!("I begin ballot {ballot}."));
+        self.ctx.persist(|disk| disk.last = round);
+        self.server.leader = Leader::Preparing { ballot, promises: Map::new() };
+        self.broadcast(&Msg::Prepare { ballot });
+    }
+
+    /// Phase 2a, once a quorum has promised.
+    fn promise(&mut self, from: NodeId, ballot: Ballot, accepted: &Option<Accepted>) {
+        let quorum = self.protocol.quorums.classic;
+        let Leader::Preparing { ballot: mine, promises } = &mut self.server.leader else { return };
+        if *mine != ballot {
+            return;
+        }
+        promises.insert(from, accepted.clone());
+        if promises.len() >= quorum {
+            let promises = std::mem::take(promises);
+            let history = self.history_to_start_with(&promises);
+            self.start(Accepted { ballot, history });
+        }
+    }
+
+    /// Everything that may have been chosen, as it was (*ProvedSafe*). Behind it, in one order, whatever else was proposed.
+    fn history_to_start_with(&mut self, promises: &Map<NodeId, Option<Accepted>>) -> History {
+        let accepted = || promises.values().flatten();
+        let last = accepted().map(|accepted| accepted.ballot).max();
+        let in_last = accepted().filter(|accepted| Some(accepted.ballot) == last);
+        let in_last = in_last.map(|accepted| &accepted.history).collect_vec();
+        let mut history = match in_last.first() {
+            // The deviation: others may have chosen something else.
+            Some(&history) if self.protocol.is(Variant::AnyHistory) => history.clone(),
+            _ => self.protocol.quorums.proved_safe(&in_last, promises.len()),
+        };
+        let proposed = accepted().flat_map(|accepted| accepted.history.iter());
+        for (key, request) in
+            proposed.flat_map(|(key, sequence)| sequence.iter().map(move |request| (key, request)))
+        {
+            history.append(key, request);
+        }
+        history
+    }
+
+    fn start(&mut self, start: Accepted) {
+        self.server.leader = Leader::Started { ballot: start.ballot, accepted: Map::new() };
+        self.broadcast(&Msg::Start(start));
+    }
+
+    /// Phase 2b, for what the leader has sent; then for what has waited meanwhile.
+    fn accept_start(&mut self, from: NodeId, start: &Accepted) {
+        let has_started =
+            self.ctx.stable().accepted.as_ref().is_some_and(|accepted| accepted.ballot == start.ballot);
+        if has_started || !self.may_take_part(from, start.ballot) {
+            return;
+        }
+        let mut accepted = start.clone();
+        let before = self.ctx.stable().accepted.clone().map(|accepted| accepted.history).unwrap_or_default();
+        for (key, sequence) in before.iter() {
+            for request in sequence.iter() {
+                accepted.history.append(key, request);
+            }
+        }
+        for request in std::mem::take(&mut self.server.waiting) {
+            accepted.history.append(&self.protocol.key(&request.op), &request);
+        }
+        self.ctx.persist(|disk| disk.accepted = Some(accepted.clone()));
+        let clients = self.server.clients.iter().copied().collect_vec();
+        self.send_accepted(&accepted, &clients);
+    }
+
+    /// The leader looks for collisions in its ballot.
+    fn watch(&mut self, from: NodeId, news: &Accepted) {
+        let Leader::Started { ballot, accepted } = &mut self.server.leader else { return };
+        if *ballot != news.ballot {
+            return;
+        }
+        let before = accepted.get(&from).cloned().unwrap_or_default();
+        let is_longer = |key: &&Key| before.of(key).len() < news.history.of(key).len();
+        let longer = news.history.iter().map(|(key, _)| key).filter(is_longer).cloned().collect_vec();
+        // Messages overtake one another, and histories only grow.
+        if longer.is_empty() {
+            return;
+        }
+        accepted.insert(from, news.history.clone());
+        let quorums = self.protocol.quorums;
+        if let Some(key) = longer.into_iter().find(|key| quorums.have_collided(accepted, key)) {
+            self.ctx.note(|| match key.is_empty() {
+                true => "Commands have come in different orders: they collide.".to_owned(),
+                false => format!("Commands on {key} have come in different orders: they collide."),
+            });
+            self.begin_ballot();
+        }
+    }
+}

@@ -1,0 +1,413 @@
+//! Humming Consensus (Fritchie, *Chain Replication Management in Machi*, 2015): servers agree who belongs to a chain, without a leader
+//! and without a vote.
+//!
+//! # The idea
+//!
+//! Each server keeps one *projection*: a number (its epoch) and the servers of a chain. Once it has taken one, it takes no
+//! other with the same epoch or a lower one. Again and again, each server asks all others which projection they keep. A
+//! server that answers is up. Then the server looks at the answers:
+//!
+//! - The last projection names exactly those who are up, and **all of them keep it**: it is in force.
+//! - It names them, and some do not have it yet: the server passes it on.
+//! - It names others, or there are two with the same epoch: the server writes a new one with the next epoch to all who are up.
+//!
+//! Those who see the same servers hum the same tune: they write the same projection. If they differ, they try again with the next
+//! epoch, and each in its own time. So it may take long, but nothing is decided wrongly in the meantime.
+//!
+//! # Two modes
+//!
+//! A chain works only while all of its members keep its projection. In the *consistent* mode a projection must name more than half
+//! of all servers. Then two of them have a server in common, and that keeps only one. In the *available* mode it may name
+//! any, so that each side of a cut goes on with a chain of its own, and the data must be merged later.
+//!
+//! What the chain is for (`chain`, `corfu`) is no part of this protocol. Machi also copies data to servers that join.
+
+use std::fmt;
+
+use itertools::Itertools;
+use lightcone_kit::quorum::majority;
+use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::single_step::Local;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+/// How long a client waits for an answer.
+const PATIENCE: Ns = Ns::ms(500);
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Humming {
+    params: Params,
+    servers: u16,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// How many servers a chain must have.
+    pub mode: Mode,
+    /// How long a server waits for answers, at least. At most it waits half as long again.
+    pub every: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { mode: Mode::Consistent, every: Ns::ms(100) }
+    }
+}
+
+/// How many servers a chain must have.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Mode {
+    /// More than half of all.
+    #[default]
+    Consistent,
+    /// One is enough.
+    Available,
+}
+
+/// Who belongs to the chain.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Projection {
+    /// A server takes projections in the order of their epochs.
+    pub epoch: u64,
+    /// The head first, the tail last.
+    pub chain: Vec<NodeId>,
+}
+
+impl fmt::Display for Projection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.chain.iter().join(" → "))
+    }
+}
+
+/// What a server has on its disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// The last projection that was written here.
+    pub kept: Projection,
+    /// Whether all of its members keep it, as far as this server knows.
+    pub is_in_force: bool,
+}
+
+/// What a node has in its memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server: who has answered since it last looked, and what each keeps.
+    Server(Map<NodeId, Projection>),
+    /// A client: its calls without an answer.
+    Client(Set<OpId>),
+}
+
+/// Protocol messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// Which projection do you keep?
+    Which,
+    /// This one.
+    Kept(Projection),
+    /// Keep this one.
+    Write(Projection),
+    /// A client asks for the chain.
+    Ask(OpId),
+    /// The chain, if this server is in one.
+    Chain(OpId, Option<Projection>),
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A server looks at the answers.
+    Look,
+    /// A client gives up.
+    Patience(OpId),
+}
+
+impl Humming {
+    /// A server looks at what the others keep.
+    fn look(&self, answers: &mut Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
+        answers.insert(ctx.me(), ctx.stable().kept.clone());
+        let up = answers.keys().copied().collect_vec();
+        let last = answers.values().max().cloned().unwrap_or_default();
+        let has_twin = answers.values().any(|kept| kept.epoch == last.epoch && *kept != last);
+        if self.params.mode == Mode::Consistent && up.len() < majority(usize::from(self.servers)) {
+            let count = up.len();
+            ctx.note(|| format!("I see {count} of {} servers. That is too few for a chain.", self.servers));
+            if ctx.stable().is_in_force {
+                ctx.persist(|disk| disk.is_in_force = false);
+            }
+        } else if last.chain != up || has_twin {
+            let new = Projection { epoch: last.epoch + 1, chain: up };
+            ctx.note(|| format!("I suggest projection {}: {new}.", new.epoch));
+            self.write(&new, answers, ctx);
+        } else if answers.values().any(|kept| *kept != last) {
+            self.write(&last, answers, ctx);
+        } else if !ctx.stable().is_in_force {
+            ctx.note(|| format!("All of {last} keep projection {}: it is in force.", last.epoch));
+            ctx.persist(|disk| disk.is_in_force = true);
+        }
+        *answers = Map::new();
+        self.ask(ctx);
+    }
+
+    fn ask(&self, ctx: &mut Ctx<'_, Humming>) {
+        for peer in ctx.peers().collect_vec() {
+            ctx.send(peer, Msg::Which);
+        }
+        ctx.set_timer(Timer::Look, self.params.every, Ns(self.params.every.0 * 3 / 2));
+    }
+
+    /// Writes a projection to all of its members that lack it.
+    fn write(&self, new: &Projection, answers: &Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
+        keep(new, ctx);
+        for member in new.chain.iter().filter(|member| **member != ctx.me()).copied().collect_vec() {
+            if answers.get(&member) != Some(new) {
+                ctx.send(member, Msg::Write(new.clone()));
+            }
+        }
+    }
+}
+
+/// Keeps a projection, if it is of a later epoch. With that, the server leaves the chain in which it was.
+fn keep(new: &Projection, ctx: &mut Ctx<'_, Humming>) {
+    if new.epoch > ctx.stable().kept.epoch {
+        ctx.persist(|disk| *disk = Disk { kept: new.clone(), is_in_force: false });
+    }
+}
+
+impl Protocol for Humming {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = String;
+    type Ret = String;
+    const NAME: &'static str = "humming";
+    const TITLE: &'static str = "Humming Consensus";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str = "Servers agree on a chain's members without a leader or a vote. They rewrite the list until all copies match";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "mode",
+            "how many servers a chain must have: consistent (more than half of all), available (any number)",
+        ),
+        ("every", "how long a server waits for answers before it looks at them, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] = &["chain"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Humming, String> {
+        if nodes.servers == 0 {
+            return Err("there must be a server".to_owned());
+        }
+        if params.every < Ns::ms(1) || params.every > Ns::s(3_600) {
+            return Err(format!("`every` is {}; it must be from {} to an hour", params.every, Ns::ms(1)));
+        }
+        Ok(Humming { params, servers: nodes.servers })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(3), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.workload.every = Ns::ms(500);
+        scenario.workload.ops = vec![WeightedOp { op: "chain".to_owned(), weight: 1 }];
+        scenario
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Humming::scenario(None);
+        let servers: Vec<NodeId> = (0..5).map(NodeId::server).collect_vec();
+        let groups = vec![servers[..2].to_vec(), servers[2..].to_vec()];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::s(2)), one_way: false });
+        let mut available = cut.clone();
+        available.params.insert("mode".to_owned(), "available".into());
+        vec![("Consistent mode: a minority has no chain", cut), ("Available mode: two chains", available)]
+    }
+
+    fn disk(&self, node: NodeId) -> Disk {
+        if node.is_client() {
+            return Disk::default();
+        }
+        Disk {
+            kept: Projection { epoch: 1, chain: (0..self.servers).map(NodeId::server).collect_vec() },
+            is_in_force: true,
+        }
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Humming>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Set::new());
+        }
+        self.ask(ctx);
+        State::Server(Map::new())
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Humming>, ctx: &mut Ctx<'_, Humming>) {
+        match (state, event) {
+            (State::Server(answers), Event::Timer(_)) => self.look(answers, ctx),
+            (State::Server(answers), Event::Message { from, msg }) => match msg {
+                Msg::Which => ctx.send(from, Msg::Kept(ctx.stable().kept.clone())),
+                Msg::Kept(kept) => _ = answers.insert(from, kept.clone()),
+                Msg::Write(new) => keep(new, ctx),
+                Msg::Ask(id) => {
+                    let disk = ctx.stable();
+                    let chain = disk.is_in_force.then(|| disk.kept.clone());
+                    ctx.send(from, Msg::Chain(*id, chain));
+                }
+                Msg::Chain(..) => {}
+            },
+            (State::Client(calls), Event::Op { id, at, .. }) => {
+                calls.insert(id);
+                ctx.send(at.unwrap_or(NodeId::server(0)), Msg::Ask(id));
+                ctx.set_timer(Timer::Patience(id), PATIENCE, PATIENCE);
+            }
+            (State::Client(calls), Event::Message { msg: Msg::Chain(id, chain), .. })
+                if calls.contains(id) =>
+            {
+                calls.remove(id);
+                ctx.cancel(Timer::Patience(*id));
+                ctx.reply(*id, chain.as_ref().text_or("no chain"));
+            }
+            (State::Client(calls), Event::Timer(Timer::Patience(id))) if calls.contains(&id) => {
+                calls.remove(&id);
+                ctx.reply(id, "no answer".to_owned());
+            }
+            (State::Server(_), Event::Op { .. }) | (State::Client(_), _) => {}
+        }
+    }
+
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Client(_) => return Status { role: "client", weight: Weight::Thin, epoch: None },
+            State::Server(_) if disk.is_in_force => ("chain", Weight::Thick),
+            State::Server(_) => ("undecided", Weight::Thin),
+        };
+        Status { role, weight, epoch: Some(disk.kept.epoch) }
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match state {
+            State::Client(calls) => View::default().field("calls", calls.len()),
+            State::Server(answers) => {
+                let answers =
+                    answers.iter().map(|(node, kept)| format!("{node}: {}", kept.epoch)).join_or(", ", "–");
+                View::default()
+                    .durable("epoch", disk.kept.epoch)
+                    .durable("chain", &disk.kept)
+                    .durable("in force", if disk.is_in_force { "yes" } else { "no" })
+                    .field("answers", answers)
+            }
+        }
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, epoch) = match msg {
+            Msg::Which => {
+                ("Which", "projection?".to_owned(), "Which projection do you keep?".to_owned(), None)
+            }
+            Msg::Kept(kept) => (
+                "Kept",
+                kept.epoch.to_string(),
+                format!("I keep projection {}: {kept}.", kept.epoch),
+                Some(kept.epoch),
+            ),
+            Msg::Write(new) => {
+                ("Write", new.to_string(), format!("Keep projection {}: {new}.", new.epoch), Some(new.epoch))
+            }
+            Msg::Ask(_) => ("Ask", "chain?".to_owned(), "Who belongs to your chain?".to_owned(), None),
+            Msg::Chain(_, Some(kept)) => {
+                ("Chain", kept.to_string(), format!("My chain is {kept}."), Some(kept.epoch))
+            }
+            Msg::Chain(_, None) => ("Chain", "no chain".to_owned(), "I am in no chain.".to_owned(), None),
+        };
+        MsgView { kind, label, sentence, epoch, routine: matches!(msg, Msg::Which | Msg::Kept(_)) }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Look => "look at the answers",
+            Timer::Patience(_) => "the client's patience",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Humming>>> {
+        monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        let is_consistent = self.params.mode == Mode::Consistent;
+        Promises::invariants(if is_consistent { Hazards::ASYNCHRONOUS } else { Hazards::NONE })
+            .sizes(&[3, 4, 5])
+    }
+}
+
+/// There are never two chains of which all members are ready to serve.
+const ONE_CHAIN: &str = "one chain";
+
+/// Some schedule makes a new chain.
+const CHANGED: &str = "another projection is in force";
+
+impl Explored for Humming {
+    const PROPERTIES: &'static [&'static str] = &[ONE_CHAIN];
+    const LOOKS_AT_ALL: bool = true;
+    const SOMETIMES: &'static [&'static str] = &[CHANGED];
+
+    fn always(&self, world: &World<'_, Humming>) -> Result<(), Broken> {
+        let disks = world.nodes.iter().filter(|(node, _)| !node.is_client());
+        let disks = disks.map(|(node, local)| (*node, &local.stable)).collect_vec();
+        let serves = |member: &NodeId, kept: &Projection| {
+            disks.iter().any(|(node, disk)| node == member && disk.is_in_force && disk.kept == *kept)
+        };
+        let works =
+            |kept: &&Projection| !kept.chain.is_empty() && kept.chain.iter().all(|node| serves(node, kept));
+        let working: Set<&Projection> = disks.iter().map(|(_, disk)| &disk.kept).filter(works).collect();
+        let mut working = working.iter();
+        match (working.next(), working.next()) {
+            (Some(one), Some(other)) => Err(Broken {
+                property: ONE_CHAIN,
+                text: format!("There are two chains: {one}, and {other}."),
+            }),
+            _ => Ok(()),
+        }
+    }
+
+    fn sometimes(&self, _: NodeId, local: &Local<Humming>) -> Vec<&'static str> {
+        (local.stable.is_in_force && local.stable.kept.epoch > 1).then_some(CHANGED).into_iter().collect_vec()
+    }
+
+    fn looks_alike(&self, one: &Local<Humming>, other: &Local<Humming>) -> bool {
+        one.stable == other.stable
+    }
+}
+
+impl Modelled for Humming {
+    const SETTINGS: &'static [Setting] = &[
+        ("nodes", "servers", 2),
+        ("mode", "how many servers a chain must have: 0 one is enough, 1 more than half of all", 0),
+        ("timeouts", "timers that may fire, in all; 0: any number", 3),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
+    ];
+
+    /// Each of two servers looks twice before it hears from the other, and makes a chain of its own.
+    const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
+        &[(&[("timeouts", 4)], ONE_CHAIN)];
+
+    fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Humming>, String> {
+        let mode = match set("mode") {
+            0 => Mode::Available,
+            1 => Mode::Consistent,
+            _ => return Err("there are modes 0 and 1".to_owned()),
+        };
+        let params = Params { mode, ..Params::default() };
+        Ok(System { params, servers: set("nodes"), calls: Vec::new() })
+    }
+}

@@ -1,0 +1,37 @@
+//! Chapter 4: agreement among nodes, and elections.
+
+pub mod ben_or;
+pub mod bully;
+pub mod chain;
+pub mod commit;
+pub mod corfu;
+pub mod fast;
+pub mod generalized;
+pub mod humming;
+pub mod multi;
+pub mod paxos;
+pub mod pbft;
+pub mod raft;
+pub mod vote;
+pub mod vr;
+pub mod zab;
+
+mod compat;
+
+lightcone_kit::chapter! {
+    link_raft + connections: raft::Raft => explored, // The page begins with it, so its chunk holds only the rest.
+    run_paxos + connections: paxos::Paxos => explored,
+    run_multi_paxos: multi::Multi => explored,
+    run_fast_paxos: fast::Fast => explored,
+    run_generalized_paxos: generalized::Generalized => explored,
+    run_commit: commit::Commit => explored,
+    run_vote: vote::Vote => explored,
+    run_benor: ben_or::BenOr => explored,
+    run_bully: bully::Bully => explored,
+    run_vr: vr::Vr => explored,
+    run_zab: zab::Zab => explored,
+    run_chain: chain::Chain => explored,
+    run_corfu: corfu::Corfu => explored,
+    run_humming: humming::Humming => explored,
+    run_pbft: pbft::Pbft => explored,
+}

@@ -1,0 +1,311 @@
+//! The leader: phase 1 once for all slots, then phase 2 for each command (§3).
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use lightcone_kit::replicated::{Command, Index, Request, Sent, Serial};
+use lightcone_kit::synod::Ballot;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::{Map, Set};
+
+use super::Variant;
+use super::messages::{Answer, Msg, Promise, Proposal, Timer};
+use super::server::Step;
+
+/// What a server is to the others.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Role {
+    /// Accepts what a leader proposes.
+    Follower {
+        /// The last leader that it has heard.
+        leader: Option<NodeId>,
+    },
+    /// Wants to lead, and collects promises (phase 1).
+    Preparing {
+        /// Its ballot.
+        ballot: Ballot,
+        /// The slot from which on it has asked what others know.
+        first: Index,
+        /// Who has promised, and what each has told.
+        promises: Map<NodeId, Promise>,
+    },
+    /// Leads (phase 2).
+    Leader {
+        /// Its ballot.
+        ballot: Ballot,
+        /// What it has proposed, by slot, and what is not known to be chosen in all slots before.
+        pending: Map<Index, Pending>,
+        /// Requests that clients have sent to it, and that are not executed.
+        asked: Set<(NodeId, Serial)>,
+        /// The last slot in which an earlier leader can have answered somebody.
+        inherited: Index,
+    },
+}
+
+impl Default for Role {
+    fn default() -> Role {
+        Role::Follower { leader: None }
+    }
+}
+
+/// A proposal under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Pending {
+    /// What is proposed.
+    pub command: Command,
+    /// Who has accepted it, the leader included.
+    pub accepted: Set<NodeId>,
+    /// Whether it was under way at the last heartbeat: then the next one repeats it.
+    pub overdue: bool,
+}
+
+impl Step<'_, '_> {
+    /// No leader has been heard for too long: phase 1a.
+    pub(super) fn try_to_lead(&mut self) {
+        let (me, from) = (self.ctx.me(), self.first_open());
+        if self.keeps_to_another(me) {
+            return self.wait_for_leader();
+        }
+        let promised = self.disk().promised.map_or(0, |ballot| ballot.round);
+        let ballot = Ballot { round: self.server.round.max(promised).saturating_add(1), proposer: me };
+        self.ctx.note(|| {
+            format!("{me} has heard no leader: it prepares ballot {ballot}, for slot {from} and all that come after it (§3).")
+        });
+        self.server.round = ballot.round;
+        // Its own promise; and no ballot of this server is ever used twice.
+        self.ctx.persist(|disk| disk.promised = Some(ballot));
+        let own = self.what_it_knows(from);
+        self.server.role = Role::Preparing { ballot, first: from, promises: Map::from([(me, own)]) };
+        self.wait_for_leader();
+        for peer in self.multi.peers(self.ctx.me()) {
+            self.ctx.send(peer, Msg::Prepare { ballot, from });
+        }
+        self.count_promises();
+    }
+
+    /// A promise comes in.
+    pub(super) fn promise(&mut self, from: NodeId, ballot: Ballot, promise: &Promise) {
+        if let Role::Preparing { ballot: mine, promises, .. } = &mut self.server.role
+            && *mine == ballot
+            && !from.is_client()
+        {
+            promises.insert(from, promise.clone());
+            self.count_promises();
+        }
+    }
+
+    fn count_promises(&mut self) {
+        let Role::Preparing { ballot, first, promises } = &self.server.role else { return };
+        if self.multi.can_elect(|node| promises.contains_key(&node)) {
+            let (ballot, first, promises) = (*ballot, *first, promises.clone());
+            self.lead(ballot, first, &promises);
+        }
+    }
+
+    /// Enough have promised. The leader proposes again what they tell of, and fills gaps by 'a special "no-op" command that leaves
+    /// the state unchanged' (§3).
+    fn lead(&mut self, ballot: Ballot, first: Index, promises: &Map<NodeId, Promise>) {
+        let me = self.ctx.me();
+        // It may have learned more since it asked: what others know is counted from the slot that it asked about.
+        for promise in promises.values() {
+            self.learn(first, &promise.chosen);
+        }
+        let mut found: Map<Index, &Proposal> = Map::new();
+        let open = self.first_open();
+        for (slot, proposal) in promises.values().flat_map(|promise| &promise.accepted) {
+            let is_newer = found.get(slot).is_none_or(|other| other.ballot < proposal.ballot);
+            if *slot >= open && is_newer {
+                found.insert(*slot, proposal);
+            }
+        }
+        if self.multi.is(Variant::IgnoreAccepted) {
+            // The deviation: what others have accepted may be chosen already.
+            found = Map::new();
+        }
+        let last = found.keys().last().copied().unwrap_or(open.prev());
+        self.ctx.note(|| match last < open {
+            true => {
+                format!("{me} leads with ballot {ballot}. Nobody has accepted anything that is not chosen.")
+            }
+            false => {
+                format!("{me} leads with ballot {ballot}, and first finishes slots {open} to {last} (§3).")
+            }
+        });
+        self.server.role = Role::Leader { ballot, pending: Map::new(), asked: Set::new(), inherited: last };
+        self.server.lease.answered = Map::new();
+        self.ctx.cancel(Timer::Leader);
+        let interval = self.multi.params.heartbeat_interval;
+        self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+        for slot in (open.0..=last.0).map(Index) {
+            let command = found.get(&slot).map_or(Command::NoOp, |proposal| proposal.command.clone());
+            self.propose(slot, command);
+        }
+        self.send_heartbeats();
+    }
+
+    /// Phase 2a.
+    fn propose(&mut self, slot: Index, command: Command) {
+        let (me, chosen) = (self.ctx.me(), self.disk().chosen.last_index());
+        let Role::Leader { ballot, pending, .. } = &mut self.server.role else { return };
+        let proposal = Proposal { ballot: *ballot, command: command.clone() };
+        pending.insert(slot, Pending { command, accepted: Set::from([me]), overdue: false });
+        self.ctx.persist(|disk| _ = disk.accepted.insert(slot, proposal.clone()));
+        for peer in self.multi.peers(self.ctx.me()) {
+            self.ctx.send(peer, Msg::Accept { slot, proposal: proposal.clone(), chosen });
+        }
+        self.choose();
+    }
+
+    /// Proposes a command for the next slot. Nothing happens if this server does not lead.
+    pub(super) fn propose_next(&mut self, command: Command) {
+        let Role::Leader { pending, .. } = &self.server.role else { return };
+        // Others may have told it what was chosen in slots beyond the last that is pending: those are never used again.
+        let last = pending.keys().last().copied();
+        let open = self.first_open();
+        self.propose(last.map_or(open, |last| last.next().max(open)), command);
+    }
+
+    /// An acceptor has accepted.
+    pub(super) fn accepted(&mut self, from: NodeId, ballot: Ballot, slot: Index) {
+        if let Role::Leader { ballot: mine, pending, .. } = &mut self.server.role
+            && *mine == ballot
+            && !from.is_client()
+            && let Some(pending) = pending.get_mut(&slot)
+        {
+            pending.accepted.insert(from);
+            self.choose();
+        }
+    }
+
+    /// Learns what a quorum has accepted, as far as all before it is chosen.
+    fn choose(&mut self) {
+        let (multi, open) = (self.multi, self.first_open());
+        let Role::Leader { pending, .. } = &mut self.server.role else { return };
+        let (mut slot, mut chosen) = (open, Vec::new());
+        if self.multi.is(Variant::SkipGaps) {
+            // The deviation: what is chosen is executed, whatever the slots before it will hold.
+            let mut ready = pending.iter().filter(|(_, pending)| multi.have_chosen(&pending.accepted));
+            slot = ready.next().map_or(open, |(slot, _)| *slot);
+        }
+        while pending.get(&slot).is_some_and(|pending| multi.have_chosen(&pending.accepted)) {
+            chosen.extend(pending.remove(&slot).map(|pending| pending.command));
+            slot = slot.next();
+        }
+        if !chosen.is_empty() {
+            self.ctx.note(|| format!("Enough have accepted all up to slot {}: it is chosen.", slot.prev()));
+            self.learn(open, &chosen);
+        }
+    }
+
+    /// Another server has told this one what is chosen from a slot on. A leader that proposed something else there was overruled
+    /// by a higher ballot, and must give up: its "all up to slot n is chosen" would make followers learn its own proposal.
+    pub(super) fn check_proposals(&mut self, first: Index) {
+        let Role::Leader { ballot, pending, .. } = &self.server.role else { return };
+        let chosen = &self.disk().chosen;
+        let overruled = pending.iter().find(|(slot, proposed)| {
+            **slot >= first && chosen.get(**slot).is_some_and(|entry| entry.command != proposed.command)
+        });
+        let Some((&slot, _)) = overruled else { return self.choose() };
+        let (me, ballot) = (self.ctx.me(), *ballot);
+        self.ctx.note(|| {
+            format!(
+                "Another command was chosen in slot {slot}, by a higher ballot: {me} gives up ballot {ballot}."
+            )
+        });
+        self.follow(None);
+    }
+
+    pub(super) fn heartbeat(&mut self) {
+        let open = self.first_open();
+        let Role::Leader { ballot, pending, .. } = &mut self.server.role else { return };
+        // Others may have told it that a slot is chosen.
+        let chosen = pending.keys().copied().take_while(|&slot| slot < open).collect_vec();
+        for slot in chosen.iter() {
+            pending.remove(slot);
+        }
+        let (ballot, mut again) = (*ballot, Vec::new());
+        for (slot, pending) in pending.iter_mut() {
+            if std::mem::replace(&mut pending.overdue, true) {
+                again.push((*slot, pending.command.clone(), pending.accepted.clone()));
+            }
+        }
+        let chosen = self.disk().chosen.last_index();
+        for (slot, command, accepted) in again {
+            for peer in self.multi.peers(self.ctx.me()).into_iter().filter(|peer| !accepted.contains(peer)) {
+                let proposal = Proposal { ballot, command: command.clone() };
+                self.ctx.send(peer, Msg::Accept { slot, proposal, chosen });
+            }
+        }
+        let interval = self.multi.params.heartbeat_interval;
+        self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+        self.send_heartbeats();
+    }
+
+    fn send_heartbeats(&mut self) {
+        let Role::Leader { ballot, .. } = &self.server.role else { return };
+        let sent = Sent(self.multi.has_leases().then(|| self.ctx.monotonic()));
+        let heartbeat = Msg::Heartbeat { ballot: *ballot, chosen: self.disk().chosen.last_index(), sent };
+        for peer in self.multi.peers(self.ctx.me()) {
+            self.ctx.send(peer, heartbeat.clone());
+        }
+    }
+
+    /// Somebody has promised a higher ballot: this one is over.
+    pub(super) fn nack(&mut self, from: NodeId, promised: Ballot) {
+        self.server.round = self.server.round.max(promised.round);
+        let mine = match &self.server.role {
+            Role::Preparing { ballot, .. } | Role::Leader { ballot, .. } => *ballot,
+            Role::Follower { .. } => return,
+        };
+        if mine < promised {
+            let me = self.ctx.me();
+            self.ctx.note(|| format!("{from} has promised {promised}: {me} gives up ballot {mine}."));
+            self.follow(None);
+        }
+    }
+
+    /// Follows a leader, or waits for one.
+    pub(super) fn follow(&mut self, leader: Option<NodeId>) {
+        if matches!(self.server.role, Role::Leader { .. }) {
+            self.ctx.cancel(Timer::Heartbeat);
+        }
+        self.server.role = Role::Follower { leader };
+        self.wait_for_leader();
+    }
+
+    /// A client asks.
+    pub(super) fn request(&mut self, from: NodeId, request: &Arc<Request>) {
+        let serial = request.serial;
+        let known = self.server.machine.executed(request);
+        let reads_at_once = self.multi.is(Variant::ReadAtOnce)
+            || self.server.reads_by_lease(self.multi, self.ctx.me(), self.ctx.monotonic());
+        let hint = match &mut self.server.role {
+            Role::Leader { asked, pending, .. } => {
+                if let Some(outcome) = known {
+                    return self.reply(from, serial, Answer::Outcome(outcome));
+                }
+                if reads_at_once && request.op.is_read() {
+                    // Without a lease, a deviation: it may have been replaced, and not know it.
+                    let ret = self.server.machine.read(&request.op);
+                    return self.reply(
+                        from,
+                        serial,
+                        Answer::Outcome(lightcone_kit::replicated::Outcome::Done(ret)),
+                    );
+                }
+                asked.insert((request.client, serial));
+                let is_under_way = |pending: &Pending| match &pending.command {
+                    Command::Client(other) => other.id == request.id,
+                    _ => false,
+                };
+                if pending.values().any(is_under_way) {
+                    return;
+                }
+                return self.propose_next(Command::Client(request.clone()));
+            }
+            Role::Follower { leader } => *leader,
+            Role::Preparing { .. } => None,
+        };
+        self.reply(from, serial, Answer::NotLeader { hint });
+    }
+}

@@ -1,0 +1,434 @@
+//! Multi-Paxos: a log of commands, each slot of which is chosen by Paxos. After Lamport, *Paxos Made Simple* (2001), §3, and van
+//! Renesse and Altinbuken, *Paxos Made Moderately Complex* (2015).
+//!
+//! # The idea
+//!
+//! Single-decree Paxos (`paxos`) chooses one value in two phases. A replicated state machine needs one value after another: it runs
+//! one instance for each, "the value chosen by the ith instance being the ith state machine command" (§3). Phase 1 does not depend on any value, so that a leader does it
+//! **once for all slots**, those that nobody has thought of included. From then on, a command costs phase 2 alone: one round trip to
+//! a quorum.
+//!
+//! | | from | to | message | says |
+//! |---|---|---|---|---|
+//! | 1a | new leader | all | `prepare b from i` | promise me to accept nothing below ballot b, in any slot |
+//! | 1b | acceptor | leader | `promise b` | I promise; this was chosen, and this have I accepted from slot i on |
+//! | 2a | leader | all | `accept b i c` | accept command c in slot i |
+//! | 2b | acceptor | leader | `accepted b i` | done, for I have promised nothing above b |
+//!
+//! A new leader proposes again whatever the promises tell of. Where they leave **gaps**, it proposes a command that does nothing:
+//! the slots after a gap cannot be executed before the gap is filled (§3).
+//!
+//! # What is kept on disk
+//!
+//! The promise, what was accepted, and what is known to be chosen; each **before** any message that depends on it.
+//!
+//! # How it compares with Raft
+//!
+//! Logs, sessions, the state machine and the arithmetic of quorums are Raft's. A ballot is what Raft calls a term. The difference:
+//! here anybody may lead, and learns in phase 1 what it lacks; there only a server that lacks nothing can be elected. And here slots
+//! may be chosen out of order.
+//!
+//! # Flexible quorums
+//!
+//! A quorum of phase 1 has to meet every quorum of phase 2, and that is all (Howard, Malkhi and Spiegelman, *Flexible Paxos*, 2016).
+//! [`Params::prepare_quorum`] and [`Params::accept_quorum`] may be unequal: with five servers, two are enough for each command if
+//! four take part in each change of leaders. With [`Params::grid`], servers stand in rows and columns: a row elects, and a column
+//! chooses. Six servers in two rows need three for a change of leaders and two for a command, and all of them meet.
+//!
+//! # Leases
+//!
+//! With [`Params::lease`], servers keep to a leader for a while after they have heard it (`lease.rs`). Until then it knows that nobody
+//! else leads, and answers reads without asking anybody.
+//!
+//! Where to find what: `server.rs` is acceptor and replica, `leader.rs` is phases 1 and 2, `client.rs` looks for the leader.
+
+mod client;
+mod describe;
+mod explored;
+mod leader;
+mod lease;
+mod messages;
+mod model;
+mod monitors;
+mod scenarios;
+mod server;
+
+use std::ops::Range;
+
+use itertools::Itertools;
+use lightcone_kit::hunted;
+use lightcone_kit::one_log::OneCommandASlot;
+use lightcone_kit::quorum::{Quorum, majority};
+use lightcone_kit::replicated::{Command, Op, Record, Ret};
+use lightcone_kit::synod::Ballot;
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use client::Client;
+pub use describe::log as log_view;
+pub use leader::{Pending, Role};
+pub use lease::Lease;
+pub use messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
+pub use server::{Server, Stable};
+
+/// What a person can set. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Multi-Paxos, or Multi-Paxos without one of its rules.
+    pub variant: Variant,
+    /// The shortest that a server waits for a leader before it tries to lead.
+    pub leader_timeout_min: Ns,
+    /// The longest.
+    pub leader_timeout_max: Ns,
+    /// How often a leader shows that it is there.
+    pub heartbeat_interval: Ns,
+    /// How long a client waits for an answer before it asks another server.
+    pub client_timeout: Ns,
+    /// How many promises make a leader (phase 1); 0: a majority.
+    pub prepare_quorum: u16,
+    /// How many acceptors choose a command (phase 2); 0: a majority.
+    pub accept_quorum: u16,
+    /// How many servers stand in a row of a grid: then a row makes a leader, and a column chooses a command. 0: there is no grid.
+    pub grid: u16,
+    /// How long acceptors keep to a leader that they have heard, so that it can answer reads by itself. 0: they do not.
+    pub lease: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            variant: Variant::Correct,
+            leader_timeout_min: Ns::ms(150),
+            leader_timeout_max: Ns::ms(300),
+            heartbeat_interval: Ns::ms(50),
+            client_timeout: Ns::ms(500),
+            prepare_quorum: 0,
+            accept_quorum: 0,
+            grid: 0,
+            lease: Ns::ZERO,
+        }
+    }
+}
+
+/// Multi-Paxos, or Multi-Paxos without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// A new leader does not look at what the promises tell of, and begins with commands of its own.
+    IgnoreAccepted,
+    /// A leader executes a command as soon as it is chosen, although slots before it are still open.
+    SkipGaps,
+    /// An acceptor accepts what comes from a lower ballot than it has promised.
+    AcceptOldBallot,
+    /// Quorums of phase 1 and phase 2 may be so small that they do not meet.
+    QuorumsTooSmall,
+    /// A leader answers reads from its own state, without asking whether it still leads.
+    ReadAtOnce,
+    /// A leader goes on leading after it has learned that a higher ballot chose another command than it proposed. Its followers
+    /// then take its own proposal for chosen.
+    OverruledLeaderStays,
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Multi {
+    params: Params,
+    servers: usize,
+    /// The first of its servers. The others follow it in the alphabet.
+    first: u16,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server: acceptor, replica, and now and then leader.
+    Server(Server),
+    /// A client.
+    Client(Client),
+}
+
+impl Multi {
+    /// A log of these servers alone: inside a protocol that has others, too.
+    pub fn among(params: Params, members: Range<u16>) -> Result<Multi, String> {
+        let multi = Multi { params, servers: members.len(), first: members.start };
+        multi.check()?;
+        Ok(multi)
+    }
+
+    /// Has a server write an entry of the protocol above into the log. Nothing happens if it does not lead.
+    pub fn write(&self, state: &mut State, record: Record, ctx: &mut Ctx<'_, Multi>) {
+        if let State::Server(server) = state {
+            server::Step { multi: self, server, ctx }.propose_next(Command::Record(record));
+        }
+    }
+
+    /// Its servers.
+    pub fn members(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (self.first..).take(self.servers).map(NodeId::server)
+    }
+
+    /// The other servers.
+    fn peers(&self, me: NodeId) -> Vec<NodeId> {
+        self.members().filter(|&node| node != me).collect_vec()
+    }
+
+    /// The same server in a group that begins with A.
+    fn place(&self, node: NodeId) -> u16 {
+        node.number().saturating_sub(self.first)
+    }
+
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    /// How many promises make a leader.
+    pub fn prepare_quorum(&self) -> usize {
+        if self.params.grid > 0 {
+            usize::from(self.params.grid)
+        } else {
+            self.quorum(self.params.prepare_quorum)
+        }
+    }
+
+    /// How many acceptors choose a command.
+    pub fn accept_quorum(&self) -> usize {
+        match usize::from(self.params.grid) {
+            0 => self.quorum(self.params.accept_quorum),
+            length => self.servers / length,
+        }
+    }
+
+    /// Whether these servers can make a leader.
+    fn can_elect(&self, promised: impl Fn(NodeId) -> bool) -> bool {
+        let quorum = match usize::from(self.params.grid) {
+            0 => Quorum::Any(self.prepare_quorum()),
+            length => Quorum::Row(length),
+        };
+        quorum.is_among(self.servers, |node| promised(NodeId::server(self.first + node.number())))
+    }
+
+    /// Whether a command that these servers have accepted is chosen.
+    fn have_chosen(&self, accepted: &Set<NodeId>) -> bool {
+        let quorum = match usize::from(self.params.grid) {
+            0 => Quorum::Any(self.accept_quorum()),
+            length => Quorum::Column(length),
+        };
+        quorum.is_among(self.servers, |node| accepted.contains(&NodeId::server(self.first + node.number())))
+    }
+
+    /// A ballot as one number: different servers draw from disjoint sets of numbers.
+    pub fn number(&self, ballot: Ballot) -> u64 {
+        let round = u64::from(ballot.round).saturating_sub(1);
+        round * self.servers as u64 + u64::from(self.place(ballot.proposer)) + 1
+    }
+
+    /// The ballot of this number.
+    fn ballot(&self, number: u64) -> Ballot {
+        let (servers, number) = (self.servers.max(1) as u64, number.saturating_sub(1));
+        Ballot {
+            round: (number / servers) as u32 + 1,
+            proposer: NodeId::server(self.first + (number % servers) as u16),
+        }
+    }
+
+    fn quorum(&self, size: u16) -> usize {
+        if size == 0 { majority(self.servers) } else { usize::from(size) }
+    }
+
+    /// What is wrong with the parameters, in one sentence.
+    fn check(&self) -> Result<(), String> {
+        let (params, servers) = (&self.params, self.servers);
+        let times = [
+            ("leader_timeout_min", params.leader_timeout_min),
+            ("heartbeat_interval", params.heartbeat_interval),
+            ("client_timeout", params.client_timeout),
+        ];
+        if servers == 0 {
+            return Err("Multi-Paxos needs at least one server".to_owned());
+        }
+        if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
+            return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
+        }
+        if params.leader_timeout_max < params.leader_timeout_min {
+            return Err(format!(
+                "leader_timeout_max ({}) must not be below leader_timeout_min ({})",
+                params.leader_timeout_max, params.leader_timeout_min
+            ));
+        }
+        if params.lease > params.leader_timeout_min {
+            return Err(format!(
+                "lease ({}) must not be above leader_timeout_min ({}): who waits for less breaks it",
+                params.lease, params.leader_timeout_min
+            ));
+        }
+        if params.grid > 0 {
+            return self.check_grid();
+        }
+        let (prepare, accept) = (self.prepare_quorum(), self.accept_quorum());
+        if prepare.max(accept) > servers {
+            return Err(format!("a quorum of {} cannot be had from {servers} servers", prepare.max(accept)));
+        }
+        if prepare + accept <= servers && !self.is(Variant::QuorumsTooSmall) {
+            return Err(format!(
+                "prepare_quorum {prepare} and accept_quorum {accept} of {servers} servers need not meet: together they must be more \
+                 than {servers} (or choose the variant quorums-too-small)"
+            ));
+        }
+        Ok(())
+    }
+
+    fn check_grid(&self) -> Result<(), String> {
+        let (params, servers) = (&self.params, self.servers);
+        if params.prepare_quorum > 0 || params.accept_quorum > 0 {
+            return Err("grid says who is a quorum: leave prepare_quorum and accept_quorum out".to_owned());
+        }
+        if !servers.is_multiple_of(usize::from(params.grid)) {
+            return Err(format!("{servers} servers do not fill a grid with {} in each row", params.grid));
+        }
+        Ok(())
+    }
+}
+
+impl Protocol for Multi {
+    type Params = Params;
+    type State = State;
+    type Stable = Stable;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "multi_paxos";
+    const TITLE: &'static str = "Multi-Paxos";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str = "A leader prepares once for all slots of a log. Then a quorum chooses each command in one round trip.";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "variant",
+            "the rule that is left out: correct, ignore-accepted, skip-gaps, accept-old-ballot, quorums-too-small, read-at-once \
+             or overruled-leader-stays",
+        ),
+        (
+            "leader_timeout_min",
+            "shortest wait for a leader before a server tries to lead, in ns of local time",
+        ),
+        (
+            "leader_timeout_max",
+            "longest wait for a leader before a server tries to lead, in ns of local time",
+        ),
+        ("heartbeat_interval", "from one heartbeat of a leader to the next, in ns of local time"),
+        ("client_timeout", "how long a client waits before it asks another server, in ns of local time"),
+        ("prepare_quorum", "how many promises make a leader (phase 1); 0: a majority"),
+        ("accept_quorum", "how many acceptors choose a command (phase 2); 0: a majority"),
+        ("grid", "servers in each row of a grid: a row makes a leader, a column chooses; 0: no grid"),
+        (
+            "lease",
+            "how long servers stay loyal after hearing a leader, so that it can answer reads alone, in ns of local time; 0: they do not",
+        ),
+    ];
+    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Multi, String> {
+        Multi::among(params, 0..nodes.servers)
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(5))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Multi>) -> State {
+        if ctx.me().is_client() {
+            State::Client(Client::new(ctx.me(), self.servers))
+        } else {
+            State::Server(self.boot_server(ctx))
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Multi>, ctx: &mut Ctx<'_, Multi>) {
+        match state {
+            State::Server(server) => {
+                let mut step = server::Step { multi: self, server, ctx };
+                match event {
+                    Event::Message { from, msg } => step.on_message(from, msg),
+                    Event::Timer(timer) => step.on_timer(timer),
+                    // Operations are clients' business.
+                    Event::Op { .. } => {}
+                }
+            }
+            State::Client(client) => match event {
+                Event::Message { from, msg: Msg::Reply(reply) } => client.on_reply(self, from, reply, ctx),
+                // Nobody asks a client.
+                Event::Message { .. } => {}
+                Event::Timer(_) => client.on_timeout(self, ctx),
+                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+            },
+        }
+    }
+
+    fn status(&self, state: &State, stable: &Stable) -> Status {
+        describe::status(self, state, stable)
+    }
+
+    fn epoch_name(&self, epoch: u64) -> String {
+        self.ballot(epoch).to_string()
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(describe::log(stable, before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(self, msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Leader => "no leader heard",
+            Timer::Heartbeat => "heartbeat",
+            Timer::Retry => "ask again",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Multi>>> {
+        vec![
+            Box::new(OneCommandASlot::<Multi>::new(|_, disk| Some(&disk.chosen))),
+            Box::<monitors::PromisesKept>::default(),
+        ]
+    }
+
+    fn promises(&self) -> Promises {
+        let under = hunted::with_lease(self.params.lease);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under)
+            .sizes(&[3, 4, 5, 5])
+            .option(&[
+                "prepare_quorum=4 accept_quorum=2",
+                "prepare_quorum=3 accept_quorum=1",
+                "prepare_quorum=2 accept_quorum=2",
+                "grid=2",
+            ])
+            .option(&["lease=140ms"])
+            .option(&["client_timeout=100ms"])
+            .workload(hunted::STORE)
+    }
+}

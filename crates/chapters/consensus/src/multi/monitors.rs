@@ -1,0 +1,44 @@
+//! Invariants.
+
+use lightcone_kit::replicated::Index;
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::sorted::{Map, Set};
+
+use super::Multi;
+use super::messages::Proposal;
+
+/// An acceptor accepts nothing below the ballot that it has promised (§2.2).
+#[derive(Clone, Debug, Default)]
+pub(super) struct PromisesKept {
+    accepted: Map<NodeId, TreeMap<Index, Proposal>>,
+    told: Set<NodeId>,
+}
+
+impl Monitor<Multi> for PromisesKept {
+    fn name(&self) -> &'static str {
+        "promises kept"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Multi>, report: &mut Report<'_>) {
+        let (node, disk) = (seen.event.node, seen.stable);
+        let before = self.accepted.insert(node, disk.accepted.clone()).unwrap_or_default();
+        let Some(promised) = disk.promised else { return };
+        let broken = disk.accepted.iter().find(|&(slot, proposal)| {
+            proposal.ballot < promised
+                && before.get(slot).is_none_or(|before| before.ballot != proposal.ballot)
+        });
+        if let Some((slot, proposal)) = broken
+            && self.told.insert(node)
+        {
+            report.violated(
+                format!(
+                    "{node} has promised ballot {promised}, and accepts slot {slot} of ballot {}.",
+                    proposal.ballot
+                ),
+                [],
+            );
+        }
+    }
+}

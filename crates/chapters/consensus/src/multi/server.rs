@@ -1,0 +1,264 @@
+//! The server: accepts as an acceptor, and executes as a replica what was chosen.
+
+use itertools::Itertools;
+use lightcone_kit::replicated::{Command, Index, Log, Machine, Outcome, Request, Sent, Serial};
+use lightcone_kit::synod::Ballot;
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+
+use super::leader::Role;
+use super::messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
+use super::{Lease, Multi, Variant};
+
+/// So many commands at most go out in answer to one question.
+const MOST_AT_ONCE: u32 = 64;
+
+/// What survives a crash.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Stable {
+    /// It will accept nothing below this ballot, in any slot.
+    pub promised: Option<Ballot>,
+    /// What it has accepted last, by slot, as far as it does not know what is chosen.
+    pub accepted: TreeMap<Index, Proposal>,
+    /// What is chosen, from slot 1 on without a gap. Which ballot chose a command does not matter.
+    pub chosen: Log,
+    /// A client's number for its latest request.
+    pub serial: Serial,
+}
+
+/// What a crash takes away.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Whom it follows, or whether it leads.
+    pub role: Role,
+    /// How far its state machine has come.
+    pub executed: Index,
+    /// The replicated state machine.
+    pub machine: Machine,
+    /// The highest round that it has heard of.
+    pub round: u32,
+    /// What it knows for leases.
+    pub lease: Lease,
+}
+
+/// One activation of a server.
+pub(super) struct Step<'a, 'c> {
+    pub multi: &'a Multi,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Multi>,
+}
+
+impl Multi {
+    /// A server starts, empty or from its disk. It executes again what it knows to be chosen.
+    pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Multi>) -> Server {
+        let mut server = Server::default();
+        let mut step = Step { multi: self, server: &mut server, ctx };
+        step.execute();
+        // It may have heard a leader just before it crashed.
+        let kept = self.has_leases() && step.disk().promised.is_some();
+        step.server.lease.heard = kept.then(|| step.ctx.monotonic());
+        step.wait_for_leader();
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn disk(&self) -> &Stable {
+        self.ctx.stable()
+    }
+
+    /// The first slot of which this server does not know what is chosen.
+    pub(super) fn first_open(&self) -> Index {
+        self.disk().chosen.last_index().next()
+    }
+
+    /// Whether it has promised not to help this server to lead.
+    pub(super) fn keeps_to_another(&self, candidate: NodeId) -> bool {
+        self.server.keeps_to_another(self.multi, self.ctx.me(), self.ctx.monotonic(), candidate)
+    }
+
+    pub(super) fn wait_for_leader(&mut self) {
+        let params = &self.multi.params;
+        self.ctx.set_timer(Timer::Leader, params.leader_timeout_min, params.leader_timeout_max);
+    }
+
+    pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Request(request) => self.request(from, request),
+            Msg::Prepare { ballot, from: first } => self.prepare(from, *ballot, *first),
+            Msg::Promise { ballot, promise } => self.promise(from, *ballot, promise),
+            Msg::Accept { slot, proposal, chosen } => self.accept(from, *slot, proposal, *chosen),
+            Msg::Accepted { ballot, slot } => self.accepted(from, *ballot, *slot),
+            Msg::Nack { promised } => self.nack(from, *promised),
+            Msg::Heartbeat { ballot, chosen, sent } => {
+                if self.follows(from, *ballot) {
+                    if sent.0.is_some() {
+                        self.server.lease.heard = Some(self.ctx.monotonic());
+                        self.ctx.send(from, Msg::Following { ballot: *ballot, sent: *sent });
+                    }
+                    self.learn_up_to(from, *ballot, *chosen);
+                }
+            }
+            Msg::Ask { from: first } => {
+                let entries = self.disk().chosen.entries_from(*first, MOST_AT_ONCE);
+                let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
+                if !commands.is_empty() {
+                    self.ctx.send(from, Msg::Chosen { from: *first, commands });
+                }
+            }
+            Msg::Chosen { from: first, commands } => self.catch_up(*first, commands),
+            Msg::Following { ballot, sent: Sent(Some(sent)) } => {
+                if let Role::Leader { ballot: mine, .. } = &self.server.role
+                    && mine == ballot
+                {
+                    let answered = self.server.lease.answered.or_default(from);
+                    *answered = (*answered).max(*sent);
+                }
+            }
+            // Servers ask no one for operations.
+            Msg::Reply(_) | Msg::Following { .. } => {}
+        }
+    }
+
+    pub(super) fn on_timer(&mut self, timer: Timer) {
+        match timer {
+            Timer::Leader => self.try_to_lead(),
+            Timer::Heartbeat => self.heartbeat(),
+            // Only clients set it.
+            Timer::Retry => {}
+        }
+    }
+
+    /// Phase 1b: "If an acceptor receives a prepare request with number n greater than that of any prepare request to which it has
+    /// already responded, then it responds to the request with a promise" (§2.2).
+    fn prepare(&mut self, from: NodeId, ballot: Ballot, first: Index) {
+        if self.keeps_to_another(from) {
+            let me = self.ctx.me();
+            return self
+                .ctx
+                .note(|| format!("{me} has heard a leader just now, and helps nobody else for a while."));
+        }
+        if !self.follows(from, ballot) {
+            return;
+        }
+        let promise = self.what_it_knows(first);
+        let (me, count) = (self.ctx.me(), promise.accepted.len());
+        self.ctx.note(|| {
+            format!("{me} promises to accept nothing below ballot {ballot}, in any slot. Of open slots it has accepted in {count}.")
+        });
+        self.ctx.send(from, Msg::Promise { ballot, promise });
+    }
+
+    /// All that this acceptor knows from a slot on.
+    pub(super) fn what_it_knows(&self, first: Index) -> Promise {
+        let disk = self.disk();
+        let chosen = disk.chosen.entries_from(first, u32::MAX).into_iter().map(|entry| entry.command);
+        let accepted = disk.accepted.iter().filter(|(slot, _)| **slot >= first);
+        Promise {
+            chosen: chosen.collect_vec(),
+            accepted: accepted.map(|(slot, proposal)| (*slot, proposal.clone())).collect_vec(),
+        }
+    }
+
+    /// Phase 2b: an acceptor accepts "unless it has already responded to a prepare request having a number greater than n" (§2.2).
+    fn accept(&mut self, from: NodeId, slot: Index, proposal: &Proposal, chosen: Index) {
+        let ballot = proposal.ballot;
+        if !self.follows(from, ballot) {
+            return;
+        }
+        if slot >= self.first_open() {
+            self.ctx.persist(|disk| _ = disk.accepted.insert(slot, proposal.clone()));
+        }
+        self.ctx.send(from, Msg::Accepted { ballot, slot });
+        self.learn_up_to(from, ballot, chosen);
+    }
+
+    /// Whether a ballot may go on as far as this acceptor is concerned. If so, it promises not to go back behind it, and takes its
+    /// leader for the one to follow. If not, it says so: an optimisation (§2.2), but without it the leader would wait in vain.
+    fn follows(&mut self, leader: NodeId, ballot: Ballot) -> bool {
+        let promised = self.disk().promised;
+        // The deviation: the promise is forgotten as soon as somebody asks.
+        let keeps_promise = !self.multi.is(Variant::AcceptOldBallot);
+        if let Some(promised) = promised.filter(|&promised| promised > ballot && keeps_promise) {
+            let me = self.ctx.me();
+            self.ctx.note(|| format!("{me} has promised ballot {promised}: {ballot} comes too late."));
+            self.ctx.send(leader, Msg::Nack { promised });
+            return false;
+        }
+        if promised.is_none_or(|promised| promised < ballot) {
+            self.ctx.persist(|disk| disk.promised = Some(ballot));
+        }
+        self.server.round = self.server.round.max(ballot.round);
+        self.follow(Some(ballot.proposer));
+        true
+    }
+
+    /// All up to a slot is chosen. What this server has accepted in the leader's own ballot is what was chosen there; for anything
+    /// else it asks.
+    fn learn_up_to(&mut self, leader: NodeId, ballot: Ballot, chosen: Index) {
+        let known = |slot: &Index| {
+            let proposal = self.disk().accepted.get(slot)?;
+            (*slot <= chosen && proposal.ballot == ballot).then(|| proposal.command.clone())
+        };
+        let slots = std::iter::successors(Some(self.first_open()), |slot| Some(slot.next()));
+        let commands = slots.map_while(|slot| known(&slot)).collect_vec();
+        self.learn(self.first_open(), &commands);
+        let from = self.first_open();
+        if from <= chosen {
+            self.ctx.send(leader, Msg::Ask { from });
+        }
+    }
+
+    /// The answer to an `Ask` arrives. It may be so late that this server leads by now, or has been replaced again.
+    fn catch_up(&mut self, first: Index, commands: &[Command]) {
+        let open = self.first_open();
+        self.learn(first, commands);
+        // The deviation: a leader does not compare what it has learned with what it has proposed.
+        if self.first_open() > open && !self.multi.is(Variant::OverruledLeaderStays) {
+            self.check_proposals(open);
+        }
+    }
+
+    /// These commands are chosen, from a slot on.
+    pub(super) fn learn(&mut self, first: Index, commands: &[Command]) {
+        let open = self.first_open();
+        let known = open.0.saturating_sub(first.0);
+        let new = commands.get(usize::try_from(known).unwrap_or(usize::MAX)..).unwrap_or_default();
+        if first > open || new.is_empty() {
+            return;
+        }
+        self.ctx.persist(|disk| {
+            for command in new {
+                disk.accepted.remove(&disk.chosen.last_index().next());
+                disk.chosen.push(command.clone());
+            }
+        });
+        self.execute();
+    }
+
+    /// Executes what is chosen, slot by slot.
+    pub(super) fn execute(&mut self) {
+        let next = self.server.executed.next();
+        for entry in self.disk().chosen.entries_from(next, u32::MAX) {
+            self.server.executed = self.server.executed.next();
+            if let Command::Client(request) = &entry.command {
+                let outcome = self.server.machine.execute(request);
+                self.answer_if_asked(request, outcome);
+            }
+        }
+    }
+
+    /// The leader that a client has asked answers it.
+    fn answer_if_asked(&mut self, request: &Request, outcome: Outcome) {
+        if let Role::Leader { asked, .. } = &mut self.server.role
+            && asked.remove(&(request.client, request.serial))
+        {
+            self.reply(request.client, request.serial, Answer::Outcome(outcome));
+        }
+    }
+
+    pub(super) fn reply(&mut self, client: NodeId, serial: Serial, answer: Answer) {
+        self.ctx.send(client, Msg::Reply(Reply { serial, answer }));
+    }
+}

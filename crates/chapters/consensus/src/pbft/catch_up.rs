@@ -1,0 +1,134 @@
+//! Checkpoints (§4.3), and messages that were lost. The paper assumes that messages are repeated until they arrive (§2). Here a
+//! replica that misses something says how far it is, and the others repeat what it lacks.
+
+use itertools::Itertools;
+use lightcone_kit::digest::Digest;
+use lightcone_kit::replicated::{Command, Index};
+use lightcone_sim::ids::NodeId;
+
+use super::messages::{Msg, Proposal, digest};
+use super::replica::Step;
+
+/// So many numbers at most are repeated at a time.
+const MOST_AT_ONCE: u32 = 16;
+
+impl Step<'_, '_> {
+    /// The replica has executed all requests up to a checkpoint.
+    pub(super) fn take_checkpoint(&mut self, n: Index) {
+        let digest = self.disk().executed.last_digest();
+        self.broadcast(&Msg::Checkpoint { n, digest });
+        self.checkpoint(self.ctx.me(), n, digest);
+    }
+
+    /// A checkpoint is *stable* if a quorum has the same state there. Messages about earlier requests are deleted.
+    pub(super) fn checkpoint(&mut self, from: NodeId, n: Index, digest: Digest) {
+        if self.replica.checkpoints.get(&from).is_some_and(|(known, _)| *known >= n) {
+            return;
+        }
+        self.replica.checkpoints.insert(from, (n, digest));
+        let same = self.replica.checkpoints.values().filter(|known| **known == (n, digest)).count();
+        if n <= self.disk().checkpoint || same < self.pbft.quorum() {
+            return;
+        }
+        self.ctx
+            .note(|| format!("Enough replicas have executed everything up to {n}, and have the same state."));
+        self.ctx.persist(|disk| {
+            disk.checkpoint = n;
+            for numbers in [&mut disk.accepted, &mut disk.prepared] {
+                let later = numbers.iter_from(&n.next());
+                *numbers = later.map(|(n, proposal)| (*n, proposal.clone())).collect();
+            }
+        });
+        for votes in [&mut self.replica.prepares, &mut self.replica.commits] {
+            let later = votes.iter().filter(|((number, _), _)| *number > n);
+            *votes = later.map(|(who, what)| (*who, *what)).collect();
+        }
+        self.propose_waiting();
+    }
+
+    /// Something is missing for too long.
+    pub(super) fn say_status(&mut self) {
+        let (view, executed) = (self.disk().view, self.disk().executed.last_index());
+        self.broadcast(&Msg::Status { view, executed });
+        if self.disk().is_changing {
+            let change = self.own_view_change(view);
+            self.broadcast(&Msg::ViewChange(change));
+        }
+    }
+
+    /// Somebody misses something.
+    pub(super) fn status(&mut self, from: NodeId, view: u64, executed: Index) {
+        let disk = self.disk();
+        let (mine, is_changing) = (disk.view, disk.is_changing);
+        if executed < disk.executed.last_index() {
+            let entries = disk.executed.entries_from(executed.next(), MOST_AT_ONCE);
+            let commands = entries.into_iter().map(|entry| entry.command).collect_vec();
+            self.commit_done(from, view, executed.next(), &commands);
+            self.ctx.send(from, Msg::Executed { n: executed.next(), commands });
+        }
+        if is_changing || view < mine {
+            // It wants to leave that view, or has left it. Resending its messages promises nothing new, and replicas still
+            // in that view may need them: too few may want to leave it.
+            self.say_again(from, view, executed);
+            return self.show_view(from);
+        }
+        if view > mine {
+            return;
+        }
+        self.say_again(from, view, executed);
+    }
+
+    /// What it has executed is committed in every view. It says so where it has not taken part: it may be the only honest one that knows.
+    fn commit_done(&mut self, to: NodeId, view: u64, first: Index, commands: &[Command]) {
+        for (command, n) in commands.iter().zip(first.0..).map(|(command, n)| (command, Index(n))) {
+            let disk = self.disk();
+            let is_repeated = [&disk.accepted, &disk.prepared]
+                .iter()
+                .all(|numbers| numbers.get(&n).is_some_and(|known| known.view == view));
+            if !is_repeated {
+                self.ctx.send(to, Msg::Commit { view, n, digest: digest(command) });
+            }
+        }
+    }
+
+    /// Repeats what it has said about the numbers of a view.
+    fn say_again(&mut self, to: NodeId, view: u64, executed: Index) {
+        let proposals = self.disk().accepted.iter_from(&executed.next()).take(MOST_AT_ONCE as usize);
+        let proposals = proposals.filter(|(_, proposal)| proposal.view == view);
+        let proposals = proposals.map(|(n, proposal)| (*n, proposal.clone())).collect_vec();
+        let was_primary = self.pbft.primary(view) == self.ctx.me();
+        for (n, Proposal { digest, command, .. }) in proposals {
+            let is_prepared = self.disk().prepared.get(&n).is_some_and(|known| known.view == view);
+            if was_primary {
+                self.ctx.send(to, Msg::PrePrepare { view, n, digest, command });
+            } else {
+                self.ctx.send(to, Msg::Prepare { view, n, digest });
+            }
+            if is_prepared {
+                self.ctx.send(to, Msg::Commit { view, n, digest });
+            }
+        }
+    }
+
+    /// Somebody says what it has executed.
+    pub(super) fn reported(&mut self, from: NodeId, first: Index, commands: &[Command]) {
+        let executed = self.disk().executed.last_index();
+        for (command, n) in commands.iter().zip(first.0..) {
+            if n > executed.0 && n <= executed.0 + u64::from(MOST_AT_ONCE) {
+                self.replica.reports.insert((Index(n), from), command.clone());
+            }
+        }
+        self.execute();
+        let executed = self.disk().executed.last_index();
+        let open = self.replica.reports.iter().filter(|((n, _), _)| *n > executed);
+        self.replica.reports = open.map(|(who, command)| (*who, command.clone())).collect();
+    }
+
+    /// What f + 1 replicas say that they have executed under a number: one of them is honest.
+    pub(super) fn vouched(&self, n: Index) -> Option<Command> {
+        let reports = self.replica.reports.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
+        let reports = reports.map(|(_, command)| command).collect_vec();
+        let count = |command: &Command| reports.iter().filter(|other| **other == command).count();
+        reports.iter().find(|command| count(command) > self.pbft.faulty()).map(|command| (*command).clone())
+    }
+}

@@ -1,0 +1,368 @@
+//! The three phases of a replica (§4.2).
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use lightcone_kit::digest::Digest;
+use lightcone_kit::replicated::{Command, Index, Log, Machine, Outcome, Request, Serial};
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Msg, NewView, Proposal, Timer, ViewChange, digest};
+use super::{CHECKPOINT, Pbft, Variant, WINDOW};
+
+/// What survives a crash.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Stable {
+    /// The view that the replica is in, or wants to be in.
+    pub view: u64,
+    /// Whether it waits for that view's primary to begin. Until then it takes part in nothing else.
+    pub is_changing: bool,
+    /// How its view has begun, for those who have missed it.
+    pub new_view: Option<Arc<NewView>>,
+    /// Proposals received from this view's primary, by number.
+    pub accepted: TreeMap<Index, Proposal>,
+    /// Proposals that a quorum received, by number, each from the last view in which it did.
+    pub prepared: TreeMap<Index, Proposal>,
+    /// What it has executed.
+    pub executed: Log,
+    /// A quorum has executed all up to this number: the last stable checkpoint (§4.3).
+    pub checkpoint: Index,
+    /// A client's number for its latest request.
+    pub serial: Serial,
+}
+
+/// Who has said what about a number: the view and the digest.
+pub type Votes = Map<(Index, NodeId), (u64, Digest)>;
+
+/// What a crash takes away.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Replica {
+    /// Its own name, to know whether it is the primary.
+    pub me: NodeId,
+    /// The replicated state machine.
+    pub machine: Machine,
+    /// Requests that it knows of and has not executed.
+    pub waiting: Map<(NodeId, Serial), Arc<Request>>,
+    /// The backups' prepare votes, including its own.
+    pub prepares: Votes,
+    /// Who knows that a quorum was told so.
+    pub commits: Votes,
+    /// The last checkpoint of each replica.
+    pub checkpoints: Map<NodeId, (Index, Digest)>,
+    /// The last view that each replica asked for.
+    pub view_changes: Map<NodeId, Arc<ViewChange>>,
+    /// What others say that they have executed.
+    pub reports: Map<(Index, NodeId), Command>,
+    /// How often in a row it has wanted another view: it waits twice as long each time.
+    pub attempts: u32,
+    /// Whether its timer for the primary runs.
+    pub is_timing: bool,
+    /// Whether its timer for lost messages runs.
+    pub is_repeating: bool,
+}
+
+/// One activation of a replica.
+pub(super) struct Step<'a, 'c> {
+    pub pbft: &'a Pbft,
+    pub replica: &'a mut Replica,
+    pub ctx: &'a mut Ctx<'c, Pbft>,
+}
+
+impl Replica {
+    fn new(me: NodeId) -> Replica {
+        Replica {
+            me,
+            machine: Machine::default(),
+            waiting: Map::new(),
+            prepares: Map::new(),
+            commits: Map::new(),
+            checkpoints: Map::new(),
+            view_changes: Map::new(),
+            reports: Map::new(),
+            attempts: 0,
+            is_timing: false,
+            is_repeating: false,
+        }
+    }
+}
+
+impl Pbft {
+    /// A replica starts, empty or from its disk.
+    pub(super) fn boot_replica(&self, ctx: &mut Ctx<'_, Pbft>) -> Replica {
+        let mut replica = Replica::new(ctx.me());
+        let mut step = Step { pbft: self, replica: &mut replica, ctx };
+        step.restore();
+        replica
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn disk(&self) -> &Stable {
+        self.ctx.stable()
+    }
+
+    pub(super) fn broadcast(&mut self, msg: &Msg) {
+        for peer in self.ctx.peers().collect_vec() {
+            self.ctx.send(peer, msg.clone());
+        }
+    }
+
+    pub(super) fn is_primary(&self) -> bool {
+        self.pbft.primary(self.disk().view) == self.ctx.me()
+    }
+
+    /// Whether it takes part in a view: `Some`.
+    fn view(&self) -> Option<u64> {
+        (!self.disk().is_changing).then_some(self.disk().view)
+    }
+
+    /// Whether a number may be in use: between the low and the high water mark (§4.2).
+    fn is_in_window(&self, n: Index) -> bool {
+        let low = self.disk().checkpoint.0;
+        n.0 > low && n.0 <= low + WINDOW
+    }
+
+    fn restore(&mut self) {
+        for entry in self.disk().executed.entries_from(Index(1), u32::MAX) {
+            self.perform(&entry.command);
+        }
+        let disk = self.disk();
+        if *disk == Stable::default() {
+            return;
+        }
+        // Its own words count again.
+        let (me, view) = (self.ctx.me(), disk.view);
+        let vote = |(n, proposal): (&Index, &Proposal)| ((*n, me), (proposal.view, proposal.digest));
+        let prepares = disk.accepted.iter().map(vote).collect();
+        let commits = disk.prepared.iter().map(vote).collect();
+        (self.replica.prepares, self.replica.commits) = (prepares, commits);
+        if self.disk().is_changing {
+            let change = self.own_view_change(view);
+            self.replica.view_changes.insert(me, change);
+        }
+        self.say_status();
+        self.set_timers();
+    }
+
+    pub(super) fn on(&mut self, event: Event<'_, Pbft>) {
+        match event {
+            Event::Message { from, msg } => self.on_message(from, msg),
+            Event::Timer(Timer::Primary) => self.on_no_progress(),
+            Event::Timer(Timer::Repeat) => {
+                self.replica.is_repeating = false;
+                self.say_status();
+            }
+            // Only clients are asked for operations.
+            Event::Timer(Timer::Retry) | Event::Op { .. } => {}
+        }
+        self.set_timers();
+    }
+
+    fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        match msg {
+            Msg::Request(request) => self.request(from, request),
+            // Clients have no say in the rest.
+            _ if from.is_client() => {}
+            Msg::PrePrepare { view, n, digest, command } => {
+                self.pre_prepare(
+                    from,
+                    *n,
+                    Proposal { view: *view, digest: *digest, command: command.clone() },
+                );
+            }
+            Msg::Prepare { view, n, digest } => {
+                // The primary has spoken with its `PrePrepare`.
+                if from != self.pbft.primary(*view) && self.may_count(*view, *n) {
+                    count(&mut self.replica.prepares, (*n, from), (*view, *digest));
+                    self.advance(*n);
+                }
+            }
+            Msg::Commit { view, n, digest } => {
+                if self.may_count(*view, *n) {
+                    count(&mut self.replica.commits, (*n, from), (*view, *digest));
+                    self.execute();
+                }
+            }
+            Msg::Checkpoint { n, digest } => self.checkpoint(from, *n, *digest),
+            Msg::ViewChange(change) => self.view_change(from, change),
+            Msg::NewView(new) => self.new_view(from, new),
+            Msg::Status { view, executed } => self.status(from, *view, *executed),
+            Msg::Executed { n, commands } => self.reported(from, *n, commands),
+            // Replicas ask no one for operations.
+            Msg::Reply { .. } => {}
+        }
+    }
+
+    fn may_count(&self, view: u64, n: Index) -> bool {
+        view >= self.disk().view && self.is_in_window(n)
+    }
+
+    /// A client asks, or a backup passes it on (§4.1).
+    fn request(&mut self, from: NodeId, request: &Arc<Request>) {
+        if let Some(outcome) = self.replica.machine.executed(request) {
+            return self.reply(request, outcome);
+        }
+        self.replica.waiting.insert((request.client, request.serial), request.clone());
+        if self.is_primary() {
+            self.propose_waiting();
+        } else if from.is_client() && self.view().is_some() {
+            let primary = self.pbft.primary(self.disk().view);
+            self.ctx
+                .note(|| format!("{primary} is the primary. I pass this on, and watch what becomes of it."));
+            self.ctx.send(primary, Msg::Request(request.clone()));
+        }
+    }
+
+    /// The primary gives numbers to all requests that have none.
+    pub(super) fn propose_waiting(&mut self) {
+        let Some(view) = self.view().filter(|_| self.is_primary()) else { return };
+        let disk = self.disk();
+        let last = disk.accepted.get_max().map_or(Index(0), |(n, _)| *n);
+        let mut n = last.max(disk.checkpoint).max(disk.executed.last_index());
+        let is_numbered = |request: &Arc<Request>| {
+            let is_same =
+                |proposal: &Proposal| matches!(&proposal.command, Command::Client(other) if other == request);
+            disk.accepted.values().any(is_same)
+        };
+        let fresh =
+            self.replica.waiting.values().filter(|request| !is_numbered(request)).cloned().collect_vec();
+        for request in fresh {
+            n = n.next();
+            if !self.is_in_window(n) {
+                return self
+                    .ctx
+                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".to_owned());
+            }
+            let command = Command::Client(request);
+            let proposal = Proposal { view, digest: digest(&command), command };
+            self.ctx.persist(|disk| _ = disk.accepted.insert(n, proposal.clone()));
+            let Proposal { digest, command, .. } = proposal;
+            self.broadcast(&Msg::PrePrepare { view, n, digest, command });
+            self.advance(n);
+        }
+    }
+
+    /// The primary says which request has number n. The backup accepts it if it has accepted no other one with this number
+    /// in this view (§4.2).
+    fn pre_prepare(&mut self, from: NodeId, n: Index, proposal: Proposal) {
+        let view = proposal.view;
+        if self.view() != Some(view) || from != self.pbft.primary(view) || !self.is_in_window(n) {
+            return self.ctx.note(|| "That is not for this view, or not from its primary.".to_owned());
+        }
+        if digest(&proposal.command) != proposal.digest {
+            return self.ctx.note(|| format!("{from} lies: the digest does not fit the request."));
+        }
+        if let Some(before) = self.disk().accepted.get(&n) {
+            if before.digest != proposal.digest {
+                self.ctx.note(|| format!("{from} lies: it has given number {n} to another request before."));
+            }
+            return;
+        }
+        if let Command::Client(request) = &proposal.command
+            && self.replica.machine.executed(request).is_none()
+        {
+            self.replica.waiting.insert((request.client, request.serial), request.clone());
+        }
+        let digest = proposal.digest;
+        self.ctx.persist(|disk| _ = disk.accepted.insert(n, proposal));
+        self.prepare(view, n, digest);
+    }
+
+    /// A backup tells all what the primary has told it.
+    pub(super) fn prepare(&mut self, view: u64, n: Index, digest: Digest) {
+        self.replica.prepares.insert((n, self.ctx.me()), (view, digest));
+        self.broadcast(&Msg::Prepare { view, n, digest });
+        self.advance(n);
+    }
+
+    /// *prepared*: the primary and enough backups say the same (§4.2). Then the replica tells all that it knows.
+    pub(super) fn advance(&mut self, n: Index) {
+        let disk = self.disk();
+        let Some(proposal) = disk.accepted.get(&n).filter(|_| !disk.is_changing).cloned() else { return };
+        let is_known = disk.prepared.get(&n).is_some_and(|known| known.view == proposal.view);
+        let (view, digest) = (proposal.view, proposal.digest);
+        let primary = self.pbft.primary(view);
+        let others =
+            self.votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
+        // What it has executed is committed, and no view can change it. It may be the only one that others can ask.
+        let is_done =
+            disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);
+        if !is_known && (is_done || 1 + others >= self.pbft.quorum()) {
+            self.ctx.persist(|disk| _ = disk.prepared.insert(n, proposal));
+            self.replica.commits.insert((n, self.ctx.me()), (view, digest));
+            self.broadcast(&Msg::Commit { view, n, digest });
+        }
+        self.execute();
+    }
+
+    /// Who has said this about a number.
+    fn votes<'b>(
+        &self,
+        votes: &'b Votes,
+        n: Index,
+        what: (u64, Digest),
+    ) -> impl Iterator<Item = NodeId> + 'b {
+        let all = votes.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
+        all.filter(move |(_, said)| **said == what).map(|((_, node), _)| *node)
+    }
+
+    /// *committed-local*: a quorum knows that a quorum was told so (§4.2).
+    fn committed(&self, n: Index) -> Option<Command> {
+        let Proposal { view, digest, command } = self.disk().prepared.get(&n)?;
+        let enough = self.votes(&self.replica.commits, n, (*view, *digest)).count() >= self.pbft.quorum();
+        // The deviation: to be prepared is enough.
+        (enough || self.pbft.is(Variant::NoCommit)).then(|| command.clone())
+    }
+
+    /// Executes requests in the order of their numbers, and answers their clients.
+    pub(super) fn execute(&mut self) {
+        let before = self.disk().executed.last_index();
+        loop {
+            let n = self.disk().executed.last_index().next();
+            let Some(command) = self.committed(n).or_else(|| self.vouched(n)) else { break };
+            self.ctx.persist(|disk| disk.executed.push(command.clone()));
+            let outcome = self.perform(&command);
+            if let (Command::Client(request), Some(outcome)) = (&command, outcome) {
+                // A client that has restarted may have left earlier requests behind. No primary proposes them any more.
+                let done = self
+                    .replica
+                    .waiting
+                    .range((request.client, Serial(0))..(request.client, request.serial.next()));
+                for key in done.map(|(key, _)| *key).collect_vec() {
+                    self.replica.waiting.remove(&key);
+                }
+                self.reply(request, outcome);
+            }
+            if n.0.is_multiple_of(CHECKPOINT) {
+                self.take_checkpoint(n);
+            }
+        }
+        if self.disk().executed.last_index() > before {
+            // Progress was made: restart the timeout if still waiting.
+            (self.replica.attempts, self.replica.is_timing) = (0, false);
+            self.ctx.cancel(Timer::Primary);
+        }
+    }
+
+    fn perform(&mut self, command: &Command) -> Option<Outcome> {
+        match command {
+            Command::Client(request) => Some(self.replica.machine.execute(request)),
+            Command::NoOp | Command::Members(_) | Command::Record(_) => None,
+        }
+    }
+
+    fn reply(&mut self, request: &Request, outcome: Outcome) {
+        let reply = Msg::Reply { view: self.disk().view, serial: request.serial, outcome };
+        self.ctx.send(request.client, reply);
+    }
+}
+
+/// Notes what somebody says about a number. The word of a later view counts.
+fn count(votes: &mut Votes, who: (Index, NodeId), (view, digest): (u64, Digest)) {
+    if votes.get(&who).is_none_or(|(before, _)| *before < view) {
+        votes.insert(who, (view, digest));
+    }
+}

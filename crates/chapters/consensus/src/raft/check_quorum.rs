@@ -1,0 +1,70 @@
+//! CheckQuorum: a leader that a majority does not answer steps down (Ongaro, *Consensus: Bridging Theory and Practice*, 2014,
+//! §6.2), and a server that hears a leader helps nobody to depose it (§4.2.3).
+//!
+//! The two belong together. Servers that keep to a leader which hears nobody would never get another one.
+//!
+//! The dissertation has the second rule as a part of PreVote. Here, as in etcd, it comes with `check_quorum`: PreVote alone
+//! compares logs.
+
+use lightcone_kit::quorum::{Vote, majority};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Set;
+
+use super::Raft;
+use super::server::Step;
+use super::state::Role;
+
+impl Raft {
+    /// Whether servers keep to a leader that they have heard of late. Leases need it, too.
+    pub(super) fn keeps_to_leader(&self) -> bool {
+        self.params.check_quorum || self.has_leases()
+    }
+}
+
+impl Step<'_, '_> {
+    /// "A leader in Raft steps down if an election timeout elapses without a successful round of heartbeats to a majority of
+    /// its cluster; this allows clients to retry their requests with another server" (§6.2).
+    pub(super) fn check_quorum(&mut self) {
+        let (me, term, config) = (self.me(), self.term(), self.config().clone());
+        let Role::Leader { progress } = &mut self.server.role else { return };
+        let servers = (0..).map(NodeId::server).zip(progress);
+        let answered: Set<NodeId> =
+            servers.filter_map(|(server, peer)| std::mem::take(&mut peer.active).then_some(server)).collect();
+        if config.vote(|server| (server == me || answered.contains(&server)).then_some(true)) == Vote::Won {
+            return self.reset_election_timer();
+        }
+        let (answered, majority) = (answered.len(), majority(config.voters.len()));
+        self.ctx.note(|| {
+            format!(
+                "{me} leads term {term}, but in an election timeout only {answered} others have answered, and with \
+                 itself it needs {majority}: it steps down (§6.2)."
+            )
+        });
+        self.become_follower(None);
+    }
+
+    /// A follower has answered this leader.
+    pub(super) fn has_answered(&mut self, follower: NodeId) {
+        if self.raft.params.check_quorum
+            && let Some(progress) = self.progress(follower)
+        {
+            progress.active = true;
+        }
+    }
+
+    /// "If a server receives a RequestVote request within the minimum election timeout of hearing from a current leader, it
+    /// does not update its term or grant its vote" (§4.2.3). A leader hears itself.
+    pub(super) fn stays_with_leader(&mut self, from: NodeId) -> bool {
+        let (me, now, patience) = (self.me(), self.ctx.monotonic(), self.raft.params.election_timeout_min);
+        if self.raft.params.check_quorum && self.is_leader() {
+            self.ctx.note(|| format!("{me} leads, and does not listen to {from} (§4.2.3)."));
+            return true;
+        }
+        let stays = self.server.lease.heard.is_some_and(|heard| now < heard + patience);
+        if stays {
+            self.ctx
+                .note(|| format!("{me} has heard a leader of late, and does not listen to {from} (§4.2.3)."));
+        }
+        stays
+    }
+}

@@ -1,0 +1,170 @@
+//! Changes of the cluster's members (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4): a client asks for them, as for
+//! any operation, and the cluster serves on meanwhile.
+//!
+//! The configuration is an entry of the log. Each server uses the latest one in its log, **committed or not** (§4.1). Two rules
+//! keep any two majorities that may decide at one time in touch:
+//!
+//! - A leader begins no change before the last one is committed.
+//! - Nor does it before it has committed an entry of its own term. The dissertation lacks this rule, and without it two leaders in
+//!   a row can each make a change that the other does not know. Ongaro reported that in 2015 (raft-dev, *Bug in single-server
+//!   membership changes*).
+//!
+//! One voter at a time may come or go so. For more, the cluster goes through a joint configuration, in which the majorities of
+//! both have to agree (§4.3).
+//!
+//! A server that is removed hears no leader any more, and calls elections. `check_quorum` keeps the others from listening (§4.2.3).
+
+use std::sync::Arc;
+
+use lightcone_kit::quorum::{Vote, majority, reached_by};
+use lightcone_kit::replicated::{Command, Config, Index, Log, Members, Op, Refused, Request};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Set;
+
+use super::messages::{Answer, Msg, Reply};
+use super::server::Step;
+use super::state::Role;
+use super::{Raft, Variant};
+
+impl Raft {
+    /// A server's configuration: "a server always uses the latest configuration in its log" (§6 of the paper).
+    pub(super) fn config<'a>(&'a self, log: &'a Log) -> &'a Config {
+        log.members().map_or(&self.first_config, |(_, members)| &members.config)
+    }
+
+    /// The configuration that a server shows, unless it is the one that nobody has touched.
+    pub(super) fn shown_config<'a>(&'a self, log: &'a Log) -> Option<&'a Config> {
+        (self.params.members > 0 || log.members().is_some()).then(|| self.config(log))
+    }
+}
+
+/// What every server knows of the cluster.
+impl Step<'_, '_> {
+    pub(super) fn config(&self) -> &Config {
+        self.raft.config(self.log())
+    }
+
+    /// The others that get the log.
+    pub(super) fn peers(&self) -> Vec<NodeId> {
+        let config = self.config();
+        if config.outgoing.is_empty() && config.learners.is_empty() {
+            return self.others(&config.voters);
+        }
+        self.others(&config.members())
+    }
+
+    /// The others whose votes count.
+    pub(super) fn voting_peers(&self) -> Vec<NodeId> {
+        let config = self.config();
+        self.others(&config.voters.iter().chain(&config.outgoing).copied().collect())
+    }
+
+    fn others(&self, servers: &Set<NodeId>) -> Vec<NodeId> {
+        // Logs may come from anywhere; messages go only to servers that exist.
+        servers.iter().copied().filter(|&server| server != self.me() && self.exists(server)).collect()
+    }
+
+    fn exists(&self, server: NodeId) -> bool {
+        usize::from(server.number()) < self.ctx.server_count()
+    }
+
+    /// Whether this server may call elections: one that is being removed "might still be needed until the C<sub>new</sub> entry is
+    /// committed" (§4.2.2).
+    pub(super) fn may_lead(&self) -> bool {
+        // A restart resets commitIndex. But a change begins only once the one before it is committed (§4.1).
+        let before_latest = self.log().members().map_or(Index(0), |(index, _)| index.prev());
+        let committed = self.log().members_at(self.server.commit_index.max(before_latest));
+        let committed = committed.map_or(&*self.raft.first_config, |(_, members)| &members.config);
+        self.config().is_voter(self.me()) || committed.is_voter(self.me())
+    }
+}
+
+/// The leader's side.
+impl Step<'_, '_> {
+    /// The highest entry that a majority stores, if that may be more than is committed. A leader that is being removed "does not
+    /// count itself in majorities" (§6 of the paper).
+    pub(super) fn stored_by_majority(&self) -> Option<Index> {
+        let (me, config, last) = (self.me(), self.config(), self.log().last_index());
+        let Role::Leader { progress } = &self.server.role else { return None };
+        let stored = |server: NodeId| match progress.get(usize::from(server.number())) {
+            Some(_) if server == me => last,
+            progress => progress.map_or(Index(0), |progress| progress.match_index),
+        };
+        if self.raft.is(Variant::RemovedLeaderCounts) && !config.voters.contains(&me) {
+            // The deviation: it still takes itself for one of them.
+            let servers = config.voters.iter().copied().chain([me]);
+            return reached_by(servers.map(stored).collect(), majority(config.voters.len()));
+        }
+        // Most answers commit nothing. Counting shows that sooner than sorting.
+        let is_ahead = |server| Some(stored(server) > self.server.commit_index);
+        if config.vote(is_ahead) == Vote::Won { config.reached(stored) } else { None }
+    }
+
+    /// A leader accepts a request that has not been executed.
+    pub(super) fn accept(&mut self, from: NodeId, request: &Arc<Request>) {
+        let next = match &request.op {
+            // What does not exist can be removed, but not added.
+            Op::Members(changes) if changes.servers().all(|server| self.exists(server)) => {
+                changes.after(self.config())
+            }
+            Op::Members(_) => Err(Refused::NoVoters),
+            Op::LeaveJoint => self.config().leave_joint(),
+            _ => return self.append_as_leader(Command::Client(request.clone())),
+        };
+        if let Some(why) = self.not_yet(request) {
+            let me = self.me();
+            self.ctx.note(|| format!("{me} changes no members yet: {why}."));
+            let (serial, answer) = (request.serial, Answer::NotYet);
+            return self.ctx.send(from, Msg::Reply(Reply { serial, answer }));
+        }
+        match next {
+            Ok(config) => self.append_config(config, request.clone(), self.term()),
+            // The state machine answers that it cannot be done, so that it never will be.
+            Err(_) => self.append_as_leader(Command::Client(request.clone())),
+        }
+    }
+
+    /// Why the cluster cannot change its members at this moment.
+    fn not_yet(&self, request: &Request) -> Option<&'static str> {
+        let (log, committed) = (self.log(), self.server.commit_index);
+        let under_way = log.members().filter(|(index, members)| *index > committed || !members.is_done());
+        let has_committed = log.term_at(committed) == Some(self.term());
+        // The deviations: one rule each is left out.
+        let several = self.raft.is(Variant::SeveralChangesAtOnce);
+        let early = self.raft.is(Variant::ChangeBeforeCommit);
+        match under_way {
+            Some((_, members)) if members.request.id == request.id => Some("this very change is under way"),
+            Some((_, members)) if !several || members.config.is_joint() => {
+                Some("the last change is not committed (§4.1)")
+            }
+            _ if !has_committed && !early => Some("it has committed no entry of its own term"),
+            _ => None,
+        }
+    }
+
+    fn append_config(&mut self, config: Config, request: Arc<Request>, accepted: super::Term) {
+        self.ctx.note(|| {
+            let agree = if config.is_joint() { ": majorities of both have to agree (§4.3)" } else { "" };
+            format!("From this entry on, the servers are {config}{agree}.")
+        });
+        self.append_as_leader(Command::Members(Arc::new(Members { config, request, accepted })));
+    }
+
+    /// Once a configuration is committed: the leader leaves a joint one (§4.3), and steps down if it belongs to the cluster no more
+    /// (§4.2.2).
+    pub(super) fn finish_change(&mut self) {
+        let Some((index, members)) = self.log().members().cloned() else { return };
+        if !self.is_leader() || index > self.server.commit_index {
+            return;
+        }
+        if !members.is_done() {
+            if let Ok(config) = members.config.leave_joint() {
+                self.append_config(config, members.request.clone(), members.accepted);
+            }
+        } else if !members.config.is_voter(self.me()) {
+            let me = self.me();
+            self.ctx.note(|| format!("{me} is removed, and that is committed: it leads no more (§4.2.2)."));
+            self.become_follower(None);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! What clients' sessions are for (§8): a request that is sent again is not executed again.
+
+use lightcone_kit::replicated::Serial;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::sorted::Set;
+
+use crate::raft::Raft;
+
+/// Remembers which requests were told to have been executed twice.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExecutedOnce {
+    told: Set<(NodeId, Serial)>,
+}
+
+impl Monitor<Raft> for ExecutedOnce {
+    fn name(&self) -> &'static str {
+        "executed once"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Raft>, report: &mut Report<'_>) {
+        let repeated = super::server(&seen).and_then(|server| server.machine.repeated());
+        if let Some((client, serial)) = repeated
+            && self.told.insert((client, serial))
+        {
+            let node = seen.event.node;
+            report.violated(format!("{node} executes {client}'s request {serial} a second time."), []);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! What a snapshot must be (§7): as good as the log that it replaces. Two servers that have executed the same log hold the same
+//! keys and values, whether they have executed all of its entries or begun with a snapshot.
+
+use lightcone_kit::digest::Digest;
+use lightcone_kit::replicated::{Index, Machine};
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::sorted::{Map, Set};
+
+use super::PerServer;
+use crate::raft::Raft;
+
+/// Remembers the first state that was seen after each log.
+#[derive(Clone, Debug, Default)]
+pub(super) struct SameState {
+    /// By the log's end and digest. Copies of a state machine share what they have in common.
+    first: Map<(Index, Digest), (Machine, NodeId, EventId)>,
+    last_applied: PerServer<Index>,
+    told: Set<NodeId>,
+}
+
+impl Monitor<Raft> for SameState {
+    fn name(&self) -> &'static str {
+        "same state"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Raft>, report: &mut Report<'_>) {
+        let node = seen.event.node;
+        if node.is_client() {
+            return;
+        }
+        let index = super::server(&seen).map_or(Index(0), |server| server.last_applied);
+        let before = std::mem::replace(self.last_applied.of(node), index);
+        let (Some(server), Some(digest)) = (super::server(&seen), seen.stable.log.digest_at(index)) else {
+            return;
+        };
+        if before == index {
+            return;
+        }
+        let now = (server.machine.clone(), node, seen.event);
+        let (first, other, event) = self.first.get_or_insert((index, digest), now);
+        if first.values().ne(server.machine.values()) && self.told.insert(node) {
+            report.violated(
+                format!("{node} and {other} have executed the same log up to entry {index}, but hold different values."),
+                [*event],
+            );
+        }
+    }
+}

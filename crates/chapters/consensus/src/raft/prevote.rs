@@ -1,0 +1,93 @@
+//! PreVote (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §9.6): a server asks whether it would be elected before it
+//! begins a term.
+//!
+//! A follower that is cut off hears no leader and calls one election after another. When it comes back, its term is higher than
+//! anybody's, and by the rule of §5.1 the leader steps down, although a majority was content with it. With PreVote, a server
+//! whose election timeout elapses keeps its term and asks the others whether they *would* vote for it in the next one. Only if a
+//! majority would does it begin that term.
+//!
+//! Nothing is promised and nothing is persisted: a server may say yes to several candidates, and votes for one of them later.
+//! Safety rests on the votes alone, as without PreVote.
+
+use lightcone_kit::quorum::Vote;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Set;
+
+use super::Variant;
+use super::messages::{Msg, RequestVote, RequestVoteReply};
+use super::server::Step;
+use super::state::Role;
+
+impl Step<'_, '_> {
+    /// An election timeout has elapsed: asks for the votes of a term that has not begun.
+    pub(super) fn ask_for_pre_votes(&mut self) {
+        let (me, next) = (self.me(), self.term().next());
+        self.ctx.note(|| {
+            format!(
+                "{me} has heard no leader for an election timeout: it asks who would vote for it in term {next}, and \
+                 does not begin that term yet (§9.6)."
+            )
+        });
+        self.server.role = Role::PreCandidate { votes: Set::from([me]) };
+        self.reset_election_timer();
+        let rpc = self.vote_request(next);
+        for peer in self.voting_peers() {
+            self.ctx.send(peer, Msg::PreVote(rpc.clone()));
+        }
+        self.count_pre_votes();
+    }
+
+    /// A server asks whether it would have this server's vote.
+    pub(super) fn pre_vote(&mut self, from: NodeId, rpc: &RequestVote) {
+        let vote_granted = self.would_vote(rpc);
+        // A yes speaks of the term that is asked about, a no of the term in which this server is.
+        let term = if vote_granted { rpc.term } else { self.term() };
+        self.ctx.send(from, Msg::PreVoteReply(RequestVoteReply { term, vote_granted }));
+    }
+
+    /// The rules for a vote (Figure 2), applied to a term that may not have begun.
+    fn would_vote(&mut self, rpc: &RequestVote) -> bool {
+        let (me, term, candidate) = (self.me(), self.term(), rpc.candidate_id);
+        let has_vote = rpc.term > term
+            || rpc.term == term && self.disk().voted_for.is_none_or(|voted| voted == candidate);
+        let up_to_date = self.log().is_no_newer_than(rpc.last_log_term, rpc.last_log_index)
+            || self.raft.is(Variant::VoteWithoutLogCheck);
+        self.ctx.note(|| match (has_vote, up_to_date) {
+            (true, true) => format!(
+                "{me} would vote for {candidate} in term {}. This binds it to nothing (§9.6).",
+                rpc.term
+            ),
+            (false, _) => {
+                format!("{me} would not vote for {candidate}: it has no vote to give in term {}.", rpc.term)
+            }
+            (true, false) => {
+                format!("{me} would not vote for {candidate}: its own log is more up to date (§5.4.1).")
+            }
+        });
+        has_vote && up_to_date
+    }
+
+    /// The answer to a PreVote.
+    pub(super) fn pre_vote_reply(&mut self, from: NodeId, reply: &RequestVoteReply) {
+        let is_for_next_term = reply.term == self.term().next();
+        let is_server = self.ctx.servers().any(|server| server == from);
+        if let Role::PreCandidate { votes } = &mut self.server.role
+            && is_for_next_term
+            && is_server
+            && reply.vote_granted
+        {
+            votes.insert(from);
+            self.count_pre_votes();
+        }
+    }
+
+    /// "A candidate only increments its term if it first learns from a majority of the cluster that they would be willing to
+    /// grant the candidate their votes" (§9.6).
+    fn count_pre_votes(&mut self) {
+        if let Role::PreCandidate { votes } = &self.server.role
+            && self.config().vote(|server| votes.contains(&server).then_some(true)) == Vote::Won
+        {
+            self.call_election(false);
+        }
+    }
+}

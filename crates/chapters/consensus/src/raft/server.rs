@@ -1,0 +1,233 @@
+//! A server's step: what every server does whatever its role (Figure 2, "Rules for Servers").
+
+use std::sync::Arc;
+
+use lightcone_kit::replicated::{Command, Entry, Index, Log, Outcome, Request, Ret, Term};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+
+use super::messages::{Answer, Msg, Reply, Timer};
+use super::state::{Reads, Role, Server, Stable};
+use super::{Raft, Variant};
+
+/// One activation of a server: the protocol, the server's state, and its window on the world.
+///
+/// The rules are this type's methods: those on elections in `election.rs`, those on logs in `replication.rs`.
+pub(super) struct Step<'a, 'c> {
+    pub raft: &'a Raft,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Raft>,
+}
+
+impl Raft {
+    /// A server starts, empty or from its disk: as a follower (§5.2).
+    pub(super) fn boot_server(&self, ctx: &mut Ctx<'_, Raft>) -> Server {
+        let mut server = Server::default();
+        if self.is(Variant::VoteNotPersisted) && ctx.stable().voted_for.is_some() {
+            // The deviation: the vote was never on disk, so the crash has taken it.
+            ctx.persist(|disk| disk.voted_for = None);
+        }
+        let me = ctx.me();
+        ctx.note(|| format!("{me} starts as a follower and waits for a leader to be heard (§5.2)."));
+        if self.has_leases() && ctx.stable().current_term > Term(0) {
+            // A leader may count on what this server has forgotten: that it was heard.
+            server.lease.heard = Some(ctx.monotonic());
+        }
+        let mut step = Step { raft: self, server: &mut server, ctx };
+        step.load_snapshot();
+        step.reset_election_timer();
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn me(&self) -> NodeId {
+        self.ctx.me()
+    }
+
+    pub(super) fn disk(&self) -> &Stable {
+        self.ctx.stable()
+    }
+
+    pub(super) fn term(&self) -> Term {
+        self.disk().current_term
+    }
+
+    pub(super) fn log(&self) -> &Log {
+        &self.disk().log
+    }
+
+    pub(super) fn is_leader(&self) -> bool {
+        matches!(self.server.role, Role::Leader { .. })
+    }
+
+    /// A message arrived. It may be old, doubled, overtaken, or from a server that has forgotten all.
+    pub(super) fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        if matches!(msg, Msg::RequestVote(_) | Msg::PreVote(_)) && self.stays_with_leader(from) {
+            return;
+        }
+        // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to follower" (§5.1).
+        let term = match msg {
+            // The deviation: the term that somebody asks about is entered as if it had begun.
+            Msg::PreVote(rpc) if self.raft.is(Variant::PreVoteBeginsTerm) => Some(rpc.term),
+            _ => msg.sender_term(),
+        };
+        if let Some(term) = term.filter(|&term| term > self.term()) {
+            self.enter_term(term, from);
+        }
+        match msg {
+            Msg::RequestVote(rpc) | Msg::RequestVoteNow(rpc) => self.request_vote(from, rpc),
+            Msg::RequestVoteReply(reply) => self.request_vote_reply(from, reply),
+            Msg::AppendEntries(rpc) => self.append_entries(from, rpc),
+            Msg::AppendEntriesReply(reply) => self.append_entries_reply(from, reply),
+            Msg::Request(request) => self.request(from, request),
+            // Servers ask no one for operations.
+            Msg::Reply(_) => {}
+            Msg::PreVote(rpc) => self.pre_vote(from, rpc),
+            Msg::PreVoteReply(reply) => self.pre_vote_reply(from, reply),
+            Msg::Heartbeat(rpc) => self.heartbeat(from, rpc),
+            Msg::HeartbeatReply(reply) => self.heartbeat_reply(from, reply),
+            Msg::TimeoutNow(rpc) => self.timeout_now(from, rpc),
+            Msg::InstallSnapshot(rpc) => self.install_snapshot(from, rpc),
+        }
+    }
+
+    /// A timer fired.
+    pub(super) fn on_timer(&mut self, timer: Timer) {
+        match timer {
+            Timer::Election => self.election_timeout(),
+            Timer::Heartbeat => self.heartbeat_timeout(),
+            Timer::Transfer => self.transfer_timeout(),
+            Timer::Snapshot => self.take_snapshot(),
+            // Only clients set it.
+            Timer::Retry => {}
+        }
+    }
+
+    /// A newer term has been heard of: it is entered with no vote given and no leader known (§5.1).
+    fn enter_term(&mut self, term: Term, from: NodeId) {
+        let (me, before, was_leader) = (self.me(), self.term(), self.is_leader());
+        self.ctx.note(|| {
+            let role = if was_leader { " and gives up leading" } else { "" };
+            format!(
+                "{me} hears of term {term} from {from}: newer than its {before}. It enters it{role} (§5.1)."
+            )
+        });
+        self.ctx.persist(|disk| {
+            disk.current_term = term;
+            disk.voted_for = None;
+        });
+        self.become_follower(None);
+    }
+
+    /// Becomes (or stays) a follower in the current term.
+    pub(super) fn become_follower(&mut self, leader: Option<NodeId>) {
+        let was_leader = self.is_leader();
+        self.server.role = Role::Follower { leader };
+        if was_leader {
+            self.server.lease.answered.clear();
+            // Clients whose reads wait ask again, and then another server.
+            self.server.reads = Reads::default();
+            self.forget_transfer();
+            self.ctx.cancel(Timer::Heartbeat);
+            // A leader has no election timer; a follower must have one.
+            self.reset_election_timer();
+        }
+    }
+
+    /// A client asks for an operation (§8).
+    fn request(&mut self, from: NodeId, request: &Arc<Request>) {
+        let serial = request.serial;
+        if let Some(answer) = self.transferred() {
+            return self.ctx.send(from, Msg::Reply(Reply { serial, answer }));
+        }
+        let answer = match &self.server.role {
+            Role::Leader { .. } if request.op.is_read() && self.lease_holds() => {
+                Answer::Outcome(Outcome::Done(self.read_by_lease(request)))
+            }
+            Role::Leader { .. }
+                if request.op.is_read() && self.raft.params.read_index && self.knows_what_is_committed() =>
+            {
+                return self.read_by_index(request);
+            }
+            Role::Leader { .. } => match self.executed(request) {
+                None => return self.accept(from, request),
+                Some(outcome) => {
+                    self.note_repetition(request, &outcome);
+                    Answer::Outcome(outcome)
+                }
+            },
+            Role::Follower { leader } => Answer::NotLeader { hint: *leader },
+            Role::Candidate { .. } | Role::PreCandidate { .. } => Answer::NotLeader { hint: None },
+        };
+        if let Answer::NotLeader { hint } = &answer {
+            let (me, hint) = (self.me(), *hint);
+            self.ctx.note(|| match hint {
+                Some(leader) => format!("{me} does not lead: it sends {from} on to {leader} (§8)."),
+                None => format!("{me} does not lead, and knows of no leader yet."),
+            });
+        }
+        self.ctx.send(from, Msg::Reply(Reply { serial, answer }));
+    }
+
+    /// What the client's session knows of a request that was executed before (§8).
+    fn executed(&self, request: &Request) -> Option<Outcome> {
+        // The deviation: there are no sessions, and every request is a new one.
+        if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
+    }
+
+    fn note_repetition(&mut self, request: &Request, outcome: &Outcome) {
+        let (me, client, serial) = (self.me(), request.client, request.serial);
+        self.ctx.note(|| match outcome {
+            Outcome::Done(_) => format!(
+                "{me} has executed {client}'s request {serial} before: it repeats the answer and executes nothing (§8)."
+            ),
+            Outcome::Stale { latest } => {
+                format!("{client}'s requests are executed up to {latest}: {serial} is too old (§8).")
+            }
+        });
+    }
+
+    /// "If commitIndex > lastApplied: increment lastApplied, apply log\[lastApplied\] to state machine" (§5.3).
+    pub(super) fn apply(&mut self) {
+        let limit = if self.raft.is(Variant::ApplyUncommitted) {
+            // The deviation: an entry is executed as soon as it is in the log, committed or not.
+            self.log().last_index()
+        } else {
+            self.server.commit_index
+        };
+        while self.server.last_applied < limit {
+            let index = self.server.last_applied.next();
+            let Some(entry) = self.log().get(index).cloned() else { break };
+            self.server.last_applied = index;
+            self.apply_entry(index, &entry);
+        }
+        self.plan_snapshot();
+    }
+
+    fn apply_entry(&mut self, index: Index, entry: &Entry) {
+        let (request, accepted) = match &entry.command {
+            Command::Client(request) => (request, entry.term),
+            Command::Members(members) if members.is_done() => (&members.request, members.accepted),
+            Command::Members(_) | Command::NoOp | Command::Record(_) => return,
+        };
+        let known = self.executed(request);
+        let repeated = known.is_some();
+        let outcome = known.unwrap_or_else(|| match &entry.command {
+            Command::Members(_) => self.server.machine.record(request, Ret::Ok),
+            _ => self.server.machine.execute_again(request),
+        });
+        if repeated {
+            let (me, client, serial) = (self.me(), request.client, request.serial);
+            self.ctx.note(|| {
+                format!("{me} finds {client}'s request {serial} a second time at {index}: not executed again (§8).")
+            });
+        }
+        // "Respond after entry applied to state machine" (Figure 2): the leader that accepted the request does, and entries of
+        // its own term are those that it accepted. Clients of earlier leaders have to ask again (§8).
+        if self.is_leader() && accepted == self.term() {
+            let reply = Reply { serial: request.serial, answer: Answer::Outcome(outcome) };
+            self.ctx.send(request.client, Msg::Reply(reply));
+        }
+    }
+}

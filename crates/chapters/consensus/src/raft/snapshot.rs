@@ -1,0 +1,133 @@
+//! Log compaction (§7; Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §5.1): a log that grows for ever fills every disk,
+//! so each server replaces what it has executed by a snapshot of its state machine.
+//!
+//! A server that was away for long may need entries that its leader has discarded. It is sent the leader's snapshot instead
+//! (InstallSnapshot). Here that is one message; the paper cuts it into chunks.
+//!
+//! Clients' sessions belong to the state machine, and so to its snapshot: a request that is sent again may stand in the part of
+//! the log that is gone.
+
+use std::sync::Arc;
+
+use lightcone_kit::replicated::{LastMembers, Log, Sent, Snapshot};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::time::Ns;
+
+use super::messages::{AppendEntriesReply, Appended, InstallSnapshot, Msg, Timer};
+use super::server::Step;
+use super::{Raft, Variant};
+
+/// How long it takes to write a snapshot. Meanwhile the server goes on (dissertation, §5.1.1).
+const WRITING: Ns = Ns::ms(5);
+
+impl Raft {
+    /// Whether servers discard what they have executed.
+    fn has_snapshots(&self) -> bool {
+        self.params.snapshot_after > 0
+    }
+}
+
+/// What each server does for itself.
+impl Step<'_, '_> {
+    /// "Take a snapshot when the log reaches a fixed size" (§7).
+    pub(super) fn plan_snapshot(&mut self) {
+        let executed = self.server.last_applied.0.saturating_sub(self.log().discarded().0);
+        if self.raft.has_snapshots()
+            && executed >= self.raft.params.snapshot_after
+            && !self.server.writes_snapshot
+        {
+            self.server.writes_snapshot = true;
+            self.ctx.set_timer(Timer::Snapshot, WRITING, WRITING);
+        }
+    }
+
+    /// A snapshot is written, and the log that it covers is discarded.
+    pub(super) fn take_snapshot(&mut self) {
+        self.server.writes_snapshot = false;
+        let (me, index) = (self.me(), self.server.last_applied);
+        let (Some(term), Some(digest)) = (self.log().term_at(index), self.log().digest_at(index)) else {
+            return;
+        };
+        if index > self.server.commit_index || index == self.log().discarded() {
+            return;
+        }
+        let mut machine = self.server.machine.clone();
+        if self.raft.is(Variant::SnapshotWithoutSessions) {
+            // The deviation: only keys and values are saved.
+            machine.forget_sessions();
+        }
+        self.ctx.note(|| {
+            format!("{me} saves its state up to entry {index}, and discards its log up to there (§7).")
+        });
+        let members = LastMembers(self.log().members_at(index).map(|(_, members)| members.clone()));
+        let snapshot =
+            Snapshot { last_included_index: index, last_included_term: term, machine, digest, members };
+        self.ctx.persist(|disk| {
+            disk.snapshot = Some(Arc::new(snapshot));
+            disk.log.discard_to(index);
+        });
+    }
+
+    /// A server that starts has the state of its snapshot.
+    pub(super) fn load_snapshot(&mut self) {
+        if let Some(snapshot) = self.disk().snapshot.clone() {
+            self.server.machine = snapshot.machine.clone();
+            self.server.last_applied = snapshot.last_included_index;
+            self.server.commit_index = self.server.commit_index.max(snapshot.last_included_index);
+        }
+    }
+}
+
+/// InstallSnapshot RPC (Figure 13).
+impl Step<'_, '_> {
+    /// "The leader must occasionally send snapshots to followers that lag behind": when it "has already discarded the next log
+    /// entry that it needs to send" (§7).
+    pub(super) fn send_snapshot(&mut self, peer: NodeId) {
+        let Some(snapshot) = self.disk().snapshot.clone() else { return };
+        let (me, next) = (self.me(), snapshot.last_included_index.next());
+        self.ctx.note(|| {
+            format!("{peer} needs entries that {me} has discarded: its log begins at {next}. It sends its snapshot (§7).")
+        });
+        let rpc = InstallSnapshot { term: self.term(), leader_id: me, snapshot };
+        self.ctx.send(peer, Msg::InstallSnapshot(rpc));
+    }
+
+    /// Receiver implementation.
+    pub(super) fn install_snapshot(&mut self, from: NodeId, rpc: &InstallSnapshot) {
+        // 1. "Reply immediately if term < currentTerm."
+        if rpc.term < self.term() {
+            return self.answer_snapshot(from, Appended::OldTerm);
+        }
+        if self.is_leader() {
+            return;
+        }
+        self.hear_leader(rpc.leader_id);
+        let (me, snapshot) = (self.me(), &rpc.snapshot);
+        let (index, term) = (snapshot.last_included_index, snapshot.last_included_term);
+        if index > self.server.last_applied {
+            // 6. "If existing log entry has same index and term as snapshot's last included entry, retain log entries following
+            //    it", 7. otherwise "discard the entire log".
+            let continues = self.log().term_at(index) == Some(term);
+            self.ctx.persist(|disk| {
+                disk.snapshot = Some(snapshot.clone());
+                if continues {
+                    disk.log.discard_to(index);
+                } else {
+                    disk.log = Log::after_snapshot(snapshot);
+                }
+            });
+            // 8. "Reset state machine using snapshot contents."
+            self.load_snapshot();
+            self.ctx.note(|| {
+                format!("{me} takes over the state up to entry {index} from {from}'s snapshot (§7).")
+            });
+        }
+        self.answer_snapshot(from, Appended::Match(index));
+    }
+
+    /// The paper's reply is the term alone. This one says what AppendEntries would say.
+    fn answer_snapshot(&mut self, to: NodeId, result: Appended) {
+        let reply = AppendEntriesReply { term: self.term(), result, heartbeat: false, sent: Sent(None) };
+        self.ctx.send(to, Msg::AppendEntriesReply(reply));
+    }
+}

@@ -1,0 +1,323 @@
+//! Viewstamped Replication. After Liskov and Cowling, *Viewstamped Replication Revisited* (2012). All sections are those of that
+//! paper, unless another one is named.
+//!
+//! # The idea
+//!
+//! 2f + 1 replicas keep the same service, and f of them may fail. One is the **primary** and puts the clients' requests in order.
+//! Each request is safe as soon as f backups have it too: f + 1 replicas know it, and any other f + 1 have one in common with them.
+//!
+//! A **view** is a period with one primary. Replicas take turns: view v belongs to replica v mod n. There is no vote, and so the new
+//! primary may lack something. It asks f + 1 replicas what they have, and begins with the best log among theirs.
+//!
+//! | | from | to | message | says |
+//! |---|---|---|---|---|
+//! | normal (§4.1) | primary | backups | PREPARE v m n k | request m is operation n; all up to k is committed |
+//! | | backup | primary | PREPAREOK v n | I have all up to n |
+//! | view change (§4.2) | all | all | STARTVIEWCHANGE v | the primary is silent: I want view v |
+//! | | all | new primary | DOVIEWCHANGE v l v′ n k | this is my log, and I last served in view v′ |
+//! | | new primary | all | STARTVIEW v l n k | view v begins with this log |
+//! | recovery (§4.3) | one | all | RECOVERY x | I have lost everything |
+//! | | all | one | RECOVERYRESPONSE v x l n k | this is our view, and the primary's log |
+//!
+//! # What is kept on disk
+//!
+//! **Nothing** that the protocol needs: replicas that fail at different times hold the state for one another. So a replica that
+//! comes back must not act as if it had never been away, and takes no part before it has recovered. If more than f fail at once,
+//! nobody can recover any more.
+//!
+//! The disk holds a mark that the replica has started before, and a count for the nonce. A client keeps its request-number.
+//!
+//! # Where this differs from the paper
+//!
+//! Two of the paper's rules lose operations in rare runs. Both are here as variants.
+//!
+//! - A replica that hears of a later view discards what is not committed, and then asks for the rest (§5.2). Others may need what it
+//!   discards. Here it keeps its log until the answer comes.
+//! - Messages that a replica sent before it crashed still count, although it no longer knows of them (§4.3). Here they do not:
+//!   see `recovery.rs`.
+//!
+//! Left out: reconfiguration (§7), and the optimisations of §5.1 and §6.
+//!
+//! Where to find what: `replica.rs` is normal operation and state transfer, `view_change.rs` and `recovery.rs` are what they say.
+
+mod client;
+mod describe;
+mod explored;
+mod messages;
+mod recovery;
+mod replica;
+mod scenarios;
+mod view_change;
+
+use lightcone_kit::hunted;
+use lightcone_kit::one_log::{self, OneLog, Shown};
+use lightcone_kit::replicated::{Op, Ret, Serial};
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use client::Client;
+pub use messages::{Body, Held, Msg, Nonce, Restarts, Timer};
+pub use recovery::Recovering;
+pub use replica::{Replica, Status};
+
+/// What a person can set. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// The protocol, or the protocol without one of its rules.
+    pub variant: Variant,
+    /// The shortest that a replica waits for its primary, or for a new view.
+    pub primary_timeout_min: Ns,
+    /// The longest.
+    pub primary_timeout_max: Ns,
+    /// How often a primary tells what is committed.
+    pub commit_interval: Ns,
+    /// How long a client waits for an answer before it asks all replicas.
+    pub client_timeout: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            variant: Variant::Correct,
+            primary_timeout_min: Ns::ms(150),
+            primary_timeout_max: Ns::ms(300),
+            commit_interval: Ns::ms(50),
+            client_timeout: Ns::ms(300),
+        }
+    }
+}
+
+/// The protocol, or the protocol without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// A new primary takes the longest log, whenever its owner last served.
+    LongestLog,
+    /// A recovering replica takes part in view changes, with what little it knows.
+    RecoveringVotes,
+    /// A recovering replica believes answers to questions that it asked before its last crash.
+    NoNonce,
+    /// Messages that a replica sent before losing its memory still count. This is the published rule.
+    CountOldMessages,
+    /// A replica that has missed the beginning of a view discards what is not committed before it has the rest. This is the
+    /// published rule.
+    TruncateFirst,
+}
+
+impl Variant {
+    /// All of them, in the order of their numbers for the explorer.
+    pub const ALL: [Variant; 6] = [
+        Variant::Correct,
+        Variant::LongestLog,
+        Variant::RecoveringVotes,
+        Variant::NoNonce,
+        Variant::CountOldMessages,
+        Variant::TruncateFirst,
+    ];
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Vr {
+    params: Params,
+    servers: usize,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A replica.
+    Replica(Replica),
+    /// A client.
+    Client(Client),
+}
+
+/// What a node keeps on disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Stable {
+    /// The replica has never started. The replica that installs it writes this.
+    pub is_fresh: bool,
+    /// How often it has started.
+    pub starts: u32,
+    /// A client's number for its latest request.
+    pub serial: Serial,
+}
+
+impl Vr {
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    /// The primary of a view: "the primary is chosen round-robin" (§4).
+    pub fn primary(&self, view: u64) -> NodeId {
+        NodeId::server((view % self.servers.max(1) as u64) as u16)
+    }
+
+    /// What is wrong with the parameters, in one sentence.
+    fn check(&self) -> Result<(), String> {
+        let params = &self.params;
+        let times = [
+            ("primary_timeout_min", params.primary_timeout_min),
+            ("commit_interval", params.commit_interval),
+            ("client_timeout", params.client_timeout),
+        ];
+        if self.servers == 0 {
+            return Err("Viewstamped Replication needs at least one replica".to_owned());
+        }
+        if let Some((name, value)) = times.into_iter().find(|&(_, value)| value < Ns::ms(1)) {
+            return Err(format!("{name} is {value}; it must be at least {}", Ns::ms(1)));
+        }
+        if params.primary_timeout_max < params.primary_timeout_min {
+            return Err(format!(
+                "primary_timeout_max ({}) must not be below primary_timeout_min ({})",
+                params.primary_timeout_max, params.primary_timeout_min
+            ));
+        }
+        Ok(())
+    }
+}
+
+impl OneLog for Vr {
+    fn shown<'a>(state: Option<&'a State>, _: &'a Stable) -> Option<Shown<'a>> {
+        let Some(State::Replica(replica)) = state else { return None };
+        let leads = replica.is_primary().then_some(replica.view);
+        Some(Shown { log: &replica.log, executed: replica.commit, leads })
+    }
+}
+
+impl Protocol for Vr {
+    type Params = Params;
+    type State = State;
+    type Stable = Stable;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "vr";
+    const TITLE: &'static str = "Viewstamped Replication";
+    const CHAPTER: &'static str = "Consensus";
+    const SUMMARY: &'static str = "Replicas keep the same service without disks. They take turns as primary, and hold the state for one another.";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "variant",
+            "the rule that is left out: correct, longest-log, recovering-votes, no-nonce, count-old-messages or truncate-first",
+        ),
+        (
+            "primary_timeout_min",
+            "shortest wait for the primary before a replica wants the next view, in ns of local time",
+        ),
+        (
+            "primary_timeout_max",
+            "longest wait for the primary before a replica wants the next view, in ns of local time",
+        ),
+        ("commit_interval", "how often a primary tells what is committed, in ns of local time"),
+        ("client_timeout", "how long a client waits before it asks all replicas, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Vr, String> {
+        let vr = Vr { params, servers: usize::from(nodes.servers) };
+        vr.check()?;
+        Ok(vr)
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn disk(&self, _: NodeId) -> Stable {
+        Stable { is_fresh: true, ..Stable::default() }
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Vr>) -> State {
+        if ctx.me().is_client() {
+            State::Client(Client::new())
+        } else {
+            State::Replica(self.boot_replica(ctx))
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Vr>, ctx: &mut Ctx<'_, Vr>) {
+        match state {
+            State::Replica(replica) => {
+                let mut step = replica::Step { vr: self, replica, ctx };
+                match event {
+                    Event::Message { msg: Msg::Request(request), .. } => step.request(request),
+                    Event::Message { from, msg: Msg::Replica { restarts, body } } => {
+                        step.on_replica(from, restarts, body)
+                    }
+                    Event::Timer(Timer::Primary) => step.primary_is_silent(),
+                    Event::Timer(Timer::Commit) => step.send_heartbeat(),
+                    Event::Timer(Timer::Recovery) => step.ask_to_recover(),
+                    // These are clients' business.
+                    Event::Message { msg: Msg::Reply { .. }, .. }
+                    | Event::Timer(Timer::Retry)
+                    | Event::Op { .. } => {}
+                }
+            }
+            State::Client(client) => match event {
+                Event::Message { msg: Msg::Reply { view, serial, outcome }, .. } => {
+                    client.on_reply(self, *view, *serial, outcome, ctx)
+                }
+                // Nobody asks a client.
+                Event::Message { .. } => {}
+                Event::Timer(_) => client.on_timeout(self, ctx),
+                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+            },
+        }
+    }
+
+    fn status(&self, state: &State, _: &Stable) -> lightcone_sim::protocol::Status {
+        describe::status(state)
+    }
+
+    fn view(&self, state: &State, stable: &Stable) -> View {
+        describe::view(state, stable)
+    }
+
+    fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
+        Some(one_log::view(Vr::shown(state, stable), before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Primary => "no primary heard",
+            Timer::Commit => "tell what is committed",
+            Timer::Recovery => "ask again to recover",
+            Timer::Retry => "ask again",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Vr>>> {
+        one_log::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // Replicas have no disks. If more than a minority lose their memory, none may be able to recover (§4.3).
+        let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Amnesia]);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(under.without(&[Hazard::ManyCrashes]))
+            .sizes(&[3, 3, 5])
+            .workload(hunted::STORE)
+    }
+}

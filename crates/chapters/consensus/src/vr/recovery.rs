@@ -1,0 +1,158 @@
+//! Recovery (§4.3): a replica that has lost its memory gets it from the others, and takes no part before.
+//!
+//! The paper's rule is not enough: what a replica has said before it crashed may still be on its way, and it no longer knows of it.
+//! So each replica knows how often others have lost their memory, and messages from before do not count (Michael et al., 2017).
+//! The replica first asks for that number, and then recovers with the next one.
+
+use lightcone_kit::replicated::{Index, Log};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::{Map, Set};
+
+use super::messages::{Body, Nonce, Restarts, Timer};
+use super::replica::{Replica, Status, Step};
+use super::{Variant, Vr};
+
+/// The responses that a recovering replica has received.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Recovering {
+    /// The value that answers must carry.
+    pub nonce: Nonce,
+    /// Who has said how often it has lost its memory; `None`: enough have.
+    pub counted: Option<Set<NodeId>>,
+    /// RECOVERYRESPONSE, by sender: its view, and what a primary has.
+    pub responses: Map<NodeId, (u64, Option<(Log, Index)>)>,
+}
+
+impl Vr {
+    /// A replica starts. All but the first time, it has lost its memory.
+    pub(super) fn boot_replica(&self, ctx: &mut Ctx<'_, Vr>) -> Replica {
+        let is_first = ctx.stable().is_fresh;
+        ctx.persist(|disk| (disk.is_fresh, disk.starts) = (false, disk.starts.saturating_add(1)));
+        let mut replica = Replica::default();
+        let mut step = Step { vr: self, replica: &mut replica, ctx };
+        if is_first {
+            step.enter(0);
+            if step.is_primary() {
+                step.commit_later();
+            }
+        } else {
+            step.recover();
+        }
+        replica
+    }
+}
+
+impl Step<'_, '_> {
+    fn recover(&mut self) {
+        let nonce = Nonce { clock: self.ctx.now(), starts: self.ctx.stable().starts };
+        let recovering = Recovering { nonce, counted: Some(Set::new()), responses: Map::new() };
+        self.replica.status = Status::Recovering(recovering);
+        self.ask_to_recover();
+    }
+
+    /// Asks, or asks again.
+    pub(super) fn ask_to_recover(&mut self) {
+        let Status::Recovering(Recovering { nonce, counted, .. }) = &self.replica.status else { return };
+        let nonce = *nonce;
+        let question = match counted {
+            Some(_) => Body::AskRestarts { nonce },
+            None => Body::Recovery { nonce },
+        };
+        self.broadcast(&question);
+        let patience = self.vr.params.commit_interval + self.vr.params.commit_interval;
+        self.ctx.set_timer(Timer::Recovery, patience, patience);
+    }
+
+    /// Whether a message counts: its sender has not lost its memory since. What it says of others is remembered.
+    pub(super) fn counts(&mut self, from: NodeId, restarts: &Restarts) -> bool {
+        if self.vr.is(Variant::CountOldMessages) {
+            return true;
+        }
+        for node in self.ctx.servers() {
+            if restarts.of(node) > self.replica.restarts.of(node) {
+                self.replica.restarts.set(node, restarts.of(node));
+                self.forget_messages_of(node);
+            }
+        }
+        restarts.of(from) == self.replica.restarts.of(from)
+    }
+
+    fn forget_messages_of(&mut self, node: NodeId) {
+        self.replica.prepared.remove(&node);
+        match &mut self.replica.status {
+            Status::ViewChange { started, held, .. } => {
+                started.remove(&node);
+                held.remove(&node);
+            }
+            Status::Recovering(recovering) => _ = recovering.responses.remove(&node),
+            Status::Normal => {}
+        }
+    }
+
+    /// Another replica has told how often this one has lost its memory.
+    pub(super) fn known_restarts(&mut self, from: NodeId, nonce: Nonce) {
+        let (f, me) = (self.f(), self.ctx.me());
+        let Status::Recovering(recovering) = &mut self.replica.status else { return };
+        let Some(counted) = &mut recovering.counted else { return };
+        if nonce != recovering.nonce {
+            return;
+        }
+        counted.insert(from);
+        if counted.len() > f {
+            recovering.counted = None;
+            let restarts = self.replica.restarts.of(me) + 1;
+            self.replica.restarts.set(me, restarts);
+            self.ctx.note(|| {
+                format!("{me} asks what it has forgotten. What it said before its crash does not count.")
+            });
+            self.ask_to_recover();
+        }
+    }
+
+    /// "A replica j replies to a RECOVERY message only when its status is normal." Only the primary sends its log.
+    pub(super) fn help_to_recover(&mut self, from: NodeId, nonce: Nonce) {
+        if self.is_normal() {
+            let state = self.is_primary().then(|| (self.replica.log.clone(), self.replica.commit));
+            self.send_to_replica(from, Body::RecoveryResponse { view: self.replica.view, nonce, state });
+        }
+    }
+
+    /// "The recovering replica waits to receive at least f + 1 RECOVERYRESPONSE messages from different replicas, all containing the
+    /// nonce it sent in its RECOVERY message, including one from the primary of the latest view it learns of in these messages."
+    pub(super) fn recovery_response(
+        &mut self,
+        from: NodeId,
+        view: u64,
+        nonce: Nonce,
+        state: Option<&(Log, Index)>,
+    ) {
+        let (f, me) = (self.f(), self.ctx.me());
+        let any_nonce = self.vr.is(Variant::NoNonce);
+        let Status::Recovering(recovering) = &mut self.replica.status else { return };
+        if nonce != recovering.nonce && !any_nonce {
+            return self.ctx.note(|| format!("This answers a question of before {me}'s last crash (§4.3)."));
+        }
+        let responses = &mut recovering.responses;
+        if responses.get(&from).is_none_or(|(known, _)| *known <= view) {
+            responses.insert(from, (view, state.cloned()));
+        }
+        let latest = responses.values().map(|(view, _)| *view).max().unwrap_or_default();
+        let primary = self.vr.primary(latest);
+        let enough = responses.len() > f;
+        let Some((view, Some((log, commit)))) = responses.get(&primary).filter(|_| enough).cloned() else {
+            return;
+        };
+        if view != latest {
+            return;
+        }
+        self.ctx.note(|| {
+            let op = log.last_index();
+            format!("{me} is in view {view} with {primary}'s {op} operations, and takes part again (§4.3).")
+        });
+        self.ctx.cancel(Timer::Recovery);
+        self.replica.log = log;
+        self.enter(view);
+        self.execute_to(commit);
+    }
+}

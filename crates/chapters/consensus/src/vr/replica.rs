@@ -1,0 +1,312 @@
+//! A replica in normal operation (§4.1), and how one that has missed something catches up (§5.2).
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use lightcone_kit::quorum::{majority, reached_by};
+use lightcone_kit::replicated::{Command, Entry, Index, Log, Machine, Outcome, Request, Term};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::{Map, Set};
+
+use super::messages::{Body, Held, Msg, Restarts, Timer};
+use super::recovery::Recovering;
+use super::{Variant, Vr};
+
+/// All that a replica knows (Figure 2). None of it is on a disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Replica {
+    /// view-number.
+    pub view: u64,
+    /// status.
+    pub status: Status,
+    /// Whether its last normal view was its own.
+    pub is_own: bool,
+    /// The last view in which the status was normal.
+    pub last_normal: u64,
+    /// log; its length is the op-number.
+    pub log: Log,
+    /// commit-number: all up to this operation is executed.
+    pub commit: Index,
+    /// The service, and the client-table: the last request of each client with its answer.
+    pub machine: Machine,
+    /// As primary: up to which operation each backup has prepared.
+    pub prepared: Map<NodeId, Index>,
+    /// As primary: the last operation when it last told what is committed. If it is still open then, it is sent again.
+    pub told: Index,
+    /// Who has lost its memory how often.
+    pub restarts: Restarts,
+}
+
+impl Replica {
+    /// Whether it serves as primary.
+    pub fn is_primary(&self) -> bool {
+        self.is_own && self.status == Status::Normal
+    }
+}
+
+/// A replica's status.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Status {
+    /// It serves, as primary or as backup.
+    #[default]
+    Normal,
+    /// It has left one view, and the next has not begun.
+    ViewChange {
+        /// Who else wants the new view (STARTVIEWCHANGE).
+        started: Set<NodeId>,
+        /// Whether it has told the new primary what it has (DOVIEWCHANGE).
+        is_told: bool,
+        /// As the new primary: what replicas have.
+        held: Map<NodeId, Held>,
+    },
+    /// It has lost its memory.
+    Recovering(Recovering),
+}
+
+/// One activation of a replica.
+pub(super) struct Step<'a, 'c> {
+    pub vr: &'a Vr,
+    pub replica: &'a mut Replica,
+    pub ctx: &'a mut Ctx<'c, Vr>,
+}
+
+impl Step<'_, '_> {
+    /// f: how many replicas may fail.
+    pub(super) fn f(&self) -> usize {
+        majority(self.vr.servers) - 1
+    }
+
+    pub(super) fn is_normal(&self) -> bool {
+        self.replica.status == Status::Normal
+    }
+
+    pub(super) fn is_primary(&self) -> bool {
+        self.replica.is_primary()
+    }
+
+    pub(super) fn send_to_replica(&mut self, to: NodeId, body: Body) {
+        let restarts = self.replica.restarts.clone();
+        self.ctx.send(to, Msg::Replica { restarts, body });
+    }
+
+    pub(super) fn broadcast(&mut self, body: &Body) {
+        for peer in self.ctx.peers().collect_vec() {
+            self.send_to_replica(peer, body.clone());
+        }
+    }
+
+    /// A replica says something.
+    pub(super) fn on_replica(&mut self, from: NodeId, restarts: &Restarts, body: &Body) {
+        if let Body::AskRestarts { nonce } = body {
+            if !matches!(self.replica.status, Status::Recovering(_)) {
+                self.send_to_replica(from, Body::KnownRestarts { nonce: *nonce });
+            }
+            return;
+        }
+        if !self.counts(from, restarts) {
+            return self
+                .ctx
+                .note(|| format!("{from} has lost its memory since it sent this. It does not count."));
+        }
+        match body {
+            Body::KnownRestarts { nonce } => return self.known_restarts(from, *nonce),
+            Body::RecoveryResponse { view, nonce, state } => {
+                return self.recovery_response(from, *view, *nonce, state.as_ref());
+            }
+            _ => {}
+        }
+        if matches!(self.replica.status, Status::Recovering(_)) && !self.vr.is(Variant::RecoveringVotes) {
+            let me = self.ctx.me();
+            return self.ctx.note(|| format!("{me} recovers, and takes no part (§4.3)."));
+        }
+        match body {
+            Body::Prepare { view, op, entry, commit } => self.prepare(from, *view, *op, entry, *commit),
+            Body::PrepareOk { view, op } => self.prepare_ok(from, *view, *op),
+            Body::Commit { view, commit } => {
+                if self.is_from_primary(from, *view) {
+                    self.learn_commit(from, *commit);
+                }
+            }
+            Body::StartViewChange { view } => self.start_view_change(from, *view),
+            Body::DoViewChange { view, held } => self.do_view_change(from, *view, held),
+            Body::StartView { view, log, commit } => self.start_view(from, *view, log, *commit),
+            Body::Recovery { nonce } => self.help_to_recover(from, *nonce),
+            Body::GetState { view, after } => self.get_state(from, *view, *after),
+            Body::NewState { view, after, entries, commit } => {
+                self.new_state(from, *view, *after, entries, *commit)
+            }
+            // These are for replicas that recover, and come first.
+            Body::AskRestarts { .. } | Body::KnownRestarts { .. } | Body::RecoveryResponse { .. } => {}
+        }
+    }
+
+    /// A client asks. Only the primary listens.
+    pub(super) fn request(&mut self, request: &Arc<Request>) {
+        if !self.is_primary() {
+            return;
+        }
+        // "If the request-number s isn't bigger than the information in the table it drops the request, but it will re-send the
+        // response if the request is the most recent one from this client and it has already been executed."
+        if let Some(outcome) = self.replica.machine.executed(request) {
+            return self.reply(request, outcome);
+        }
+        let open = self.replica.log.entries_from(self.replica.commit.next(), u32::MAX);
+        let is_same =
+            |entry: &Entry| matches!(&entry.command, Command::Client(other) if other.id == request.id);
+        if open.iter().any(is_same) {
+            return;
+        }
+        let view = self.replica.view;
+        let entry = Entry { term: Term(view), command: Command::Client(request.clone()) };
+        self.replica.log.append(entry.clone());
+        let (op, commit) = (self.replica.log.last_index(), self.replica.commit);
+        self.broadcast(&Body::Prepare { view, op, entry, commit });
+        self.commit_prepared();
+    }
+
+    /// A backup accepts operations in order, and lacks none before (§4.1, step 4).
+    fn prepare(&mut self, from: NodeId, view: u64, op: Index, entry: &Entry, commit: Index) {
+        if !self.is_from_primary(from, view) {
+            return;
+        }
+        let last = self.replica.log.last_index();
+        if op > last.next() {
+            return self.get_missing(from, last);
+        }
+        if op == last.next() {
+            self.replica.log.append(entry.clone());
+        }
+        self.send_to_replica(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
+        self.learn_commit(from, commit);
+    }
+
+    /// Whether this comes from the primary that this replica follows. If the view is one whose beginning it has missed, it asks for
+    /// the state.
+    fn is_from_primary(&mut self, from: NodeId, view: u64) -> bool {
+        if view < self.replica.view {
+            return false;
+        }
+        self.wait_for_primary();
+        if view == self.replica.view && self.is_normal() {
+            return true;
+        }
+        let (me, commit) = (self.ctx.me(), self.replica.commit);
+        self.ctx.note(|| {
+            format!("{me} has missed the beginning of view {view}. Up to number {commit} its log is right; it asks for the rest (§5.2).")
+        });
+        if self.vr.is(Variant::TruncateFirst) {
+            // The deviation, which is the paper's own rule: it enters the view with what is left of its log.
+            self.replica.log.delete_from(commit.next());
+            self.enter(view);
+        }
+        self.send_to_replica(from, Body::GetState { view, after: commit });
+        false
+    }
+
+    fn get_missing(&mut self, from: NodeId, after: Index) {
+        let (me, view) = (self.ctx.me(), self.replica.view);
+        self.ctx.note(|| format!("{me} lacks operations after number {after}, and asks for them (§5.2)."));
+        self.send_to_replica(from, Body::GetState { view, after });
+    }
+
+    /// "A replica responds to a GETSTATE message only if its status is normal and it is currently in view v" (§5.2).
+    fn get_state(&mut self, from: NodeId, view: u64, after: Index) {
+        if self.is_normal() && view == self.replica.view {
+            let (entries, commit) =
+                (self.replica.log.entries_from(after.next(), u32::MAX), self.replica.commit);
+            self.send_to_replica(from, Body::NewState { view, after, entries, commit });
+        }
+    }
+
+    fn new_state(&mut self, from: NodeId, view: u64, after: Index, entries: &[Entry], commit: Index) {
+        let last = self.replica.log.last_index();
+        if view < self.replica.view || after > last || self.is_primary() && view == self.replica.view {
+            return;
+        }
+        let is_new_view = view > self.replica.view || !self.is_normal();
+        if is_new_view {
+            // What it had may have been replaced. It goes at the moment at which the right one comes, and not before.
+            self.replica.log.delete_from(after.next());
+            self.enter(view);
+        }
+        let known = usize::try_from(self.replica.log.last_index().0 - after.0).unwrap_or(usize::MAX);
+        for entry in entries.iter().skip(known) {
+            self.replica.log.append(entry.clone());
+        }
+        self.send_to_replica(from, Body::PrepareOk { view, op: self.replica.log.last_index() });
+        self.learn_commit(from, commit);
+    }
+
+    /// A backup has prepared all up to an operation.
+    fn prepare_ok(&mut self, from: NodeId, view: u64, op: Index) {
+        if self.is_primary() && view == self.replica.view {
+            let known = self.replica.prepared.get(&from).copied().unwrap_or_default();
+            self.replica.prepared.insert(from, known.max(op));
+            self.commit_prepared();
+        }
+    }
+
+    /// "The primary waits for f PREPAREOK messages from different backups; at this point it considers the operation (and all earlier
+    /// ones) to be committed" (§4.1, step 5).
+    pub(super) fn commit_prepared(&mut self) {
+        let f = self.f();
+        let prepared = self.replica.prepared.values().copied().collect_vec();
+        let committed = if f == 0 { Some(self.replica.log.last_index()) } else { reached_by(prepared, f) };
+        self.execute_to(committed.unwrap_or_default());
+    }
+
+    /// A backup learns what is committed.
+    fn learn_commit(&mut self, from: NodeId, commit: Index) {
+        self.execute_to(commit);
+        let last = self.replica.log.last_index();
+        if commit > last {
+            self.get_missing(from, last);
+        }
+    }
+
+    /// Executes what is committed, in order. The primary answers clients.
+    pub(super) fn execute_to(&mut self, commit: Index) {
+        let answers = self.is_primary();
+        while self.replica.commit < commit.min(self.replica.log.last_index()) {
+            self.replica.commit = self.replica.commit.next();
+            let entry = self.replica.log.get(self.replica.commit);
+            let Some(Command::Client(request)) = entry.map(|entry| entry.command.clone()) else { continue };
+            let outcome = self.replica.machine.execute(&request);
+            if answers {
+                self.reply(&request, outcome);
+            }
+        }
+    }
+
+    fn reply(&mut self, request: &Request, outcome: Outcome) {
+        let (view, serial) = (self.replica.view, request.serial);
+        self.ctx.send(request.client, Msg::Reply { view, serial, outcome });
+    }
+
+    /// Sets the timer after which a replica wants another primary.
+    pub(super) fn wait_for_primary(&mut self) {
+        let params = &self.vr.params;
+        self.ctx.set_timer(Timer::Primary, params.primary_timeout_min, params.primary_timeout_max);
+    }
+
+    pub(super) fn commit_later(&mut self) {
+        let interval = self.vr.params.commit_interval;
+        self.ctx.set_timer(Timer::Commit, interval, interval);
+    }
+
+    /// The primary sends a heartbeat, or repeats its last operation if that is overdue.
+    pub(super) fn send_heartbeat(&mut self) {
+        if !self.is_primary() {
+            return;
+        }
+        let (view, commit, op) = (self.replica.view, self.replica.commit, self.replica.log.last_index());
+        let is_overdue = op > commit && op == self.replica.told;
+        match self.replica.log.get(op).filter(|_| is_overdue).cloned() {
+            Some(entry) => self.broadcast(&Body::Prepare { view, op, entry, commit }),
+            None => self.broadcast(&Body::Commit { view, commit }),
+        }
+        self.replica.told = op;
+        self.commit_later();
+    }
+}

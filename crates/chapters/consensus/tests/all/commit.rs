@@ -1,0 +1,103 @@
+//! Paxos Commit: as many messages and delays as published, and nobody waits for one that has failed.
+
+use lightcone_consensus::commit::Commit;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+
+use crate::open;
+use crate::story::{A, B, C, Story, example, play, published, quiet, with, with_script};
+
+fn run(op: &str) -> Action {
+    Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(A) }
+}
+
+/// One transaction of so many managers, with messages of 10 ms.
+fn one(managers: u16, faults: u16, apart: bool, faster: bool) -> Story {
+    let others = if apart { 3 * faults + 2 } else { 0 };
+    let mut scenario = Scenario { nodes: managers + others, until: Ns::s(1), ..quiet::<Commit>() };
+    scenario.params.clear();
+    for (name, value) in [("apart", apart), ("faster", faster)] {
+        scenario = with(scenario, name, value);
+    }
+    play::<Commit>(with_script(with(scenario, "faults", faults), [(Ns::ms(100), run("run"))]))
+}
+
+/// Messages among servers, and delays from the first manager's step to the last decision.
+fn cost(story: &Story, managers: u16) -> (u64, u64) {
+    assert_eq!(story.findings(), Vec::<&str>::new());
+    assert_eq!(story.answers(), [Some("committed c1/t1".to_owned())]);
+    let among_servers = |id: &NodeId| !id.is_client();
+    let trace = story.session().trace();
+    let messages =
+        trace.messages().filter(|(id, msg)| among_servers(&id.node) && among_servers(&msg.to)).count();
+    let knows = |node: u16, ms: u64| {
+        let outcome = story.field(NodeId::server(node), Ns::ms(ms), "outcome");
+        outcome == ["c1/t1: commit"]
+    };
+    let delays = (0..20).find(|delays| (0..managers).all(|node| knows(node, 110 + 10 * delays)));
+    (messages as u64, delays.expect("all decide"))
+}
+
+/// The formulas of the paper's table, for so many managers (N) and faults (F).
+fn formula(text: &str, n: u64, f: u64) -> u64 {
+    match text {
+        "3N-3" => 3 * n - 3,
+        "(N+1)(F+3)-2" => (n + 1) * (f + 3) - 2,
+        "N(2F+3)" => n * (2 * f + 3),
+        "N(F+3)-3" => n * (f + 3) - 3,
+        "(N-1)(2F+3)" => (n - 1) * (2 * f + 3),
+        _ => panic!("{text} is no formula of this table"),
+    }
+}
+
+#[test]
+fn messages_and_delays_are_those_of_the_papers_table() {
+    // With F = 0 and the acceptor on the leader's machine, it is two-phase commit.
+    assert_eq!(cost(&one(5, 0, false, false), 5), (12, 3));
+    assert_eq!(cost(&one(5, 1, false, false), 5), (17, 4));
+    assert_eq!(cost(&one(5, 1, false, true), 5), (20, 3));
+    let Some(table) = published::table("gray_lamport_commit") else { return };
+    for (place, apart) in [("co-located", false), ("no co-location", true)] {
+        // Two-phase commit on machines of its own would save a message by having the first manager say two things at once.
+        for (column, faster, faults) in
+            [(0, false, 0..=0), (1, false, 1..=2), (2, true, 1..=2)].into_iter().skip(apart.into())
+        {
+            for (faults, managers) in faults.flat_map(|faults| (5..8).map(move |managers| (faults, managers)))
+            {
+                let (messages, delays) = cost(&one(managers, faults, apart, faster), managers);
+                let text = table[place]["messages"][column].as_str().expect("a formula");
+                let published = formula(text, u64::from(managers), u64::from(faults));
+                assert_eq!(messages, published, "{place}, {text}, N = {managers}, F = {faults}");
+                let published = table[place]["message delays"][column].as_u64();
+                assert_eq!(Some(delays), published, "{place}, column {column}");
+            }
+        }
+    }
+}
+
+#[test]
+fn one_crash_blocks_two_phase_commit_and_not_paxos_commit() {
+    let blocked = play::<Commit>(example::<Commit>("One acceptor: two-phase commit blocks"));
+    assert_eq!([B, C].map(|node| blocked.role(node, Ns::s(2))), [Some("prepared"); 2]);
+    let story = play::<Commit>(example::<Commit>("The leader crashes, and another finishes"));
+    assert_eq!([B, C].map(|node| story.role(node, Ns::s(2))), [Some("committed"); 2]);
+    assert_eq!(story.answers(), [Some("committed c1/t1".to_owned())]);
+}
+
+#[test]
+fn one_no_aborts_for_all_and_a_silent_manager_is_not_waited_for() {
+    let quick = Scenario { until: Ns::s(2), ..quiet::<Commit>() };
+    let story = play::<Commit>(with_script(quick.clone(), [(Ns::ms(100), run("run no=B"))]));
+    assert_eq!(story.answers(), [Some("aborted c1/t1".to_owned())]);
+    let crash = (Ns::ms(50), Action::Crash { node: C });
+    let story = play::<Commit>(with_script(quick, [crash, (Ns::ms(100), run("run"))]));
+    assert_eq!(story.answers(), [Some("aborted c1/t1".to_owned())]);
+    assert_eq!(story.findings(), Vec::<&str>::new());
+}
+
+#[test]
+fn servers_that_are_too_few_are_refused() {
+    let error = open(with(quiet::<Commit>(), "faults", 2)).err().unwrap_or_default();
+    assert!(error.contains("5 acceptors (2F + 1, with F = 2) need 5 servers, and there are 3"), "{error}");
+}

@@ -1,0 +1,49 @@
+//! Generalized Paxos: commands that commute do not collide.
+
+use lightcone_consensus::generalized::Generalized;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::time::Ns;
+
+use crate::story::{A, Story, example, play, with};
+
+const TWO_KEYS: &str = "Two keys: nothing collides";
+const ONE_KEY: &str = "One key: two writes collide";
+
+/// How long each call took.
+fn waits(story: &Story) -> Vec<Option<Ns>> {
+    let trace = story.session().trace();
+    let at = |client, index| trace.event(EventId { node: client, index }).expect("it happened").at();
+    let wait =
+        |client, invoked, returned: Option<u32>| Some(at(client, returned?).since(at(client, invoked)));
+    trace.ops().map(|op| wait(op.id.client, op.invoked, op.returned)).collect()
+}
+
+#[test]
+fn writes_to_two_keys_take_two_delays_whatever_their_order() {
+    let story = play::<Generalized>(example::<Generalized>(TWO_KEYS));
+    assert_eq!(story.findings(), Vec::<&str>::new());
+    // The third answer has a longer way.
+    assert_eq!(waits(&story), [Some(Ns::ms(22)); 2]);
+    assert_eq!(story.labels_of("prepare"), []);
+}
+
+#[test]
+fn writes_to_one_key_collide_and_so_do_all_where_nothing_commutes() {
+    for scenario in
+        [example::<Generalized>(ONE_KEY), with(example::<Generalized>(TWO_KEYS), "commute", false)]
+    {
+        let story = play::<Generalized>(scenario);
+        assert_eq!(story.findings(), Vec::<&str>::new());
+        assert!(story.noted(A, "they collide"));
+        // Once the leader has heard all: prepare, promise, start, and the answers.
+        assert_eq!(waits(&story), [Some(Ns::ms(60)); 2]);
+    }
+}
+
+#[test]
+fn one_client_is_served_by_one_server() {
+    let story = play::<Generalized>(Generalized::scenario(Some(1)));
+    assert!(story.answers().iter().flatten().count() > 10);
+    assert_eq!(story.role(NodeId::server(0), Ns::s(1)), Some("leader"));
+}

@@ -1,0 +1,28 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod ben_or;
+mod bully;
+mod chain;
+mod commit;
+mod corfu;
+mod fast;
+mod generalized;
+mod hostile;
+mod multi;
+mod paxos;
+mod pbft;
+mod raft;
+mod vote;
+mod vr;
+mod zab;
+
+use lightcone_sim::scenario::Scenario;
+use lightcone_story as story;
+
+/// Runs a scenario of a protocol of this chapter to its end, or says what is wrong with it.
+fn open(scenario: Scenario) -> Result<story::Story, String> {
+    let line = lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == scenario.protocol);
+    story::open_with(&line.unwrap().entry, scenario)
+}

@@ -1,0 +1,183 @@
+//! PBFT tests: Byzantine replicas, and how the others react.
+
+use lightcone_check::Model;
+use lightcone_consensus::pbft::Pbft;
+use lightcone_sim::ids::{EntryId, EventId, NodeId};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Entry, How, Scenario, WeightedOp};
+use lightcone_sim::time::Ns;
+
+use crate::open;
+use crate::story::clients::{answers, is, op};
+use crate::story::shared_log::served_at_last;
+use crate::story::*;
+
+const D: NodeId = NodeId::server(3);
+const C1: NodeId = NodeId::client(0);
+
+fn calm(nodes: u16) -> Scenario {
+    Scenario { nodes, ..quiet::<Pbft>() }
+}
+
+fn lies(ms: u64, node: NodeId, to: Option<NodeId>, field: &str, value: i64) -> (Ns, Action) {
+    let (how, field, value) = (How::Lie, Some(field.to_owned()), Some(value));
+    (Ns::ms(ms), Action::Byzantine { node, how, to, field, value, until: None })
+}
+
+/// When a client's call was answered, by the call's place among all.
+fn answered(story: &Story, call: usize) -> Option<Ns> {
+    let trace = story.session().trace();
+    let op = trace.ops().nth(call)?;
+    Some(trace.event(EventId { node: op.id.client, index: op.returned? })?.at())
+}
+
+/// What a replica has executed.
+fn executed(story: &Story, node: NodeId) -> Vec<String> {
+    let end = lightcone_sim::order::Key::end_of(story.session().scenario().until);
+    let log = story.session().node(node, end).unwrap().view.unwrap().log;
+    log.into_iter().map(|item| item.text).collect()
+}
+
+#[test]
+fn a_request_takes_three_phases_and_five_delays() {
+    let story = play::<Pbft>(with_script(calm(4), [op(500, C1, "put x 1", A)]));
+    assert_eq!((answers(&story), answered(&story, 0)), (vec!["ok".to_owned()], Some(Ns::ms(550))));
+    let count = |kind| story.labels_of(kind).len();
+    // With n replicas: n - 1, (n - 1)², n (n - 1) and n messages.
+    let counts = ["PrePrepare", "Prepare", "Commit", "Reply", "Status"].map(count);
+    assert_eq!(counts, [3, 9, 12, 4, 0]);
+}
+
+#[test]
+fn a_primary_that_lies_or_is_silent_is_replaced_and_the_request_is_executed_once() {
+    let silent =
+        Action::Byzantine { node: A, how: How::Silent, to: None, field: None, value: None, until: None };
+    let lying = vec![lies(400, A, Some(C), "n", 2), lies(400, A, Some(D), "n", 2)];
+    for script in [lying, vec![(Ns::ms(400), silent)], vec![(Ns::ms(400), Action::Crash { node: A })]] {
+        let script = script.into_iter().chain([op(500, C1, "append x 1", A), op(2_000, C1, "get x", B)]);
+        let story = play::<Pbft>(with_script(calm(4), script));
+        assert_eq!((answers(&story), story.findings()), (vec!["ok".to_owned(), "1".to_owned()], vec![]));
+        assert_eq!(story.role(B, Ns::s(2)), Some("primary"));
+        assert_eq!(executed(&story, C), executed(&story, D));
+    }
+}
+
+/// The primary tells C the two writes in the opposite order.
+fn two_orders(nodes: u16) -> Scenario {
+    let script = [
+        lies(400, A, Some(C), "n", 2),
+        op(500, C1, "put x 1", A),
+        lies(599, A, Some(C), "n", 1),
+        op(600, C1, "put x 2", A),
+    ];
+    with(with_script(calm(nodes), script), "faulty", 1)
+}
+
+#[test]
+fn four_replicas_bear_one_that_lies_and_three_do_not() {
+    let story = play::<Pbft>(two_orders(3));
+    assert_eq!(story.broken(), ["one command a slot"]);
+    assert_eq!(
+        (executed(&story, B), executed(&story, C)),
+        (vec!["x=1".into(), "x=2".into()], vec!["x=2".into(), "x=1".into()])
+    );
+    let story = play::<Pbft>(two_orders(4));
+    assert_eq!(story.findings(), [""; 0]);
+    assert_eq!(
+        (executed(&story, B), executed(&story, C)),
+        (vec!["x=1".into(), "x=2".into()], vec!["x=1".into(), "x=2".into()])
+    );
+}
+
+#[test]
+fn a_client_believes_what_two_replicas_say_and_not_what_one_says() {
+    let script = [lies(100, D, None, "result", 7), op(500, C1, "put x 1", A), op(600, C1, "get x", A)];
+    let mut scenario = with_script(calm(4), script);
+    // D's words come first.
+    scenario.network.links = vec![lightcone_sim::scenario::LinkSpec {
+        latency: Some(lightcone_sim::scenario::Latency::Constant(Ns::ms(1))),
+        ..lightcone_sim::scenario::LinkSpec::usual(D, C1)
+    }];
+    assert_eq!(answers(&play::<Pbft>(scenario.clone())), ["ok", "1"]);
+    assert_eq!(answers(&play::<Pbft>(with(scenario, "variant", "first-reply"))), ["ok", "7"]);
+}
+
+/// Three clients without a pause, in all trouble; and one replica that lies at random, to the end.
+fn troubled(seed: u64) -> Scenario {
+    let mut usual = Pbft::scenario(Some(4));
+    usual.workload.clients = 3;
+    usual.workload.every = Ns::ms(60);
+    let ops = ["put x {c}00{n}", "get x", "get x", "put y {c}00{n}", "get y"];
+    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+    let mut scenario = with_late_recoveries(trouble(seed, usual, Ns::s(9)));
+    let (mut dice, node) = (Dice::new(seed ^ 0x11e5), NodeId::server((seed % 4) as u16));
+    let mut now = Ns::ms(50);
+    while now < Ns::s(8) {
+        let how = [How::Equivocate, How::Silent, How::Replay, How::Lie, How::Lie, How::Honest]
+            [dice.roll(6) as usize];
+        let to = Some(NodeId::server(dice.roll(4) as u16)).filter(|to| *to != node && dice.roll(2) == 0);
+        let fields = [("n", 12), ("view", 4), ("digest", 2), ("prepared", 2), ("requests", 2), ("result", 9)];
+        let (field, most) = fields[dice.roll(6) as usize];
+        let (field, value) = match how {
+            How::Lie => (Some(field.to_owned()), Some(dice.roll(most) as i64)),
+            _ => (None, None),
+        };
+        scenario.push(now, Action::Byzantine { node, how, to, field, value, until: None });
+        now = now + Ns::ms(20 + dice.roll(400));
+    }
+    scenario
+}
+
+#[test]
+fn whatever_one_replica_says_the_others_agree_and_clients_see_one_store() {
+    let (mut judged, seeds) = (0, seeds(40));
+    // In runs 554 and 360 one replica wants another view, and the others need what it has said in this one. In run 1222 a primary
+    // crashes when nobody else knows yet that its view has begun. In the others only one honest replica has executed what others need.
+    for seed in (0..seeds).chain([360, 554, 1222, 1683, 2042, 3073]) {
+        let story = play::<Pbft>(troubled(seed));
+        assert_eq!(story.findings(), [""; 0], "seed {seed}");
+        let linearizable = is(&story, Model::Linearizable);
+        assert_ne!(linearizable, Some(false), "seed {seed}");
+        judged += u64::from(linearizable.is_some());
+        assert!(served_at_last::<Pbft>(&story) >= 3, "seed {seed}: few answers when the trouble is over");
+    }
+    assert!(judged * 20 >= seeds * 19, "only {judged} of {seeds} histories are judged");
+}
+
+/// The same trouble, with a replica that says of no request that it was taken over, and gives low numbers.
+fn with_a_forgetful_primary(seed: u64) -> Scenario {
+    let mut scenario = with(troubled(seed), "variant", "trust-new-primary");
+    scenario.script.retain(|entry| !matches!(entry.action, Action::Byzantine { .. }));
+    let (mut dice, node) = (Dice::new(seed ^ 0xbad), NodeId::server((seed % 4) as u16));
+    scenario.script.push(Entry { id: EntryId(9_000), ..lie(0, node, "requests", 0) });
+    for place in 0..80 {
+        let at = 100 * place;
+        scenario
+            .script
+            .push(Entry { id: EntryId(9_001 + place as u32), ..lie(at, node, "n", 1 + dice.roll(6) as i64) });
+    }
+    scenario
+}
+
+fn lie(ms: u64, node: NodeId, field: &str, value: i64) -> Entry {
+    let (at, action) = lies(ms, node, None, field, value);
+    Entry { id: EntryId(0), at, rank: 0, action }
+}
+
+/// One reply that is enough has a story of its own above. The others are found by chance, from these seeds on.
+#[test]
+fn each_rule_is_needed() {
+    let commit = (7..300)
+        .find(|&seed| !play::<Pbft>(with(troubled(seed), "variant", "no-commit")).broken().is_empty());
+    let trust = (0..600).find(|&seed| !play::<Pbft>(with_a_forgetful_primary(seed)).broken().is_empty());
+    println!("no-commit: {commit:?}, trust-new-primary: {trust:?}");
+    assert!(commit.is_some() && trust.is_some());
+}
+
+#[test]
+fn settings_that_make_no_sense_are_refused() {
+    for (nodes, faulty) in [(3, 2), (4, 2)] {
+        let error = open(with(calm(nodes), "faulty", faulty)).err().unwrap();
+        assert!(error.contains("less than a third"), "{error}");
+    }
+}

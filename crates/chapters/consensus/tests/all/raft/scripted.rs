@@ -1,0 +1,513 @@
+//! The scripted scenarios of etcd's Raft (github.com/etcd-io/raft, `testdata`): who leads, who votes for whom, what each log holds,
+//! what followers are known to store, and which servers belong to the cluster.
+//!
+//! A script is commands and what they print. Here each command is done to our Raft, while everything else waits, and then the
+//! servers must be as the script says. Left out is what it says of etcd's interface:
+//!
+//! - `Ready`, which hands the caller what to store and to send, and when. Our servers do it themselves, at once.
+//! - Flow control: `StateProbe`, `StateReplicate`, `paused`, `inflight`, and how `ReportUnreachable` and `MsgSnapStatus` change them
+//!   (all of `snapshot_succeed_via_app_resp`, most of `replicate_pause` and `heartbeat_resp_recovers_from_probing`). What
+//!   followers store in the last two is compared.
+//! - Where etcd cannot do without a snapshot, because its logs begin at an index above 1. Ours are sent whole.
+//!
+//! And etcd has a server use a configuration when it is committed; the dissertation, and we, when it is in the log (§4.1). So a
+//! server that is removed here hears no more of its removal. Scripts end, or servers are left out, where that shows.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use lightcone_consensus::raft::{Msg, Params, Raft, Role, Timer};
+use lightcone_kit::replicated::{Command as Entered, Index};
+use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
+use lightcone_sim::protocol::Status;
+use lightcone_sim::run::Run;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Cause;
+
+use super::stage::*;
+use super::tables::in_etcd_words;
+
+/// What each server does, in order: `leader 2`, `votes for 1`.
+type Deeds = BTreeMap<NodeId, Vec<String>>;
+
+/// A command and what it printed.
+struct Command<'a> {
+    words: Vec<&'a str>,
+    /// What stands in further lines of the command.
+    changes: &'a str,
+    printed: Vec<&'a str>,
+}
+
+fn commands(script: &str) -> Vec<Command<'_>> {
+    let mut lines = script.lines().map(str::trim).filter(|line| !line.starts_with('#'));
+    let mut commands = Vec::new();
+    while let Some(line) = lines.find(|line| !line.is_empty()) {
+        let more: Vec<&str> = lines.by_ref().take_while(|line| *line != "----").collect();
+        let printed = lines.by_ref().take_while(|line| !line.is_empty()).collect();
+        let changes = more.first().copied().unwrap_or_default();
+        commands.push(Command { words: line.split(' ').collect(), changes, printed });
+    }
+    commands
+}
+
+/// etcd's server 1 is our A.
+fn server(number: &str) -> NodeId {
+    NodeId::server(number.parse::<u16>().expect("servers have numbers") - 1)
+}
+
+/// What a line of etcd's log says that a server does, if it is about the protocol.
+fn deed(line: &str) -> Option<(NodeId, String)> {
+    let line = line.strip_prefix("INFO ")?;
+    let (who, rest) = line.split_once(' ')?;
+    // `[logterm: 1, index: 12, vote: 1] cast MsgVote for 2 […]`
+    let rest = rest.split_once("] ").filter(|_| rest.starts_with("[log")).map_or(rest, |(_, rest)| rest);
+    let words: Vec<&str> = rest.split(' ').collect();
+    let text = match words.as_slice() {
+        ["became", role, "at", "term", term] => format!("{role} {term}"),
+        ["cast", "MsgVote", "for", whom, ..] => format!("votes for {}", server(whom)),
+        ["cast", "MsgPreVote", "for", whom, ..] => format!("would vote for {}", server(whom)),
+        ["rejected", "MsgVote", "from", whom, ..] => format!("refuses {}", server(whom)),
+        ["rejected", "MsgPreVote", "from", whom, ..] => format!("would refuse {}", server(whom)),
+        ["ignored", "MsgVote" | "MsgPreVote", "from", whom, ..] => format!("ignores {}", server(whom)),
+        _ => return None,
+    };
+    Some((server(who), text))
+}
+
+/// Numbers in a list: `(1,2,3)` or `3`.
+fn numbers(list: &str) -> impl Iterator<Item = &str> {
+    list.trim_matches(['(', ')']).split(',')
+}
+
+/// `v2 r1` in our words.
+fn change_in_words(changes: &str) -> String {
+    let one = |word: &str| {
+        let (what, number) = word.split_at(1);
+        let what = match what {
+            "v" => "add-server",
+            "l" => "add-learner",
+            _ => "remove-server",
+        };
+        format!("{what} {}", server(number))
+    };
+    changes.split(' ').map(one).collect::<Vec<_>>().join(" ")
+}
+
+/// Our servers, of which nobody does anything by itself.
+struct Cluster {
+    scenario: Scenario,
+    now: Ns,
+    run: Run<Raft>,
+    /// How many events have been told.
+    told: usize,
+    /// How many servers there are by now. The others get no messages yet.
+    present: u16,
+    /// Who is about to hear that it is to lead.
+    takes_over: Option<NodeId>,
+    /// How many clients have asked for something. Each asks once, so that none has to wait for an answer.
+    asked: u16,
+}
+
+impl Cluster {
+    /// All servers that a script adds. At first only those belong to the cluster that it begins with.
+    fn new(commands: &[Command<'_>], change: impl FnOnce(&mut Params)) -> Cluster {
+        let added = commands.iter().filter(|command| command.words[0] == "add-nodes");
+        let count: Vec<u16> = added.map(|command| command.words[1].parse().expect("a number")).collect();
+        let voters =
+            commands.iter().flat_map(|command| &command.words).find_map(|word| word.strip_prefix("voters="));
+        let mut scenario = with(quiet(count.iter().sum()), |params| {
+            params.members = voters.map_or(0, |voters| numbers(voters).count() as u16);
+            change(params);
+        });
+        scenario.workload.clients = 30;
+        scenario.push(Ns::ZERO, Action::HoldAll { on: true });
+        let run = play(scenario.clone()).run;
+        Cluster { scenario, now: Ns::ZERO, run, told: 0, present: 0, takes_over: None, asked: 0 }
+    }
+
+    fn act(&mut self, action: Action) {
+        self.now = self.now + Ns::us(1);
+        self.scenario.push(self.now, action);
+        self.run = play(self.scenario.clone()).run;
+    }
+
+    fn fire(&mut self, node: NodeId, what: Timer) {
+        let timers = &self.run.trace().lane(node).expect("it exists").timers;
+        let ids =
+            (1..).zip(timers).filter(|(_, timer)| timer.over == 0).map(|(seq, _)| TimerId { node, seq });
+        let timer = ids.into_iter().find(|&id| self.run.timer_for(id) == Some(&what));
+        self.act(Action::Fire { timer: timer.unwrap_or_else(|| panic!("{node} waits for no {what:?}")) });
+    }
+
+    /// Messages that wait for one of these nodes.
+    fn waiting(&self, to: &[NodeId]) -> Vec<MsgId> {
+        let messages = self.run.trace().messages();
+        messages
+            .filter(|(_, message)| message.is_held() && to.contains(&message.to))
+            .map(|(id, _)| id)
+            .collect()
+    }
+
+    fn deliver(&mut self, messages: Vec<MsgId>) {
+        messages.into_iter().for_each(|message| self.act(Action::Deliver { message }));
+    }
+
+    /// Delivers what is sent to these servers, until nothing is.
+    fn stabilize(&mut self, servers: &[NodeId]) {
+        loop {
+            let waiting = self.waiting(servers);
+            if waiting.is_empty() {
+                return;
+            }
+            self.deliver(waiting);
+        }
+    }
+
+    /// The next client asks a server, which hears it at once.
+    fn ask(&mut self, who: &str, text: &str) {
+        let client = NodeId::client(self.asked);
+        self.asked += 1;
+        self.act(Action::Op { client, op: text.to_owned(), node: Some(server(who)) });
+        let request = self.run.trace().messages().filter(|(id, _)| id.node == client).last();
+        self.deliver(vec![request.expect("the client has sent it").0]);
+    }
+
+    fn obey(&mut self, command: &Command<'_>) {
+        let all: Vec<NodeId> = (0..self.present).map(NodeId::server).collect();
+        match command.words.as_slice() {
+            ["campaign", who] => self.fire(server(who), Timer::Election),
+            // Time enough for heartbeats, and then an election timeout.
+            ["tick-election", who] => {
+                self.fire(server(who), Timer::Heartbeat);
+                self.fire(server(who), Timer::Election);
+            }
+            // Our leader repeats what has had no answer with the second heartbeat.
+            ["tick-heartbeat", who] => {
+                self.fire(server(who), Timer::Heartbeat);
+                self.fire(server(who), Timer::Heartbeat);
+            }
+            ["propose", who, what] => self.ask(who, &format!("put x {what}")),
+            ["propose-conf-change", who, ..] if command.changes.is_empty() => self.ask(who, "leave-joint"),
+            ["propose-conf-change", who, how @ ..] => {
+                let joint = if how.contains(&"transition=explicit") { "joint " } else { "" };
+                self.ask(who, &format!("{joint}{}", change_in_words(command.changes)));
+            }
+            // The server that is told to take over does what it does when its election timer fires (§3.10).
+            ["transfer-leadership", _, to] => {
+                self.takes_over = Some(server(to.strip_prefix("to=").expect("somebody")));
+            }
+            ["deliver-msgs", lost] if lost.starts_with("drop=") => {
+                let to: Vec<NodeId> = numbers(&lost["drop=".len()..]).map(server).collect();
+                self.waiting(&to).into_iter().for_each(|message| self.act(Action::Drop { message }));
+            }
+            ["deliver-msgs", to @ ..] => {
+                let to: Vec<NodeId> = to.iter().map(|number| server(number)).collect();
+                self.deliver(self.waiting(&to));
+            }
+            ["stabilize"] => {
+                if let Some(next) = self.takes_over.take() {
+                    self.fire(next, Timer::Election);
+                }
+                self.stabilize(&all);
+            }
+            ["stabilize", some @ ..] => {
+                self.stabilize(&some.iter().map(|number| server(number)).collect::<Vec<_>>());
+            }
+            // Our server discards all that it has executed.
+            ["compact", who, _] => self.fire(server(who), Timer::Snapshot),
+            ["add-nodes", count, ..] => self.present += count.parse::<u16>().expect("a number"),
+            // What a server sends is under way at once here.
+            [
+                "process-ready" | "raft-log" | "raft-state" | "status" | "log-level" | "report-unreachable",
+                ..,
+            ] => {}
+            other => panic!("no such command here: {other:?}"),
+        }
+    }
+
+    /// What servers have done since this was last asked.
+    fn deeds(&mut self) -> Deeds {
+        let mut deeds = Deeds::new();
+        let order = self.run.trace().order();
+        for &id in order[self.told..].iter().filter(|id| !id.node.is_client()) {
+            deeds.entry(id.node).or_default().extend(self.deeds_at(id));
+        }
+        self.told = order.len();
+        deeds.retain(|_, deeds| !deeds.is_empty());
+        deeds
+    }
+
+    fn deeds_at(&self, id: EventId) -> Vec<String> {
+        let trace = self.run.trace();
+        let status = |index| {
+            let event = trace.event(EventId { index, ..id })?;
+            trace.status(id.node, event.key).map(|Status { role, epoch, .. }| (role, epoch))
+        };
+        let (before, now) = (status(id.index - 1), status(id.index));
+        let mut deeds = Vec::new();
+        if let Some((role, Some(term))) = now.filter(|_| before.is_some() && before != now) {
+            deeds.push(format!("{role} {term}"));
+        }
+        let Some(Cause::Message(message)) = trace.event(id).map(|event| event.cause) else { return deeds };
+        let answers = trace.sends(id).filter_map(|seq| self.run.payload(MsgId::new(id.node, seq)));
+        let granted = answers.into_iter().find_map(|answer| match answer {
+            Msg::RequestVoteReply(reply) | Msg::PreVoteReply(reply) => Some(reply.vote_granted),
+            _ => None,
+        });
+        let (who, is_vote) = match self.run.payload(message) {
+            Some(Msg::RequestVote(rpc)) => (rpc.candidate_id, true),
+            Some(Msg::PreVote(rpc)) => (rpc.candidate_id, false),
+            _ => return deeds,
+        };
+        deeds.push(match (granted, is_vote) {
+            (Some(true), true) => format!("votes for {who}"),
+            (Some(true), false) => format!("would vote for {who}"),
+            (Some(false), true) => format!("refuses {who}"),
+            (Some(false), false) => format!("would refuse {who}"),
+            (None, _) => format!("ignores {who}"),
+        });
+        deeds
+    }
+}
+
+/// Lines such as `1/12 EntryNormal "prop_1_12"`, by the server in whose log they stand: index, term, and what they say.
+fn entries<'a>(command: &Command<'a>) -> Vec<(NodeId, u64, u64, &'a str)> {
+    let mut who = match command.words.as_slice() {
+        ["process-ready" | "raft-log", who] => Some(server(who)),
+        _ => None,
+    };
+    let (mut is_stored, mut entries) = (command.words[0] == "raft-log", Vec::new());
+    for line in &command.printed {
+        if let Some((number, _)) = line.strip_prefix("> ").and_then(|line| line.split_once(' ')) {
+            who = Some(server(number));
+        }
+        let entry = line.split_once(" Entry").and_then(|(place, text)| {
+            let (term, index) = place.split_once('/')?;
+            Some((index.parse().ok()?, term.parse().ok()?, text))
+        });
+        match (entry, who) {
+            (Some((index, term, text)), Some(who)) if is_stored => entries.push((who, index, term, text)),
+            (Some(_), _) => {}
+            (None, _) => is_stored = *line == "Entries:",
+        }
+    }
+    entries
+}
+
+/// What a script says, held against our servers.
+struct Follower {
+    cluster: Cluster,
+    /// etcd's logs begin with so many entries that were never there.
+    offset: u64,
+    /// How much has been compared.
+    compared: usize,
+    /// Entries that were not there yet. A joint configuration already counts here when etcd has yet to commit it, so that a majority
+    /// may need more answers.
+    later: Vec<(NodeId, u64, u64, String)>,
+}
+
+impl Follower {
+    fn stage(&self) -> Stage {
+        play(self.cluster.scenario.clone())
+    }
+
+    /// The members of the cluster as the latest leader sees them.
+    fn is_member(&self, stage: &Stage, who: NodeId) -> bool {
+        let at = self.cluster.scenario.until;
+        let leader = stage.leaders(at).into_iter().max_by_key(|&(_, term)| term);
+        let Some((_, disk)) = leader.map(|(leader, _)| stage.server(leader, at)) else { return true };
+        disk.log.members().is_none_or(|(_, members)| members.config.members().contains(&who))
+    }
+
+    fn compare(&mut self, command: &Command<'_>) {
+        let (stage, at) = (self.stage(), self.cluster.scenario.until);
+        for (who, index, term, text) in entries(command) {
+            if !self.is_member(&stage, who) {
+                continue;
+            }
+            let (_, disk) = stage.server(who, at);
+            let Some(entry) = disk.log.get(Index(index - self.offset)) else {
+                self.later.push((who, index, term, text.to_owned()));
+                continue;
+            };
+            let fits = match (&entry.command, text) {
+                (Entered::NoOp, "Normal \"\"") => true,
+                // A change that cannot be made is an entry that does nothing.
+                (Entered::Client(request), "Normal \"\"") => !request.op.to_string().starts_with("put"),
+                (Entered::Client(request), text) => {
+                    format!("Normal \"{}\"", request.op.to_string().replace("put x ", "")) == text
+                }
+                (Entered::Members(_), text) => text.starts_with("ConfChange"),
+                _ => false,
+            };
+            assert!(fits && entry.term.0 == term, "{who}, {index}: {entry:?} is not {text} of term {term}");
+            self.compared += 1;
+        }
+        for line in &command.printed {
+            let Some((number, rest)) = line.split_once(": State") else { continue };
+            let who = server(number);
+            match command.words[0] {
+                "raft-state" if self.is_member(&stage, who) => {
+                    let status = stage
+                        .run
+                        .trace()
+                        .status(who, lightcone_sim::order::Key::end_of(at))
+                        .expect("it is up");
+                    let is = format!("{} Term:{}", status.role, status.epoch.unwrap_or(0)).to_lowercase();
+                    let says = rest.to_lowercase();
+                    assert!(is.split(' ').all(|word| says.contains(word)), "{who} is {is}, not {rest}");
+                }
+                "status" if Some(who) != stage.leaders(at).first().map(|&(leader, _)| leader) => {
+                    let leader = stage.server(stage.leader(at), at).0.expect("it is up");
+                    let Role::Leader { progress } = leader.role else { panic!("it leads") };
+                    let stored = progress[usize::from(who.number())].match_index.0;
+                    let says: u64 = rest
+                        .split("match=")
+                        .nth(1)
+                        .and_then(|text| text.split(' ').next()?.parse().ok())
+                        .expect("a number");
+                    assert_eq!(stored, says.saturating_sub(self.offset), "{who} stores so much: {rest}");
+                }
+                _ => continue,
+            }
+            self.compared += 1;
+        }
+    }
+}
+
+/// Does what a script says, up to a command if one is given, and tells how much was compared: actions by command, or in the
+/// whole script where a server alone does several things at once.
+fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/data/etcd-raft/testdata");
+    let Ok(script) = fs::read_to_string(format!("{folder}/{name}.txt")) else {
+        println!("skipped: etcd's scripts are not here");
+        return None;
+    };
+    let mut commands = commands(&script);
+    if !end.is_empty() {
+        let place = commands.iter().rposition(|command| command.words.join(" ") == end);
+        commands.truncate(place.expect("the script has this command"));
+    }
+    let index =
+        commands.iter().flat_map(|command| &command.words).find_map(|word| word.strip_prefix("index="));
+    let offset = index.map_or(0, |index| index.parse().expect("a number"));
+    let mut follower =
+        Follower { cluster: Cluster::new(&commands, change), offset, compared: 0, later: Vec::new() };
+    let mut is_told = true;
+    let (mut done, mut said) = (Deeds::new(), Deeds::new());
+    let mut configs: BTreeMap<NodeId, Vec<String>> = BTreeMap::new();
+    follower.cluster.deeds();
+    for command in commands {
+        if let ["log-level", level] = command.words.as_slice() {
+            is_told = *level != "none";
+        }
+        follower.cluster.obey(&command);
+        let deeds = follower.cluster.deeds();
+        if !is_told || command.words[0] == "add-nodes" {
+            continue;
+        }
+        for (who, deed) in command.printed.iter().copied().filter_map(deed) {
+            said.entry(who).or_default().push(deed);
+        }
+        deeds.into_iter().for_each(|(who, deeds)| done.entry(who).or_default().extend(deeds));
+        // A lone server wins its election in the step in which it calls it.
+        if follower.cluster.scenario.params["members"] != 1 {
+            assert_eq!(done, said, "{name}: {}", command.words.join(" "));
+        }
+        for line in &command.printed {
+            if let Some((who, config)) =
+                line.strip_prefix("INFO ").and_then(|line| line.split_once(" switched to configuration "))
+            {
+                configs.entry(server(who)).or_default().push(config.to_owned());
+            }
+        }
+        follower.compare(&command);
+    }
+    let missing = |(who, index, ..): &&(NodeId, u64, u64, String)| {
+        let (_, disk) = follower.stage().server(*who, follower.cluster.scenario.until);
+        disk.log.last_index().0 + offset < *index
+    };
+    assert_eq!(follower.later.iter().filter(missing).count(), 0, "{name}: {:?}", follower.later);
+    for deeds in said.values_mut() {
+        let is_won = |place: usize, deed: &String| {
+            follower.cluster.scenario.params["members"] == 1 && deed == "candidate 1" && place == 0
+        };
+        *deeds = deeds
+            .iter()
+            .enumerate()
+            .filter(|(place, deed)| !is_won(*place, deed))
+            .map(|(_, deed)| deed.clone())
+            .collect();
+    }
+    assert_eq!(done, said, "{name}");
+    // Who stays in the cluster goes through all of its configurations.
+    let (stage, at) = (follower.stage(), follower.cluster.scenario.until);
+    configs.retain(|&who, _| follower.is_member(&stage, who));
+    for (who, config) in configs {
+        let (_, disk) = stage.server(who, at);
+        let ours =
+            disk.log.entries_from(Index(1), u32::MAX).into_iter().filter_map(|entry| match entry.command {
+                Entered::Members(members) => Some(in_etcd_words(&members.config)),
+                _ => None,
+            });
+        let ours: Vec<String> = ours.collect();
+        // A server that joins is sent a snapshot by etcd, and begins with its configuration.
+        assert!(ours.ends_with(&config), "{name}: {who} has gone through {ours:?}, not {config:?}");
+        follower.compared += config.len();
+    }
+    println!("{name}: {} facts compared", follower.compared + said.values().map(Vec::len).sum::<usize>());
+    Some(follower.compared + said.values().map(Vec::len).sum::<usize>())
+}
+
+fn follow(name: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
+    follow_up_to(name, "", change)
+}
+
+#[test]
+fn an_election_goes_as_in_etcd() {
+    assert!(follow("campaign", |_| ()).is_none_or(|compared| compared >= 6));
+    assert!(follow("single_node", |_| ()).is_none_or(|compared| compared >= 2));
+}
+
+#[test]
+fn a_pre_vote_goes_as_in_etcd() {
+    assert!(follow("prevote", |params| params.pre_vote = true).is_none_or(|compared| compared >= 13));
+}
+
+#[test]
+fn a_leader_without_a_majority_steps_down_as_in_etcd() {
+    assert!(follow("checkquorum", |params| params.check_quorum = true).is_none_or(|compared| compared >= 11));
+}
+
+/// Figure 7: seven logs, and a leader that makes them one.
+#[test]
+fn logs_part_and_come_together_as_in_etcd() {
+    assert!(follow("probe_and_replicate", |_| ()).is_none_or(|compared| compared >= 80));
+}
+
+#[test]
+fn a_slow_follower_gets_what_it_lacks_as_in_etcd() {
+    let slow = follow("slow_follower_after_compaction", |params| params.snapshot_after = 8);
+    assert!(slow.is_none_or(|compared| compared >= 6));
+    for name in ["replicate_pause", "heartbeat_resp_recovers_from_probing"] {
+        assert!(follow(name, |_| ()).is_none_or(|compared| compared >= 6), "{name}");
+    }
+}
+
+#[test]
+fn servers_come_and_go_as_in_etcd() {
+    let scripts = [
+        ("confchange_v1_add_single", ""),
+        ("confchange_v2_add_single_explicit", ""),
+        ("confchange_v2_add_double_auto", ""),
+        // Then etcd's leader goes on leading a cluster to which it does not belong, which the script calls an issue. Ours steps
+        // down.
+        ("confchange_v1_remove_leader", "stabilize 1"),
+        // Then etcd's server 1 knows that it is removed. Ours does not, and others have to keep it from disturbing (§4.2.3).
+        ("confchange_v2_replace_leader", "campaign 1"),
+    ];
+    for (name, end) in scripts {
+        assert!(follow_up_to(name, end, |_| ()).is_none_or(|compared| compared >= 6), "{name}");
+    }
+}

@@ -1,0 +1,101 @@
+//! Shows why each rule is needed. With the usual seed, C leads first.
+
+use lightcone_consensus::zab::Zab;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::time::Ns;
+
+use crate::story::shared_log;
+use crate::story::{A, B, C, Story};
+
+type Stage = shared_log::Stage<Zab>;
+
+/// A span in milliseconds.
+fn span(start: u64, end: u64) -> (Ns, Ns) {
+    (Ns::ms(start), Ns::ms(end))
+}
+
+/// The story breaks a promise without the rule, and keeps all with the rule.
+fn breaks_without_the_rule(variant: &str, promise: &str, tell: fn(&mut Stage)) {
+    let mut stage = Stage::new(variant, 3);
+    tell(&mut stage);
+    let story = stage.play(variant);
+    assert!(story.broken().contains(&promise), "{variant}: {:?}", story.findings());
+    assert_eq!(stage.play("correct").broken(), Vec::<&str>::new(), "{variant}");
+}
+
+/// C crashes when only A and C have x. B leads next.
+fn only_a_has_x(stage: &mut Stage) {
+    stage
+        .cut(C, B, span(990, 2_000))
+        .ask(Ns::s(1), 0, "put x 1", A)
+        .at(Ns::ms(1_065), Action::Crash { node: C });
+}
+
+/// C is cut off with two writes that nobody else has. Meanwhile x is written.
+fn c_has_an_old_tail(stage: &mut Stage) {
+    stage.cut_off(C, span(800, 1_220)).ask(Ns::ms(810), 1, "put y 1", C).ask(Ns::ms(811), 2, "put z 1", C);
+    stage.ask(Ns::ms(1_150), 0, "put x 1", A);
+}
+
+#[test]
+fn a_new_leader_may_lack_what_others_have() {
+    breaks_without_the_rule("own-history", "nothing executed is lost", only_a_has_x);
+}
+
+#[test]
+fn a_long_history_may_be_an_old_one() {
+    breaks_without_the_rule("longest-history", "nothing executed is lost", |stage| {
+        c_has_an_old_tail(stage);
+        stage.at(Ns::ms(1_220), Action::Crash { node: B });
+    });
+}
+
+#[test]
+fn a_follower_takes_over_the_history_and_nothing_else() {
+    breaks_without_the_rule("keep-tail", "one order", c_has_an_old_tail);
+}
+
+/// A has promised B epoch 2 and told its history. Then a write of epoch 1 comes from C.
+#[test]
+fn a_promise_ends_the_old_epoch() {
+    breaks_without_the_rule("ignore-promise", "nothing executed is lost", |stage| {
+        stage.cut(C, B, span(860, 1_500));
+        let mut cut = Stage::new("correct", 3);
+        cut.cut(C, B, span(860, 1_500)).cut(C, A, span(860, 1_500));
+        let (_, promised) = cut.message("AckEpoch", (A, B), Ns::ms(860));
+        stage.cut(C, A, (Ns::ms(860), promised - Ns::ms(7))).ask(promised - Ns::ms(15), 0, "put x 1", C);
+    });
+}
+
+/// B has seen that there is x, and takes a write before it has delivered it.
+#[test]
+fn a_primary_first_delivers_what_was_before() {
+    breaks_without_the_rule("broadcast-early", "primary order", |stage| {
+        only_a_has_x(stage);
+        let (_, chosen) = stage.message("NewLeader", (B, A), Ns::ms(1_065));
+        stage.ask(chosen - Ns::ms(5), 1, "put x 2", B);
+    });
+}
+
+fn last_answer(story: &Story) -> Option<String> {
+    story.answers().pop().flatten()
+}
+
+/// The others have another leader, and x is written there. C does not know that, and its client says `sync` before it reads.
+#[test]
+fn a_leader_must_ask_whether_it_still_leads() {
+    let mut stage = Stage::new("correct", 2);
+    stage.cut_off(C, span(850, 2_500)).ask(Ns::ms(1_300), 0, "put x 1", A);
+    stage.ask(Ns::ms(1_370), 1, "sync", C).ask(Ns::ms(1_371), 1, "get x", C);
+    assert_eq!(last_answer(&stage.play("sync-unconfirmed")).as_deref(), Some("nil"));
+    assert_eq!(last_answer(&stage.play("correct")).as_deref(), Some("1"));
+}
+
+/// A client has written x at A, and reads from B, which has not heard of it.
+#[test]
+fn a_client_never_goes_back_in_time() {
+    let mut stage = Stage::new("correct", 1);
+    stage.cut(C, B, span(990, 1_100)).ask(Ns::s(1), 0, "put x 1", A).ask(Ns::ms(1_070), 0, "get x", B);
+    assert_eq!(last_answer(&stage.play("go-back")).as_deref(), Some("nil"));
+    assert_eq!(last_answer(&stage.play("correct")).as_deref(), Some("1"));
+}

@@ -1,0 +1,56 @@
+//! Zab: writes in one order for all, and reads from whatever server a client is connected to.
+
+mod flaws;
+
+use lightcone_consensus::zab::Zab;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::Action;
+use lightcone_sim::time::Ns;
+
+use crate::story::{A, B, C, Story, play, quiet, with_script};
+
+fn op(client: u16, text: &str, node: NodeId) -> Action {
+    Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
+}
+
+/// The server that leads at a moment, and the others.
+fn servers(story: &Story, at: Ns) -> (NodeId, Vec<NodeId>) {
+    let leads = |node: &NodeId| story.role(*node, at) == Some("leader");
+    let (leader, others): (Vec<NodeId>, Vec<NodeId>) = [A, B, C].into_iter().partition(leads);
+    (leader[0], others)
+}
+
+#[test]
+fn a_read_from_a_follower_is_old_until_the_client_says_sync() {
+    let (leader, others) = servers(&play::<Zab>(quiet::<Zab>()), Ns::ms(800));
+    let (near, far) = (others[0], others[1]);
+    // For a while the leader cannot reach one follower.
+    let cut = Action::Cut { from: leader, to: far, until: Some(Ns::ms(1_080)) };
+    let script = [
+        (Ns::ms(990), cut),
+        (Ns::ms(1_000), op(0, "put x 1", near)),
+        (Ns::ms(1_060), op(1, "get x", far)),
+        (Ns::ms(1_085), op(1, "sync", far)),
+        (Ns::ms(1_086), op(1, "get x", far)),
+    ];
+    let story = play::<Zab>(with_script(quiet::<Zab>(), script));
+    assert_eq!(story.broken(), Vec::<&str>::new());
+    assert_eq!(story.answers(), ["ok", "nil", "ok", "1"].map(|answer| Some(answer.to_owned())));
+}
+
+#[test]
+fn a_new_leader_begins_with_the_latest_history_of_a_quorum() {
+    let (leader, others) = servers(&play::<Zab>(quiet::<Zab>()), Ns::ms(800));
+    // Only one follower has the write when the leader is gone. The client hears nothing, and asks again.
+    let cut = Action::Cut { from: leader, to: others[1], until: Some(Ns::s(2)) };
+    let script = [
+        (Ns::ms(990), cut),
+        (Ns::s(1), op(0, "put x 1", leader)),
+        (Ns::ms(1_025), Action::Crash { node: leader }),
+    ];
+    let story = play::<Zab>(with_script(quiet::<Zab>(), script));
+    assert_eq!(story.broken(), Vec::<&str>::new());
+    for node in others {
+        assert_eq!(story.field(node, Ns::s(3), "state machine"), ["x=1"], "{node}");
+    }
+}

@@ -1,0 +1,400 @@
+//! Quorum registers (Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems*, 1995), in the form for
+//! many writers (Lynch and Shvartsman, *Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts*, 1997).
+//!
+//! Every server has a copy of each register, with a *tag* that says which write it comes from. Whichever server a client asks
+//! does the operation in two phases, and needs a majority in each:
+//!
+//! - *query*: ask all for what they have, and take the greatest tag;
+//! - *propagation*: a write sends its value with a greater tag; a read sends what it has found, unchanged, before it tells it.
+//!
+//! Two majorities have a server in common, so that a later operation finds what an earlier one has left. A read that does not
+//! write back (`write_back`) may tell a value that is at a minority still, and the next read may then miss it: *new/old
+//! inversion*. That is a regular register (Lamport, *On Interprocess Communication*, 1986), not an atomic one.
+
+use ecow::EcoString;
+use lightcone_kit::hunted;
+use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_kit::tree::TreeSet;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+/// After how long a server asks those again that have not answered: the paper's links lose nothing, these do.
+const AGAIN: Ns = Ns::ms(100);
+/// How often it does so, before it takes the client to have given up.
+const TRIES: u32 = (register::PATIENCE.0 / AGAIN.0) as u32;
+
+/// The protocol.
+#[derive(Debug)]
+pub struct Abd {
+    params: Params,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Whether a read makes sure that a majority has what it tells.
+    pub write_back: bool,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { write_back: true }
+    }
+}
+
+/// Which write a value comes from: greater than all that its writer had found, and no other write's.
+pub type Tag = (u64, OpId);
+
+/// A value with its tag.
+pub type Tagged = (Tag, EcoString);
+
+/// What nodes say.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client asks.
+    Ask(OpId, Op),
+    /// It has its answer.
+    Answer(Answer<Tag>),
+    /// For this operation: what do you have of that key?
+    Query(OpId, EcoString),
+    /// This.
+    Found(OpId, Option<Tagged>),
+    /// For this operation: keep that, unless you have something newer.
+    Propagate(OpId, EcoString, Tagged),
+    /// I have that, or something newer.
+    Kept(OpId, Tag),
+}
+
+/// What timers are for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A client's patience.
+    Patience,
+    /// Some have not answered for this operation.
+    Again(OpId),
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of a server: what it is doing. Of one client that can be several, if the network brings an old question once more.
+    Server(Map<OpId, Running>),
+    /// Of a client.
+    Client(Client<Tag>),
+}
+
+/// An operation that a server is doing.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Running {
+    id: OpId,
+    op: Op,
+    phase: Phase,
+    /// Who has answered in this phase, the server itself included.
+    answered: Set<NodeId>,
+    tries: u32,
+}
+
+/// How far it is.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Phase {
+    /// The greatest that was found so far.
+    Query(Option<Tagged>),
+    /// What a majority is to have.
+    Propagation(Tagged),
+}
+
+/// What is on a server's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    registers: Map<EcoString, Tagged>,
+    /// The writes that it has begun, so that a message that comes twice writes once.
+    begun: TreeSet<OpId>,
+}
+
+impl Protocol for Abd {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+    const NAME: &'static str = "abd";
+    const TITLE: &'static str = "Quorum registers";
+    const CHAPTER: &'static str = "Availability and consistency";
+    const SUMMARY: &'static str =
+        "Every read and write asks a majority, twice: linearizable without a leader";
+    const PARAMS: &'static [(&'static str, &'static str)] =
+        &[("write_back", "whether a read makes sure that a majority has the value that it returns")];
+    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {
+        match nodes.servers {
+            0 => Err("there is no majority of no servers".to_owned()),
+            _ => Ok(Abd { params }),
+        }
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Self::scenario(None);
+        let groups = vec![vec![NodeId::server(0)], vec![NodeId::server(1), NodeId::server(2)]];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+        vec![
+            ("Without write-back: new, then old", inversion(false)),
+            ("The same with write-back", inversion(true)),
+            ("A majority goes on, a minority cannot", cut),
+        ]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Abd>) -> State {
+        match ctx.me().is_client() {
+            true => State::Client(Client::boot(ctx)),
+            false => State::Server(Map::new()),
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Abd>, ctx: &mut Ctx<'_, Abd>) {
+        match (state, event) {
+            (State::Client(client), Event::Message { msg: Msg::Answer(answer), .. }) => {
+                client.on_answer(answer, ctx);
+            }
+            (State::Client(client), event) => client.on(event, ctx),
+            (State::Server(running), Event::Timer(Timer::Again(id))) => again(running, id, ctx),
+            (State::Server(running), Event::Message { from, msg }) => match msg {
+                Msg::Ask(id, op) => self.begin(running, *id, op, ctx),
+                Msg::Query(id, key) => {
+                    ctx.send(from, Msg::Found(*id, ctx.stable().registers.get(key).cloned()))
+                }
+                Msg::Propagate(id, key, tagged) => {
+                    keep(key, tagged, ctx);
+                    ctx.send(from, Msg::Kept(*id, tagged.0));
+                }
+                Msg::Found(id, found) => {
+                    let Some(one) = running.get_mut(id) else { return };
+                    let Phase::Query(latest) = &mut one.phase else { return };
+                    *latest = latest.take().max(found.clone());
+                    one.answered.insert(from);
+                    self.proceed(running, *id, ctx);
+                }
+                Msg::Kept(id, tag) => {
+                    let Some(one) = running.get_mut(id) else { return };
+                    if matches!(&one.phase, Phase::Propagation(tagged) if tagged.0 == *tag) {
+                        one.answered.insert(from);
+                        self.proceed(running, *id, ctx);
+                    }
+                }
+                Msg::Answer(_) => {}
+            },
+            (State::Server(_), _) => {}
+        }
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Client(_) => ("client", Weight::Thin),
+            State::Server(running) if running.is_empty() => ("server", Weight::Thin),
+            State::Server(_) => ("asks a quorum", Weight::Thick),
+        };
+        Status { role, weight, epoch: None }
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        let running = match state {
+            State::Client(client) => return client.view(),
+            State::Server(running) => running,
+        };
+        let view = running.values().fold(View::default(), |view, one| {
+            let phase = if matches!(one.phase, Phase::Query(_)) { "query" } else { "propagation" };
+            view.field(phase, format!("{}, {} have answered", one.op, one.answered.len()))
+        });
+        let registers = disk.registers.iter();
+        registers.fold(view, |view, (key, ((number, id), value))| {
+            view.durable("register", format!("{key}={value}, tag {number}.{}", id.client))
+        })
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let tag = |tagged: &Tagged| format!("tag {}.{}", tagged.0.0, tagged.0.1.client);
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, op) => return register::describe_ask(op),
+            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
+            Msg::Query(_, key) => ("query", format!("{key}?"), format!("What do you have of {key}?")),
+            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have nothing of it.".to_owned()),
+            Msg::Found(_, Some(found)) => {
+                ("found", found.1.to_string(), format!("I have {}, with {}.", found.1, tag(found)))
+            }
+            Msg::Propagate(_, key, tagged) => (
+                "propagate",
+                format!("{key}={}", tagged.1),
+                format!("Keep {key}={}, with {}, unless you have a greater one.", tagged.1, tag(tagged)),
+            ),
+            Msg::Kept(..) => ("kept", "kept".to_owned(), "I have that, or something newer.".to_owned()),
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience => register::DESCRIBE_PATIENCE.to_owned(),
+            Timer::Again(id) => format!("ask again for {}", id.client),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Abd>>> {
+        vec![Box::new(NoStaleRead::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 4, 5])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Registers for Abd {
+    type Version = Tag;
+
+    fn ask(id: OpId, op: Op) -> Msg {
+        Msg::Ask(id, op)
+    }
+
+    fn patience() -> Timer {
+        Timer::Patience
+    }
+
+    fn client(state: &State) -> Option<&Client<Tag>> {
+        match state {
+            State::Client(client) => Some(client),
+            State::Server(_) => None,
+        }
+    }
+}
+
+/// Of two values the one with the greater tag stays.
+fn keep(key: &EcoString, tagged: &Tagged, ctx: &mut Ctx<'_, Abd>) {
+    if ctx.stable().registers.get(key).is_none_or(|(tag, _)| *tag < tagged.0) {
+        ctx.persist(|disk| {
+            disk.registers.insert(key.clone(), tagged.clone());
+        });
+    }
+}
+
+impl Abd {
+    fn begin(&self, running: &mut Map<OpId, Running>, id: OpId, op: &Op, ctx: &mut Ctx<'_, Abd>) {
+        if matches!(op, Op::Put(..)) {
+            if ctx.stable().begun.contains(&id) {
+                return ctx.note(|| "This has come before.".to_owned());
+            }
+            ctx.persist(|disk| {
+                disk.begun.insert(id);
+            });
+        }
+        let own = ctx.stable().registers.get(op.key()).cloned();
+        running.insert(id, Running::begin(id, op.clone(), Phase::Query(own), ctx));
+        self.proceed(running, id, ctx);
+    }
+
+    /// When a majority has answered, the next phase begins, or the client is told.
+    fn proceed(&self, running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
+        while let Some(one) = running.get(&id).filter(|one| one.answered.len() > ctx.server_count() / 2) {
+            let tagged = match (&one.phase, &one.op) {
+                (Phase::Query(latest), Op::Put(_, value)) => {
+                    let greatest = latest.as_ref().map_or(0, |((number, _), _)| *number);
+                    ctx.note(|| {
+                        format!("No tag that a majority has is beyond {greatest}: I take {}.", greatest + 1)
+                    });
+                    ((greatest + 1, id), value.clone())
+                }
+                (Phase::Query(Some(latest)), Op::Get(_)) if self.params.write_back => {
+                    ctx.note(|| format!("It is {}. Before I say so, a majority must have it.", latest.1));
+                    latest.clone()
+                }
+                (Phase::Query(latest), Op::Get(_)) => {
+                    let (version, value) = latest.clone().unzip();
+                    return finish(running, Answer { id, ret: Ret::Value(value), version }, ctx);
+                }
+                (Phase::Propagation((tag, value)), op) => {
+                    let is_read = matches!(op, Op::Get(_));
+                    let ret = if is_read { Ret::Value(Some(value.clone())) } else { Ret::Ok };
+                    return finish(running, Answer { id, ret, version: Some(*tag) }, ctx);
+                }
+            };
+            keep(one.op.key(), &tagged, ctx);
+            let next = Running::begin(id, one.op.clone(), Phase::Propagation(tagged), ctx);
+            running.insert(id, next);
+        }
+    }
+}
+
+/// The client is told, and the operation forgotten.
+fn finish(running: &mut Map<OpId, Running>, answer: Answer<Tag>, ctx: &mut Ctx<'_, Abd>) {
+    running.remove(&answer.id);
+    ctx.cancel(Timer::Again(answer.id));
+    ctx.send(answer.id.client, Msg::Answer(answer));
+}
+
+/// Those that have not answered are asked again, until the client has given up.
+fn again(running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
+    let Some(one) = running.get_mut(&id) else { return };
+    one.tries += 1;
+    if one.tries > TRIES {
+        ctx.note(|| format!("No majority answers, and {} does not wait any more.", id.client));
+        running.remove(&id);
+    } else {
+        one.ask(ctx);
+    }
+}
+
+impl Running {
+    /// A phase begins: the server itself has answered, all others are asked.
+    fn begin(id: OpId, op: Op, phase: Phase, ctx: &mut Ctx<'_, Abd>) -> Running {
+        let one = Running { id, op, phase, answered: Set::from_iter([ctx.me()]), tries: 0 };
+        one.ask(ctx);
+        one
+    }
+
+    fn ask(&self, ctx: &mut Ctx<'_, Abd>) {
+        let key = self.op.key();
+        for peer in ctx.peers().filter(|peer| !self.answered.contains(peer)) {
+            let msg = match &self.phase {
+                Phase::Query(_) => Msg::Query(self.id, key.clone()),
+                Phase::Propagation(tagged) => Msg::Propagate(self.id, key.clone(), tagged.clone()),
+            };
+            ctx.send(peer, msg);
+        }
+        ctx.set_timer(Timer::Again(self.id), AGAIN, AGAIN);
+    }
+}
+
+/// A write is at its writer only when B finds it there; C, which cannot hear from A, asks B next.
+fn inversion(write_back: bool) -> Scenario {
+    let mut scenario = Scenario { until: Ns::ms(1_500), ..Abd::scenario(None) };
+    scenario.params.insert("write_back".to_owned(), write_back.into());
+    scenario.workload.ops.clear();
+    scenario.network.latency = Latency::Constant(Ns::ms(10));
+    let [a, b, c] = [0, 1, 2].map(NodeId::server);
+    let slower = Some(Latency::Constant(Ns::ms(15)));
+    scenario.network.links = vec![LinkSpec { latency: slower, ..LinkSpec::usual(c, b) }];
+    let steps =
+        [(200, 0, "put x 1", a), (1_000, 0, "put x 2", a), (1_040, 1, "get x", b), (1_085, 2, "get x", c)];
+    for (ms, client, op, node) in steps {
+        let op = Action::Op { client: NodeId::client(client), op: op.to_owned(), node: Some(node) };
+        scenario.push(Ns::ms(ms), op);
+    }
+    scenario.push(Ns::ms(1_025), Action::Cut { from: a, to: b, until: Some(Ns::ms(1_050)) });
+    scenario.push(Ns::ms(1_025), Action::Cut { from: a, to: c, until: Some(Ns::ms(1_400)) });
+    scenario
+}

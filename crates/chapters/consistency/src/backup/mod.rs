@@ -1,0 +1,380 @@
+//! Primary and backups (Alsberg and Day, *A Principle for Resilient Sharing of Distributed Resources*, 1976; Budhiraja,
+//! Marzullo, Schneider and Toueg, *The Primary-Backup Approach*, 1993): one server, the primary, takes all writes and copies
+//! what it has to the others.
+//!
+//! When it tells the client is the parameter `replication`:
+//!
+//! - *asynchronous*: at once. Writing needs nobody but the primary, and what the backups do not have yet is lost with it;
+//! - *synchronous*: when every backup has the write. Nothing acknowledged is ever lost, and nothing can be written while
+//!   a single backup does not answer. A read at the primary waits until what it would tell is everywhere, too.
+//!
+//! `reads` says whether backups answer reads from their own copies, which lag behind, or pass them on. A backup that has not
+//! heard from a primary for long enough takes over, the next in line first; nobody is asked whether that is right, so there
+//! may be two primaries for a while. The one of the later epoch wins, and the other throws away what only it had.
+//!
+//! With each message goes the whole log, which is short here: so a message that is lost is made up for by the next.
+//!
+//! - [`log`]: what is on a server's disk;
+//! - `primary`: what a primary does, and how there comes to be another;
+//! - [`monitors`]: no acknowledged write is lost.
+
+use lightcone_kit::hunted;
+use lightcone_kit::list::List;
+use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use log::{Disk, Log, Version};
+use primary::{Primary, primary_of};
+
+pub mod log;
+pub mod monitors;
+mod primary;
+mod scenarios;
+
+/// How often a primary tells its backups that it is there.
+const BEAT: Ns = Ns::ms(100);
+/// After so many beats without an answer a primary takes a backup to be out of reach.
+const MISSED: u32 = 3;
+/// How long a backup that takes over only by hand waits: longer than any run that somebody looks at.
+const BY_HAND: Ns = Ns::s(86_400);
+
+/// The protocol.
+#[derive(Debug)]
+pub struct Backup {
+    params: Params,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// When a write is acknowledged.
+    pub replication: Replication,
+    /// Who answers reads.
+    pub reads: Reads,
+    /// After how long without a word from the primary the next in line takes over; 0: when somebody fires its timer.
+    pub failover: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { replication: Replication::Async, reads: Reads::Primary, failover: Ns::s(1) }
+    }
+}
+
+/// When a write is acknowledged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Replication {
+    /// When the primary has it.
+    Async,
+    /// When all have it.
+    Sync,
+}
+
+/// Who answers reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Reads {
+    /// The server that receives the request.
+    Any,
+    /// The primary.
+    Primary,
+}
+
+/// What nodes say.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client asks.
+    Ask(OpId, Op),
+    /// A backup passes on what it was asked.
+    PassedOn(OpId, Op),
+    /// The answer, which goes to the client, whichever way the question came.
+    Answer(Answer<Version>),
+    /// The primary has all this, and has just written the last of it; or it only says that it is there.
+    Copy(Log, bool),
+    /// A backup has so many writes, as the primary of this epoch has them.
+    Has(u32, u64),
+}
+
+/// What timers are for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A client's patience.
+    Patience,
+    /// A primary tells that it is there.
+    Beat,
+    /// A backup has not heard from a primary for long enough.
+    TakeOver,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of a backup, which needs none.
+    Backup,
+    /// Of a primary.
+    Primary(Primary),
+    /// Of a client.
+    Client(Client<Version>),
+}
+
+impl Protocol for Backup {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+    const NAME: &'static str = "backup";
+    const TITLE: &'static str = "Primary and backups";
+    const CHAPTER: &'static str = "Availability and consistency";
+    const SUMMARY: &'static str =
+        "A primary takes all writes and copies them to backups, at once or a little later";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("replication", "when a write is acknowledged: async (the primary has it), sync (all have it)"),
+        ("reads", "who answers reads: any (the server asked, from its own copy), primary"),
+        (
+            "failover",
+            "how long the next backup waits for a silent primary before it takes over, in ns; 0: when its \
+             timer is fired by hand",
+        ),
+    ];
+    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Backup, String> {
+        let (least, failover) = (Ns(BEAT.0 * 2), params.failover);
+        if nodes.servers == 0 {
+            return Err("somebody must be the primary: there is no server".to_owned());
+        }
+        if failover > Ns::ZERO && failover < least || failover > Ns::s(3_600) {
+            return Err(format!("`failover` is 0 (by hand), or from {least} to an hour"));
+        }
+        Ok(Backup { params })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn disk(&self, _: NodeId) -> Disk {
+        Disk { log: Log { epoch: 1, entries: List::new() }, ..Disk::default() }
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Backup>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Client::boot(ctx));
+        }
+        if primary_of(ctx.stable().log.epoch, ctx.server_count()) == ctx.me() {
+            return State::Primary(Primary::begin(ctx));
+        }
+        self.watch(ctx);
+        State::Backup
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Backup>, ctx: &mut Ctx<'_, Backup>) {
+        match (&mut *state, event) {
+            (State::Client(client), Event::Message { msg: Msg::Answer(answer), .. }) => {
+                client.on_answer(answer, ctx);
+            }
+            (State::Client(client), event) => client.on(event, ctx),
+            (_, Event::Message { from, msg: Msg::Copy(log, _) }) => self.on_copy(state, from, log, ctx),
+            (_, Event::Message { msg: Msg::Ask(id, Op::Put(..)) | Msg::PassedOn(id, Op::Put(..)), .. })
+                if ctx.stable().asked.contains(id) =>
+            {
+                ctx.note(|| "I was asked for this before.".to_owned());
+            }
+            (State::Primary(primary), Event::Message { from, msg }) => match msg {
+                Msg::Ask(id, Op::Get(key)) | Msg::PassedOn(id, Op::Get(key)) => {
+                    primary.read(&self.params, *id, key, ctx);
+                }
+                Msg::Ask(id, Op::Put(key, value)) | Msg::PassedOn(id, Op::Put(key, value)) => {
+                    primary.write(&self.params, *id, (key, value), ctx);
+                }
+                Msg::Has(epoch, count) => primary.on_has(from, (*epoch, *count), ctx),
+                Msg::Copy(..) | Msg::Answer(_) => {}
+            },
+            (State::Primary(primary), Event::Timer(_)) => primary.beat(ctx),
+            (State::Backup, Event::Message { msg, .. }) => self.on_backup(msg, ctx),
+            (State::Backup, Event::Timer(_)) => *state = State::Primary(Primary::take_over(ctx)),
+            (State::Backup | State::Primary(_), Event::Op { .. }) => {}
+        }
+    }
+
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Client(_) => return Status { role: "client", weight: Weight::Thin, epoch: None },
+            State::Backup => ("backup", Weight::Thin),
+            State::Primary(_) => ("primary", Weight::Thick),
+        };
+        Status { role, weight, epoch: Some(u64::from(disk.log.epoch)) }
+    }
+
+    fn view(&self, state: &State, Disk { log, .. }: &Disk) -> View {
+        let view = View::default().durable("epoch", log.epoch).durable("writes", log.len());
+        let view = match state {
+            State::Client(client) => return client.view(),
+            State::Backup => view,
+            State::Primary(primary) => {
+                let away = primary.away().join_or(", ", "none");
+                view.field("do not answer", away).field("answers that wait", primary.waiting.len())
+            }
+        };
+        let mut registers = Map::new();
+        for entry in &log.entries {
+            registers.insert(&entry.key, &entry.value);
+        }
+        registers.iter().fold(view, |view, (key, value)| view.durable("register", format!("{key}={value}")))
+    }
+
+    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
+        let all = disk.log.len();
+        // What is acknowledged: asynchronously all that a server has, synchronously what it knows to be everywhere.
+        let committed = match (self.params.replication, state) {
+            (Replication::Async, _) => all,
+            (Replication::Sync, Some(State::Primary(primary))) => primary.everywhere.min(all),
+            (Replication::Sync, _) => 0,
+        };
+        Some(disk.log.view(committed, before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence, epoch) = match msg {
+            Msg::Ask(_, op) | Msg::PassedOn(_, op) => return register::describe_ask(op),
+            Msg::Answer(answer) => return register::describe_answer(&answer.ret),
+            Msg::Copy(log, is_new) => match log.entries.last().filter(|_| *is_new) {
+                Some(entry) => {
+                    ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
+                }
+                None => {
+                    ("beat", "here".to_owned(), "I am here, and this is all I have.".to_owned(), log.epoch)
+                }
+            },
+            Msg::Has(epoch, count) => {
+                ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
+            }
+        };
+        let routine = matches!(msg, Msg::Copy(_, false) | Msg::Has(..));
+        MsgView { kind, label, sentence, epoch: Some(u64::from(epoch)), routine }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Patience => register::DESCRIBE_PATIENCE,
+            Timer::Beat => "sign of life",
+            Timer::TakeOver => "take over",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Backup>>> {
+        vec![Box::new(NoStaleRead::default()), Box::<monitors::NoLostWrite>::default()]
+    }
+
+    fn promises(&self) -> Promises {
+        let is_safe = self.params.replication == Replication::Sync && self.params.reads == Reads::Primary;
+        let under = is_safe.then_some(Hazards::ASYNCHRONOUS);
+        Promises::invariants(under)
+            .model("linearizable", under)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3])
+            .option(&["replication=sync"])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Registers for Backup {
+    type Version = Version;
+
+    fn ask(id: OpId, op: Op) -> Msg {
+        Msg::Ask(id, op)
+    }
+
+    fn patience() -> Timer {
+        Timer::Patience
+    }
+
+    fn client(state: &State) -> Option<&Client<Version>> {
+        match state {
+            State::Client(client) => Some(client),
+            State::Backup | State::Primary(_) => None,
+        }
+    }
+}
+
+impl Backup {
+    /// A backup waits for a sign of life: the next in line once as long as `failover` says, the one after it twice.
+    fn watch(&self, ctx: &mut Ctx<'_, Backup>) {
+        let servers = ctx.server_count().max(1);
+        let primary = usize::from(primary_of(ctx.stable().log.epoch, servers).number());
+        let place = (usize::from(ctx.me().number()) + servers - primary) % servers;
+        let after = match self.params.failover {
+            Ns::ZERO => BY_HAND,
+            failover => Ns(failover.0 * place as u64),
+        };
+        ctx.set_timer(Timer::TakeOver, after, after);
+    }
+
+    /// A primary has this. One of an earlier epoch is none any more, and will hear of that.
+    fn on_copy(&self, state: &mut State, from: NodeId, log: &Log, ctx: &mut Ctx<'_, Backup>) {
+        let had = ctx.stable().log.reach();
+        if log.epoch < had.0 {
+            return ctx.note(|| format!("{from} was the primary, and is no more."));
+        }
+        if matches!(state, State::Primary(_)) {
+            ctx.note(|| format!("{from} has taken over: I throw away what only I have."));
+            ctx.cancel(Timer::Beat);
+            *state = State::Backup;
+        }
+        if log.reach() > had {
+            ctx.persist(|disk| disk.log.clone_from(log));
+        }
+        self.watch(ctx);
+        ctx.send(from, Msg::Has(log.epoch, ctx.stable().log.len()));
+    }
+
+    /// A backup is asked something.
+    fn on_backup(&self, msg: &Msg, ctx: &mut Ctx<'_, Backup>) {
+        match msg {
+            Msg::Ask(id, Op::Get(key)) if self.params.reads == Reads::Any => {
+                ctx.note(|| "I answer from my own copy, which may lag behind.".to_owned());
+                ctx.send(id.client, Msg::Answer(ctx.stable().log.read(*id, key)));
+            }
+            Msg::Ask(id, op) => {
+                let to = primary_of(ctx.stable().log.epoch, ctx.server_count());
+                ctx.note(|| format!("{to} is the primary: I pass it on."));
+                remember(*id, op, ctx);
+                ctx.send(to, Msg::PassedOn(*id, op.clone()));
+            }
+            Msg::PassedOn(id, op) => refuse(*id, op, "I am not the primary".to_owned(), ctx),
+            Msg::Copy(..) | Msg::Has(..) | Msg::Answer(_) => {}
+        }
+    }
+}
+
+/// A write that was asked for here is not done here again, whatever becomes of it.
+fn remember(id: OpId, op: &Op, ctx: &mut Ctx<'_, Backup>) {
+    if matches!(op, Op::Put(..)) {
+        ctx.persist(|disk| {
+            disk.asked.insert(id);
+        });
+    }
+}
+
+fn refuse(id: OpId, op: &Op, why: String, ctx: &mut Ctx<'_, Backup>) {
+    remember(id, op, ctx);
+    ctx.send(id.client, Msg::Answer(Answer { id, ret: Ret::Refused(why.into()), version: None }));
+}

@@ -1,0 +1,72 @@
+//! The client: tracks the dependencies of its next write.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::register::{Op, PATIENCE, Ret};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::{Causal, Context, Msg, Params, Timer, WriteId};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// What it was asked to do.
+    pub calls: Calls<Op>,
+    /// What it has written last, and what it has read since: all else that it depends on, these depend on.
+    pub context: Context,
+    /// Whose clients it is: the replica that it asked last.
+    pub home: NodeId,
+}
+
+impl Client {
+    /// Each client begins with a replica of its own: c1 with A, c2 with B.
+    pub(super) fn boot(ctx: &Ctx<'_, Causal>) -> Client {
+        let home = NodeId::server(ctx.me().number() % ctx.server_count().max(1) as u16);
+        Client { calls: Calls::new(home), context: Context::new(), home }
+    }
+
+    pub(super) fn on(&mut self, params: &Params, event: Event<'_, Causal>, ctx: &mut Ctx<'_, Causal>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
+            }
+            Event::Message { msg: Msg::Answer(id, ret, write), .. } if self.waits_for(*id) => {
+                ctx.cancel(Timer::Patience);
+                self.done(ret.clone(), *write, ctx);
+            }
+            Event::Message { .. } => return,
+            Event::Timer(_) => {
+                ctx.note(|| "No answer: I give up, and do not know whether it is done.".to_owned());
+                self.done(Ret::NoAnswer, None, ctx);
+            }
+        }
+        self.next(params, ctx);
+    }
+
+    fn waits_for(&self, id: OpId) -> bool {
+        self.calls.current().is_some_and(|call| call.id == id)
+    }
+
+    fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Causal>) {
+        let Some(Call { id, op, .. }) = self.calls.start_next().cloned() else { return };
+        let server = self.calls.server();
+        if server != self.home && !params.context {
+            ctx.note(|| format!("I begin anew with {server}, as if I had seen nothing."));
+            self.context = Context::new();
+        }
+        self.home = server;
+        ctx.send(server, Msg::Ask(id, op, self.context.clone()));
+        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+    }
+
+    fn done(&mut self, ret: Ret, write: Option<WriteId>, ctx: &mut Ctx<'_, Causal>) {
+        let Some(Call { id, op, .. }) = self.calls.finish() else { return };
+        if let Some(write) = write {
+            if let Op::Put(..) = op {
+                self.context = Context::new(); // The write depends on all of it.
+            }
+            self.context.insert(write, op.key().clone());
+        }
+        ctx.reply(id, ret);
+    }
+}

@@ -1,0 +1,227 @@
+//! The coordinator: picks replicas, waits for a quorum, and substitutes for unresponsive ones.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::register::{Answer, Op, Ret};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::{Dynamo, Msg, Params, Stamp, Timer, Written, replica};
+
+/// All servers, beginning with the key's place on the ring. The first n are its preference list.
+pub fn ring(key: &str, servers: usize) -> impl Iterator<Item = NodeId> {
+    let place = key.bytes().map(usize::from).sum::<usize>();
+    (place..place + servers).map(move |place| NodeId::server((place % servers) as u16))
+}
+
+/// What a server remembers as a coordinator.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Coordinator {
+    /// The requests under way.
+    pub requests: Map<OpId, Request>,
+    /// Who did not answer, and until when it is done without, by the monotonic clock. Nobody else is asked about that (§4.8.3).
+    pub silent: Map<NodeId, Ns>,
+}
+
+/// A request under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Request {
+    client: NodeId,
+    key: EcoString,
+    /// What is written; `None`: it is a read.
+    written: Option<Written>,
+    /// Who was asked, and whose copy it is about.
+    asked: Map<NodeId, NodeId>,
+    /// Who has answered; of a read, with what it had.
+    answers: Map<NodeId, Option<Written>>,
+    /// Whether the client has its answer.
+    is_told: bool,
+}
+
+impl Request {
+    /// Of how many servers it needs an answer.
+    fn quorum(&self, params: &Params) -> usize {
+        usize::from(if self.written.is_some() { params.w } else { params.r })
+    }
+
+    /// The newest version that it knows of.
+    fn newest(&self) -> Option<&Written> {
+        self.answers.values().flatten().max().max(self.written.as_ref())
+    }
+
+    fn answer_client(&mut self, id: OpId, ret: Ret, version: Option<Stamp>, ctx: &mut Ctx<'_, Dynamo>) {
+        self.is_told = true;
+        ctx.send(self.client, Msg::Answer(Answer { id, ret, version }));
+    }
+
+    /// The copies that nobody has answered for, each with who was asked last.
+    fn missing(&self) -> Map<NodeId, NodeId> {
+        let homes = |answered| {
+            let asked =
+                self.asked.iter().filter(move |(node, _)| self.answers.contains_key(node) == answered);
+            asked.map(|(&node, &home)| (home, node))
+        };
+        homes(false).filter(|(home, _)| !homes(true).any(|(other, _)| other == *home)).collect()
+    }
+
+    /// Asks a server; the coordinator itself answers at once.
+    fn ask(&mut self, id: OpId, node: NodeId, home: NodeId, params: &Params, ctx: &mut Ctx<'_, Dynamo>) {
+        self.asked.insert(node, home);
+        let key = self.key.clone();
+        match self.written.clone() {
+            Some(written) if node == ctx.me() => {
+                replica::keep(params, &key, &written, home, ctx);
+                self.answers.insert(node, None);
+            }
+            Some(written) => ctx.send(node, Msg::Write { id, key, written, home }),
+            None if node == ctx.me() => {
+                self.answers.insert(node, replica::newest(&key, ctx));
+            }
+            None => ctx.send(node, Msg::Read(id, key)),
+        }
+    }
+}
+
+impl Coordinator {
+    /// Any message shows that its sender is up.
+    pub(super) fn hears_of(&mut self, node: NodeId) {
+        self.silent.remove(&node);
+    }
+
+    /// A client asks: this server coordinates.
+    pub(super) fn on_ask(
+        &mut self,
+        params: &Params,
+        (client, id, op): (NodeId, OpId, &Op),
+        ctx: &mut Ctx<'_, Dynamo>,
+    ) {
+        let written = match op {
+            Op::Get(_) => None,
+            Op::Put(_, value) => Some(Written { stamp: Stamp(ctx.now(), id), value: value.clone() }),
+        };
+        if ctx.stable().taken.contains(&id) || self.requests.contains_key(&id) {
+            return ctx.note(|| "I was asked for that before.".to_owned());
+        }
+        if written.is_some() {
+            ctx.persist(|disk| {
+                disk.taken.insert(id);
+            });
+        }
+        let (asked, answers) = (Map::new(), Map::new());
+        let mut request = Request { client, key: op.key().clone(), written, asked, answers, is_told: false };
+        for (node, home) in self.targets(params, op.key(), ctx) {
+            request.ask(id, node, home, params, ctx);
+        }
+        self.requests.insert(id, request);
+        ctx.set_timer(Timer::Silent(id), params.timeout, params.timeout);
+        self.look(params, id, ctx);
+    }
+
+    /// Whom to ask first, each with the server whose copy it is about: the preference list, or with a sloppy quorum the first
+    /// n that are healthy as far as one knows.
+    fn targets(&self, params: &Params, key: &str, ctx: &Ctx<'_, Dynamo>) -> Vec<(NodeId, NodeId)> {
+        let n = usize::from(params.n);
+        let is_away = |node: &NodeId| {
+            params.sloppy && self.silent.get(node).is_some_and(|&until| ctx.monotonic() < until)
+        };
+        let list = ring(key, ctx.server_count()).take(n).collect_vec();
+        let healthy = ring(key, ctx.server_count()).filter(|node| !is_away(node));
+        // Where there are not enough, those who were silent are asked all the same.
+        let rest = ring(key, ctx.server_count()).filter(is_away);
+        let targets = healthy.chain(rest).take(n).collect_vec();
+        let mut absent = list.iter().filter(|node| !targets.contains(node));
+        let home = |node: NodeId| {
+            if list.contains(&node) { node } else { absent.next().copied().unwrap_or(node) }
+        };
+        targets.iter().copied().zip(targets.iter().copied().map(home)).collect_vec()
+    }
+
+    /// A server has stored it, or said what it has.
+    pub(super) fn on_answer(
+        &mut self,
+        params: &Params,
+        id: OpId,
+        (from, had): (NodeId, Option<Written>),
+        ctx: &mut Ctx<'_, Dynamo>,
+    ) {
+        let Some(request) = self.requests.get_mut(&id) else { return };
+        if request.asked.contains_key(&from) && !request.answers.contains_key(&from) {
+            request.answers.insert(from, had);
+            self.look(params, id, ctx);
+        }
+    }
+
+    /// Whether there are enough answers for the client, or all.
+    fn look(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let Some(request) = self.requests.get_mut(&id) else { return };
+        if !request.is_told && request.answers.len() >= request.quorum(params) {
+            let newest = request.newest().cloned();
+            let stamp = newest.as_ref().map(|newest| newest.stamp);
+            let (ret, version) = match &request.written {
+                Some(written) => (Ret::Ok, Some(written.stamp)),
+                None => (Ret::Value(newest.map(|newest| newest.value)), stamp),
+            };
+            ctx.note(|| format!("{} of {} have answered: that is enough.", request.answers.len(), params.n));
+            request.answer_client(id, ret, version, ctx);
+        }
+        if request.missing().is_empty() {
+            ctx.cancel(Timer::Silent(id));
+            self.finish(params, id, ctx);
+        }
+    }
+
+    /// Some have not answered for too long. With a sloppy quorum the next of the ring stand in for them; without, or when
+    /// nobody is left, it must do with the answers that there are.
+    pub(super) fn on_silence(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let Some(request) = self.requests.get_mut(&id) else { return };
+        let missing = request.missing();
+        let until = ctx.monotonic() + params.retry;
+        self.silent.extend(missing.values().map(|&node| (node, until)));
+        // A read that has enough answers needs no more replicas. A write is to have its n copies.
+        let is_enough = request.is_told && request.written.is_none();
+        let others = ring(&request.key, ctx.server_count())
+            .filter(|node| params.sloppy && !is_enough && !request.asked.contains_key(node))
+            .collect_vec();
+        if others.is_empty() {
+            return self.finish(params, id, ctx);
+        }
+        for (&other, (&home, node)) in others.iter().zip(&missing) {
+            ctx.note(|| format!("{node} does not answer: {other} stands in."));
+            request.ask(id, other, home, params, ctx);
+        }
+        ctx.set_timer(Timer::Silent(id), params.timeout, params.timeout);
+        self.look(params, id, ctx);
+    }
+
+    /// Nobody else will answer. Who was behind is told, and a client that still waits learns that there were too few.
+    fn finish(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let Some(mut request) = self.requests.remove(&id) else { return };
+        if !request.is_told {
+            let (come, quorum) = (request.answers.len(), request.quorum(params));
+            ctx.note(|| format!("Only {come} have answered, and it takes {quorum}."));
+            let ret = match request.written {
+                // One of them may have it, and others get it later.
+                Some(_) => Ret::NoAnswer,
+                None => Ret::Refused(format!("{come} of {quorum} answered").into()),
+            };
+            request.answer_client(id, ret, None, ctx);
+        }
+        let Some(newest) = request.newest().filter(|_| params.read_repair && request.written.is_none())
+        else {
+            return;
+        };
+        for (&node, had) in &request.answers {
+            if had.as_ref().is_none_or(|had| had < newest) {
+                let home = request.asked.get(&node).copied().unwrap_or(node);
+                ctx.note(|| format!("{node} is behind: I tell it {}={}.", request.key, newest.value));
+                if node == ctx.me() {
+                    replica::keep(params, &request.key, newest, home, ctx);
+                } else {
+                    ctx.send(node, Msg::Repair { key: request.key.clone(), written: newest.clone(), home });
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Nodes and messages in words.
+
+use lightcone_kit::readings::ms;
+use lightcone_kit::register::{describe_answer, describe_ask};
+use lightcone_sim::protocol::{MsgView, Status, View, Weight};
+
+use super::{Disk, Msg, State, Timer, Written};
+
+pub(super) fn status(state: &State, disk: &Disk) -> Status {
+    match state {
+        State::Client(_) => Status { role: "client", weight: Weight::Thin, epoch: None },
+        State::Server(_) if disk.hints.is_empty() => {
+            Status { role: "replica", weight: Weight::Thin, epoch: None }
+        }
+        State::Server(_) => Status { role: "stand-in", weight: Weight::Thick, epoch: None },
+    }
+}
+
+pub(super) fn view(state: &State, disk: &Disk) -> View {
+    let coordinator = match state {
+        State::Client(client) => return client.view(),
+        State::Server(coordinator) => coordinator,
+    };
+    let describe_write = |written: &Written| format!("{} of {}", written.value, ms(written.stamp.0));
+    let mut view = View::default().field("coordinates", coordinator.requests.len());
+    for node in coordinator.silent.keys() {
+        view = view.field("silent", node);
+    }
+    for (key, written) in &disk.store {
+        view = view.durable("store", format!("{key}={}", describe_write(written)));
+    }
+    for ((home, key), written) in &disk.hints {
+        view = view.durable("hint", format!("{key}={}, for {home}", describe_write(written)));
+    }
+    view
+}
+
+pub(super) fn message(msg: &Msg) -> MsgView {
+    let view = |kind, label: String, sentence: String| MsgView {
+        kind,
+        label,
+        sentence,
+        epoch: None,
+        routine: matches!(msg, Msg::Exchange(_) | Msg::Hashes(_)),
+    };
+    match msg {
+        Msg::Ask(_, op) => describe_ask(op),
+        Msg::Answer(answer) => describe_answer(&answer.ret),
+        Msg::Write { key, written, home, .. } => {
+            let what = format!("{key}={}", written.value);
+            let sentence = format!("Store {what}: it is {home}'s copy.");
+            view("write", what, sentence)
+        }
+        Msg::Stored(_) => view("stored", "stored".to_owned(), "I have stored it.".to_owned()),
+        Msg::Read(_, key) => view("read", format!("{key}?"), format!("What do you have of {key}?")),
+        Msg::Value(_, None) => view("value", "nil".to_owned(), "I have nothing of it.".to_owned()),
+        Msg::Value(_, Some(written)) => {
+            let sentence = format!("I have {}, of {}.", written.value, ms(written.stamp.0));
+            view("value", written.value.to_string(), sentence)
+        }
+        Msg::Repair { key, written, .. } => {
+            let sentence = format!("You are behind: {key}={} is of {}.", written.value, ms(written.stamp.0));
+            view("read repair", format!("{key}={}!", written.value), sentence)
+        }
+        Msg::HandOver(key, written) => {
+            let what = format!("{key}={}", written.value);
+            let sentence = format!("You were away, and I have kept {what} for you.");
+            view("hinted handoff", what, sentence)
+        }
+        Msg::Taken(key, _) => view("taken", "taken".to_owned(), format!("I have {key} now.")),
+        Msg::Exchange(ours) => {
+            view("exchange", "all".to_owned(), format!("This is what I have for you: {} keys.", ours.len()))
+        }
+        Msg::Hashes(hashes) => {
+            let count = counted(hashes.len(), "hash", "hashes");
+            let sentence = format!("My Merkle trees have these hashes: {count}. Do yours differ?");
+            view("hashes", count, sentence)
+        }
+        Msg::Differ(_, ours) => {
+            let count = counted(ours.len(), "key", "keys");
+            let sentence = format!("We differ in this part of the tree. I have {count} there. And you?");
+            view("differ", count, sentence)
+        }
+    }
+}
+
+fn counted(count: usize, one: &str, many: &str) -> String {
+    format!("{count} {}", if count == 1 { one } else { many })
+}
+
+pub(super) fn timer(timer: &Timer) -> String {
+    match timer {
+        Timer::Patience => "the client's patience",
+        Timer::Silent(_) => "some do not answer",
+        Timer::HandOver => "time to hand over",
+        Timer::Exchange => "exchange with another server",
+    }
+    .to_owned()
+}

@@ -1,0 +1,314 @@
+//! A client: does one transaction after another, each at one server. One that is silent is left for the next.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::register::PATIENCE;
+use lightcone_kit::txn::items::{Items, Key};
+use lightcone_kit::txn::whole::{Did, Op, Ret, Step};
+use lightcone_kit::words::TextOr;
+use lightcone_sim::ids::OpId;
+use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::sorted::Map;
+
+use super::{Guarantee, Hat, Msg, Params, Stamp, Timer, Version, Write};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    calls: Calls<Op>,
+    running: Option<Running>,
+    /// What its last transaction has read, for those who are to see it again, and for monitors.
+    seen: Vec<(Items, Vec<Write>)>,
+    /// Later than all stamps that it has seen or given.
+    clock: u64,
+    /// Of each item, the latest that it has read in any transaction.
+    read: Map<Key, Version>,
+    /// What it wrote last.
+    written: Option<(Key, Version)>,
+    /// What no server has acknowledged, and what comes after it cannot be shown without.
+    unsure: Map<Version, Write>,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Running {
+    /// How many steps are done or being done.
+    steps: usize,
+    /// How many questions it has asked.
+    asked: u16,
+    /// How many servers have been silent.
+    silent: usize,
+    /// What it waits for: what it asked last, or acknowledgements of these writes.
+    waits: Waits,
+    /// Its time, once it has handed over a write.
+    stamp: Option<Stamp>,
+    /// What it has written and not yet sent.
+    kept: Vec<Write>,
+    did: Vec<(Items, Did)>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+enum Waits {
+    #[default]
+    Nothing,
+    Read(Items),
+    Written(Map<Version, Write>),
+}
+
+impl Client {
+    /// A client that begins with the server of its own number: c1 with A, c2 with B.
+    pub(super) fn new(ctx: &Ctx<'_, Hat>) -> Client {
+        let servers = ctx.server_count().max(1) as u16;
+        let server = lightcone_sim::ids::NodeId::server(ctx.me().number() % servers);
+        Client {
+            calls: Calls::new(server),
+            running: None,
+            seen: Vec::new(),
+            clock: 0,
+            read: Map::new(),
+            written: None,
+            unsure: Map::new(),
+        }
+    }
+
+    pub(super) fn on(&mut self, params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
+                self.start_next(params, ctx);
+            }
+            Event::Timer(Timer::Think) => self.proceed(params, ctx),
+            Event::Timer(_) => self.next_server(params, ctx),
+            // One that was silent and answers after all may not know what the others do.
+            Event::Message { from, msg: Msg::Found(id, place, found) } if from == self.calls.server() => {
+                self.found(params, (*id, *place), found, ctx)
+            }
+            Event::Message { msg: Msg::Installed(version), .. } => self.installed(params, *version, ctx),
+            Event::Message { .. } => {}
+        }
+    }
+
+    fn start_next(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+        if self.calls.start_next().is_some() {
+            self.clock += 1;
+            self.running = Some(Running::default());
+            self.seen.clear();
+            self.proceed(params, ctx);
+        }
+    }
+
+    /// Takes the next step. Behind the last one it hands over what it has written.
+    fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
+        while let Some(step) = call.op.steps.get(running.steps) {
+            running.steps += 1;
+            match step {
+                Step::Wait(span) => return ctx.set_timer(Timer::Think, *span, *span),
+                Step::Read(items) => match running.known(params.guarantee, &self.seen, items) {
+                    Some(seen) => {
+                        ctx.note(|| format!("I have read {items} before, and keep to that."));
+                        running.did.push((items.clone(), Did::Read(seen)));
+                    }
+                    None => {
+                        running.waits = Waits::Read(items.clone());
+                        running.asked += 1;
+                        return self.ask(ctx);
+                    }
+                },
+                Step::Write(key, value) => {
+                    running.did.push((Items::One(key.clone()), Did::Write(value.clone())));
+                    // Its time follows when it is handed over: until then others' writes are read.
+                    let version = ((0, call.id), running.steps as u16);
+                    let follows = params.guarantee == Guarantee::WritesFollowReads;
+                    let after = if follows { self.read.clone() } else { Map::new() };
+                    let write =
+                        Write { version, key: key.clone(), value: value.clone(), beside: Vec::new(), after };
+                    // Of two writes of one item, only the last is committed.
+                    running.kept.retain(|kept| kept.key != write.key);
+                    running.kept.push(write);
+                    if params.guarantee == Guarantee::ReadUncommitted {
+                        return self.install(params.guarantee, ctx);
+                    }
+                }
+            }
+        }
+        if running.kept.is_empty() {
+            return self.done(params, false, ctx);
+        }
+        self.install(params.guarantee, ctx);
+    }
+
+    /// Hands over what was written.
+    fn install(&mut self, guarantee: Guarantee, ctx: &mut Ctx<'_, Hat>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
+        let stamp = *running.stamp.get_or_insert((self.clock, call.id));
+        let keys = running.kept.iter().map(|write| write.key.clone()).collect_vec();
+        let mut writes = std::mem::take(&mut self.unsure);
+        for mut write in std::mem::take(&mut running.kept) {
+            write.version.0 = stamp;
+            write.beside.clone_from(&keys);
+            if guarantee == Guarantee::MonotonicWrites {
+                write.after.extend(self.written.replace((write.key.clone(), write.version)));
+            }
+            writes.insert(write.version, write);
+        }
+        running.waits = Waits::Written(writes);
+        self.ask(ctx);
+    }
+
+    /// Asks its server for what it waits for, or asks it again.
+    fn ask(&mut self, ctx: &mut Ctx<'_, Hat>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &self.running) else { return };
+        match &running.waits {
+            Waits::Nothing => return,
+            Waits::Read(items) => {
+                let before = self.read.iter().filter(|(key, _)| items.has(key));
+                let before = before.map(|(key, version)| (key.clone(), *version)).collect();
+                ctx.send(self.calls.server(), Msg::Read(call.id, running.asked, items.clone(), before));
+            }
+            Waits::Written(writes) => {
+                for write in writes.values() {
+                    ctx.send(self.calls.server(), Msg::Install(write.clone()));
+                }
+            }
+        }
+        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+    }
+
+    /// Its server is silent. Any other one will do.
+    fn next_server(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+        let Some(running) = &mut self.running else { return };
+        running.silent += 1;
+        let all = running.silent >= ctx.server_count();
+        ctx.note(|| "No answer: I ask the next server.".to_owned());
+        self.calls.try_next_server(ctx.server_count());
+        let is_reading = matches!(running.waits, Waits::Read(_));
+        if all {
+            let waits = std::mem::take(&mut running.waits);
+            if let (Guarantee::MonotonicWrites, Waits::Written(writes)) = (params.guarantee, waits) {
+                self.unsure = writes;
+            }
+            self.finish(Ret::NoAnswer, ctx);
+            self.start_next(params, ctx);
+        } else if params.guarantee == Guarantee::MonotonicAtomicView && is_reading && !self.seen.is_empty() {
+            // What this one shows need not fit to what the other one did: it reads all of it here.
+            let Running { silent, asked, .. } = *running;
+            self.seen.clear();
+            self.running = Some(Running { silent, asked, ..Running::default() });
+            self.proceed(params, ctx);
+        } else {
+            self.ask(ctx);
+        }
+    }
+
+    fn found(&mut self, params: &Params, which: (OpId, u16), found: &[Write], ctx: &mut Ctx<'_, Hat>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
+        let Waits::Read(items) = &running.waits else { return };
+        if which != (call.id, running.asked) {
+            return;
+        }
+        let items = items.clone();
+        running.waits = Waits::Nothing;
+        ctx.cancel(Timer::Patience);
+        for write in found {
+            self.clock = self.clock.max(write.version.0.0 + 1);
+            let latest = self.read.get(&write.key).copied().max(Some(write.version));
+            self.read.extend(latest.map(|latest| (write.key.clone(), latest)));
+        }
+        let keeps = params.guarantee == Guarantee::PredicateCutIsolation;
+        let found = if keeps { as_before(&self.seen, &items, found) } else { found.to_vec() };
+        // A transaction sees what it has written, wherever that is.
+        let own = running.kept.iter().filter(|write| items.has(&write.key));
+        let seen = found.iter().chain(own).map(|write| (write.key.clone(), write.value.clone())).collect();
+        running.did.push((items.clone(), Did::Read(seen)));
+        self.seen.push((items, found));
+        self.proceed(params, ctx);
+    }
+
+    fn installed(&mut self, params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
+        let Some(Running { waits: Waits::Written(writes), .. }) = &mut self.running else { return };
+        if writes.remove(&version).is_some() && writes.is_empty() {
+            ctx.cancel(Timer::Patience);
+            self.done(params, true, ctx);
+        }
+    }
+
+    /// What it waited for is written, or there is nothing to write: it goes on, or is at its end.
+    fn done(&mut self, params: &Params, has_written: bool, ctx: &mut Ctx<'_, Hat>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
+        running.waits = Waits::Nothing;
+        if has_written && running.steps < call.op.steps.len() {
+            return self.proceed(params, ctx);
+        }
+        let ret = Ret::Done(std::mem::take(&mut running.did), call.op.is_single);
+        self.finish(ret, ctx);
+        self.start_next(params, ctx);
+    }
+
+    fn finish(&mut self, ret: Ret, ctx: &mut Ctx<'_, Hat>) {
+        self.running = None;
+        if let Some(call) = self.calls.finish() {
+            ctx.reply(call.id, ret);
+        }
+    }
+
+    /// Something that it has seen of a transaction, and something older than that one's that it saw later (for the monitor).
+    pub(super) fn fractured(&self) -> Option<(String, String)> {
+        let (latest, before) = self.seen.split_last()?;
+        let earlier = before.iter().flat_map(|(_, writes)| writes);
+        earlier.into_iter().find_map(|shown| {
+            let missed = shown.beside.iter().filter(|key| latest.0.has(key)).find_map(|key| {
+                let read = latest.1.iter().find(|write| write.key == *key);
+                let is_older = read.is_none_or(|read| read.version.0 < shown.version.0);
+                is_older.then(|| read.map_or(format!("{key}=nil"), Write::to_string))
+            });
+            Some((shown.to_string(), missed?))
+        })
+    }
+
+    /// Its memory for the inspector.
+    pub(super) fn view(&self) -> View {
+        let call = self.calls.current().map(|call| &call.op).text_or("none");
+        let view = View::default()
+            .field("asks", self.calls.server())
+            .field("call", call)
+            .field("waiting calls", self.calls.waiting());
+        let kept = self.running.iter().flat_map(|running| &running.kept);
+        kept.fold(view, |view, write| view.field("keeps to itself", write))
+    }
+}
+
+impl Running {
+    /// What a transaction is to see again of items, if it has read them before.
+    fn known(
+        &self,
+        guarantee: Guarantee,
+        seen: &[(Items, Vec<Write>)],
+        items: &Items,
+    ) -> Option<Map<Key, EcoString>> {
+        let own =
+            |key: &Key| self.kept.iter().find(|write| write.key == *key).map(|write| write.value.clone());
+        if let Items::One(key) = items
+            && let Some(value) = own(key)
+        {
+            return Some(Map::from_iter([(key.clone(), value)]));
+        }
+        let is_same = |before: &Items| match (guarantee, items) {
+            (Guarantee::PredicateCutIsolation, Items::One(key)) => before.has(key),
+            (Guarantee::PredicateCutIsolation | Guarantee::ItemCutIsolation, _) => before == items,
+            _ => false,
+        };
+        let (_, seen) = seen.iter().find(|(before, _)| is_same(before))?;
+        let seen = seen.iter().filter(|write| items.has(&write.key));
+        Some(seen.map(|write| (write.key.clone(), write.value.clone())).collect())
+    }
+}
+
+/// What one who keeps to what it has read sees of items: where it has looked before, what was there then.
+fn as_before(seen: &[(Items, Vec<Write>)], items: &Items, found: &[Write]) -> Vec<Write> {
+    let is_new = |write: &&Write| !seen.iter().any(|(before, _)| before.has(&write.key));
+    let before = seen.iter().flat_map(|(_, writes)| writes).filter(|write| items.has(&write.key));
+    let all = before.chain(found.iter().filter(is_new)).map(|write| (write.key.clone(), write.clone()));
+    all.collect::<Map<Key, Write>>().values().cloned().collect_vec()
+}

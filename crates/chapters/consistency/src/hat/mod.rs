@@ -1,0 +1,342 @@
+//! Transactions that are answered in every partition (Bailis, Davidson, Fekete, Ghodsi, Hellerstein and Stoica, *Highly Available
+//! Transactions: Virtues and Limitations*, VLDB 2014).
+//!
+//! Every server has all items, answers from what it has, and asks nobody first; it tells the others later, and the write
+//! with the later time stamp stays. So a client that reaches any server can make progress. How much can be promised all the
+//! same is the paper's question (§5), and each [`Guarantee`] that can be had is a small rule here:
+//!
+//! - **read uncommitted**: all writes of a transaction have one time stamp, so that every server puts transactions in one order;
+//! - **read committed**: a client keeps its writes to itself until it commits;
+//! - **monotonic atomic view**: a server shows nothing of a transaction before it has all of it;
+//! - **item and predicate cut isolation**: a client remembers what it has read, and reads it from there again;
+//! - **writes follow reads, monotonic writes**: a write says what its client had read or written before it, and a server shows it
+//!   after that;
+//! - **monotonic reads**: a server shows what all servers have, and so what any of them can show again.
+//!
+//! The others of the paper's table are elsewhere: those for which clients must stay with their server in
+//! [`session`](crate::session) and [`causal`](crate::causal), and those that cannot be had in a partition in
+//! [`transactions`](lightcone_transactions) and [`abd`](crate::abd).
+//!
+//! - [`language`]: what clients ask for;
+//! - [`client`]: a transaction, step by step;
+//! - [`replica`]: what a server has, and what it shows.
+
+use std::fmt;
+
+use ecow::EcoString;
+use lightcone_kit::hunted;
+use lightcone_kit::txn::items::{Items, Key};
+use lightcone_kit::txn::whole::Op;
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use client::Client;
+use replica::Replica;
+
+pub use crate::compat::hat::*;
+
+pub mod client;
+pub mod replica;
+
+/// The protocol.
+#[derive(Debug)]
+pub struct Hat {
+    params: Params,
+}
+
+/// What is promised.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[allow(missing_docs)] // They are told of at the head of this module.
+pub enum Guarantee {
+    ReadUncommitted,
+    ReadCommitted,
+    #[default]
+    MonotonicAtomicView,
+    ItemCutIsolation,
+    PredicateCutIsolation,
+    WritesFollowReads,
+    MonotonicWrites,
+    MonotonicReads,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// What is promised.
+    pub guarantee: Guarantee,
+    /// After how long a server tells those again that have not heard.
+    pub resend: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { guarantee: Guarantee::default(), resend: Ns::ms(200) }
+    }
+}
+
+/// A transaction's time stamp: later than all that its client had seen, and no other transaction's.
+pub type Stamp = (u64, OpId);
+
+/// Which write it is: its transaction, and which of that one's writes.
+pub type Version = (Stamp, u16);
+
+/// A write.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Write {
+    /// Which.
+    pub version: Version,
+    /// Of what.
+    pub key: Key,
+    /// What it then is.
+    pub value: EcoString,
+    /// All that its transaction writes, as far as its client could tell.
+    pub beside: Vec<Key>,
+    /// What must be shown before it, or something later of the same item.
+    pub after: Map<Key, Version>,
+}
+
+/// What nodes say.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client: what is there? With the number of its question, and what it has read before.
+    Read(OpId, u16, Items, Map<Key, Version>),
+    /// This.
+    Found(OpId, u16, Vec<Write>),
+    /// A client: keep this.
+    Install(Write),
+    /// I have it.
+    Installed(Version),
+    /// Servers: so do you.
+    Tell(Write),
+    /// I have it, too.
+    Heard(Version),
+    /// Everybody has it.
+    Everywhere(Version),
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A client has thought.
+    Think,
+    /// A client's patience.
+    Patience,
+    /// A server tells those again that have not heard.
+    Resend,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server remembers nothing that is not on its disk.
+    Server,
+    /// Of a client.
+    Client(Box<Client>),
+}
+
+impl Protocol for Hat {
+    type Params = Params;
+    type State = State;
+    type Stable = Replica;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+    const NAME: &'static str = "hat";
+    const TITLE: &'static str = "Highly available transactions";
+    const CHAPTER: &'static str = "Availability and consistency";
+    const SUMMARY: &'static str =
+        "Any server answers transactions, even in a partition. Which guarantees are still possible?";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "guarantee",
+            "read-uncommitted, read-committed, monotonic-atomic-view, item-cut-isolation, predicate-cut-isolation, \
+             writes-follow-reads, monotonic-writes or monotonic-reads",
+        ),
+        (
+            "resend",
+            "how long a server waits before it resends to those that missed a write, in ns of local time",
+        ),
+    ];
+    const OPS: &'static [&'static str] = &["txn r x, r y", "txn w x 1, w y 1", "get x", "put x 1"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Hat, String> {
+        match params.resend {
+            _ if nodes.servers == 0 => Err("somebody must keep the items: there is no server".to_owned()),
+            resend if resend < Ns::ms(1) || resend > Ns::s(3_600) => {
+                Err("`resend` must be from 1 ms to an hour".to_owned())
+            }
+            _ => Ok(Hat { params }),
+        }
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(3)) };
+        scenario.workload.clients = 3;
+        scenario.workload.every = Ns::ms(200);
+        let ops = ["txn w x {n}{c}, w y {n}{c}", "txn r x, r y"];
+        scenario.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+        scenario
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let cut = |guarantee: &str| {
+            let mut cut = Self::scenario(None);
+            cut.params.insert("guarantee".to_owned(), guarantee.into());
+            let [a, b, c] = [0, 1, 2].map(NodeId::server);
+            let [c1, c2, c3] = [0, 1, 2].map(NodeId::client);
+            let groups = vec![vec![a, c1], vec![b, c2], vec![c, c3]];
+            cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+            cut
+        };
+        vec![
+            ("Every server alone, and every client is answered", cut("monotonic-atomic-view")),
+            ("Half a transaction is seen", half()),
+        ]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Hat>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Box::new(Client::new(ctx)));
+        }
+        replica::boot(&self.params, ctx);
+        State::Server
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>) {
+        match state {
+            State::Client(client) => client.on(&self.params, event, ctx),
+            State::Server => replica::on(&self.params, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Replica) -> Status {
+        let role = if let State::Client(_) = state { "client" } else { "server" };
+        Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn view(&self, state: &State, replica: &Replica) -> View {
+        match state {
+            State::Client(client) => client.view(),
+            State::Server => replica.view(),
+        }
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Read(_, _, items, _) => ("read", format!("{items}?"), format!("What is {items}?")),
+            Msg::Found(_, _, found) => {
+                let text = found.iter().join_or(" ", "nil");
+                ("found", text.clone(), format!("I have {text}."))
+            }
+            Msg::Install(write) => ("install", write.to_string(), format!("Please keep {write}.")),
+            Msg::Installed(_) => ("installed", "ok".to_owned(), "I have it.".to_owned()),
+            Msg::Tell(write) => ("tell", write.to_string(), format!("I have {write}.")),
+            Msg::Heard(_) => ("heard", "heard".to_owned(), "I have it, too.".to_owned()),
+            Msg::Everywhere(_) => {
+                ("everywhere", "everywhere".to_owned(), "All servers have that write.".to_owned())
+            }
+        };
+        MsgView {
+            kind,
+            label,
+            sentence,
+            epoch: None,
+            routine: matches!(msg, Msg::Heard(_) | Msg::Everywhere(_)),
+        }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Think => "it has thought",
+            Timer::Patience => lightcone_kit::register::DESCRIBE_PATIENCE,
+            Timer::Resend => "tell it again",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Hat>>> {
+        vec![Box::new(AtomicView::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        const WRITES: &[&str] =
+            &["txn w x {n}{c}, w y {n}{c}", "txn r x, r y", "txn r y, r x", "txn r x, w y {n}{c}"];
+        let (model, ops) = match self.params.guarantee {
+            Guarantee::ReadCommitted => ("read-committed", WRITES),
+            Guarantee::MonotonicAtomicView => ("monotonic-atomic-view", WRITES),
+            Guarantee::MonotonicReads => ("monotonic-reads", hunted::REGISTERS),
+            Guarantee::MonotonicWrites => ("monotonic-writes", hunted::REGISTERS),
+            Guarantee::WritesFollowReads => ("writes-follow-reads", hunted::REGISTERS),
+            _ => ("read-uncommitted", WRITES),
+        };
+        let under = Hazards::ASYNCHRONOUS.without(&[Hazard::ClientRestart]);
+        let is_atomic = self.params.guarantee == Guarantee::MonotonicAtomicView;
+        Promises::invariants(is_atomic.then_some(under))
+            .model(model, under)
+            .service(under)
+            .option(&[
+                "guarantee=read-committed",
+                "guarantee=monotonic-reads",
+                "guarantee=monotonic-writes",
+                "guarantee=writes-follow-reads",
+            ])
+            .workload(ops)
+    }
+}
+
+impl fmt::Display for Write {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}={}", self.key, self.value)
+    }
+}
+
+/// A server hears of one half of a transaction, and misses the other for a while.
+fn half() -> Scenario {
+    let mut half = Scenario { until: Ns::s(1), ..Hat::scenario(None) };
+    half.params.insert("guarantee".to_owned(), "read-committed".into());
+    half.network.latency = Latency::Constant(Ns::ms(10));
+    half.workload.ops.clear();
+    let ask = |client, node, op: &str| Action::Op { client, node: Some(node), op: op.to_owned() };
+    half.push(Ns::ms(200), ask(NodeId::client(0), NodeId::server(0), "txn w x 1, w y 1"));
+    half.push(Ns::ms(215), Action::Drop { message: MsgId::new(NodeId::server(0), 4) });
+    half.push(Ns::ms(300), ask(NodeId::client(1), NodeId::server(1), "txn r x, r y"));
+    half
+}
+
+/// *Atomic view*: a reader that has seen part of a transaction does not then miss the rest of it (§5.1.2: once some of the
+/// effects of a transaction are observed by another, all of them are).
+#[derive(Clone, Debug, Default)]
+struct AtomicView {
+    /// The last report about each client, to avoid duplicates.
+    said: Map<NodeId, (String, String)>,
+}
+
+impl Monitor<Hat> for AtomicView {
+    fn name(&self) -> &'static str {
+        "atomic view"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Hat>, report: &mut Report<'_>) {
+        let Some(State::Client(client)) = seen.state else { return };
+        let Some(now) = client.fractured() else { return };
+        if self.said.get(&seen.event.node) != Some(&now) {
+            let (shown, missed) = &now;
+            let text = format!(
+                "{} has read {shown}, and then {missed}: of one transaction it has seen only a part.",
+                seen.event.node
+            );
+            report.violated(text, []);
+            self.said.insert(seen.event.node, now);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! A server: stores every write, exposes those that its guarantee allows, and replicates to the others.
+
+use itertools::Itertools;
+use lightcone_kit::txn::items::{Items, Key};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::sorted::{Map, Set};
+
+use super::{Guarantee, Hat, Msg, Params, Timer, Version, Write};
+
+/// What a server has, on its disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Replica {
+    /// Of each item, the latest write that is shown to everybody.
+    shown: Map<Key, Write>,
+    /// What is here and not shown yet.
+    hidden: Map<Version, Write>,
+    /// Every write that has ever come, so that one that comes twice counts once.
+    had: Set<Version>,
+    /// Its own clients' writes, and which servers have not said that they have them.
+    unheard: Map<Version, (Write, Set<NodeId>)>,
+}
+
+pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Hat>) {
+    if !ctx.stable().unheard.is_empty() {
+        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+    }
+}
+
+pub(super) fn on(params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>) {
+    match event {
+        Event::Message { from, msg: Msg::Read(id, place, items, before) } => {
+            let found = ctx.stable().find(params.guarantee, items, before);
+            ctx.send(from, Msg::Found(*id, *place, found));
+        }
+        Event::Message { from, msg: Msg::Install(write) } => {
+            if !ctx.stable().had.contains(&write.version) {
+                let peers: Set<NodeId> = ctx.peers().collect();
+                if ctx.stable().unheard.is_empty() && !peers.is_empty() {
+                    ctx.set_timer(Timer::Resend, params.resend, params.resend);
+                }
+                ctx.persist(|replica| {
+                    replica.take(params.guarantee, write.clone());
+                    replica.unheard.insert(write.version, (write.clone(), peers));
+                });
+                for peer in ctx.peers() {
+                    ctx.send(peer, Msg::Tell(write.clone()));
+                }
+                settle(params, write.version, ctx);
+            }
+            ctx.send(from, Msg::Installed(write.version));
+        }
+        Event::Message { from, msg: Msg::Tell(write) } => {
+            if !ctx.stable().had.contains(&write.version) {
+                ctx.persist(|replica| replica.take(params.guarantee, write.clone()));
+                if ctx.stable().hidden.contains_key(&write.version) {
+                    ctx.note(|| format!("I have {write}, and do not show it yet."));
+                }
+            }
+            ctx.send(from, Msg::Heard(write.version));
+        }
+        Event::Message { from, msg: Msg::Heard(version) } => heard(params, from, *version, ctx),
+        Event::Message { msg: Msg::Everywhere(version), .. } if ctx.stable().hidden.contains_key(version) => {
+            ctx.persist(|replica| replica.show(*version));
+        }
+        Event::Timer(Timer::Resend) => {
+            for (write, peers) in ctx.stable().unheard.clone().values() {
+                for &peer in peers {
+                    ctx.send(peer, Msg::Tell(write.clone()));
+                }
+            }
+            if !ctx.stable().unheard.is_empty() {
+                ctx.set_timer(Timer::Resend, params.resend, params.resend);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn heard(params: &Params, peer: NodeId, version: Version, ctx: &mut Ctx<'_, Hat>) {
+    if ctx.stable().unheard.get(&version).is_some_and(|(_, peers)| peers.contains(&peer)) {
+        ctx.persist(|replica| {
+            if let Some((_, peers)) = replica.unheard.get_mut(&version) {
+                peers.remove(&peer);
+            }
+        });
+        settle(params, version, ctx);
+    }
+}
+
+/// Once all servers have a write, nobody has to be told of it again, and all can show it.
+fn settle(params: &Params, version: Version, ctx: &mut Ctx<'_, Hat>) {
+    if ctx.stable().unheard.get(&version).is_none_or(|(_, peers)| !peers.is_empty()) {
+        return;
+    }
+    ctx.persist(|replica| drop(replica.unheard.remove(&version)));
+    if params.guarantee == Guarantee::MonotonicReads {
+        ctx.persist(|replica| replica.show(version));
+        // A replica that misses this still has the write, and shows it to clients that have seen it elsewhere.
+        for peer in ctx.peers() {
+            ctx.send(peer, Msg::Everywhere(version));
+        }
+    }
+    if ctx.stable().unheard.is_empty() {
+        ctx.cancel(Timer::Resend);
+    }
+}
+
+impl Replica {
+    /// What there is of items for one who has read this before.
+    fn find(&self, guarantee: Guarantee, items: &Items, before: &Map<Key, Version>) -> Vec<Write> {
+        let mut found: Map<Key, Write> = Map::new();
+        // What somebody has seen elsewhere is everywhere, if only that is shown: this server has not heard of it yet.
+        let is_everywhere = |write: &&Write| {
+            guarantee == Guarantee::MonotonicReads && before.get(&write.key) == Some(&write.version)
+        };
+        let seen = self.hidden.values().filter(is_everywhere);
+        for write in self.shown.values().chain(seen).filter(|write| items.has(&write.key)) {
+            let is_newer = found.get(&write.key).is_none_or(|other| other.version < write.version);
+            if is_newer {
+                found.insert(write.key.clone(), write.clone());
+            }
+        }
+        found.values().cloned().collect_vec()
+    }
+
+    /// Takes a write, and shows it and what waited for it as soon as the guarantee allows.
+    fn take(&mut self, guarantee: Guarantee, write: Write) {
+        self.had.insert(write.version);
+        self.hidden.insert(write.version, write);
+        while let Some(version) = self.next_to_show(guarantee) {
+            // A transaction is shown as a whole.
+            let of_one: Vec<Version> = match guarantee {
+                Guarantee::MonotonicAtomicView => {
+                    self.hidden.keys().filter(|other| other.0 == version.0).copied().collect_vec()
+                }
+                _ => vec![version],
+            };
+            for version in of_one {
+                self.show(version);
+            }
+        }
+    }
+
+    fn next_to_show(&self, guarantee: Guarantee) -> Option<Version> {
+        self.hidden.values().find(|write| self.may_show(guarantee, write)).map(|write| write.version)
+    }
+
+    fn may_show(&self, guarantee: Guarantee, write: &Write) -> bool {
+        match guarantee {
+            Guarantee::MonotonicReads => false,
+            Guarantee::MonotonicAtomicView => {
+                self.hidden.keys().filter(|other| other.0 == write.version.0).count() == write.beside.len()
+            }
+            _ => write
+                .after
+                .iter()
+                .all(|(key, version)| self.shown.get(key).is_some_and(|shown| shown.version >= *version)),
+        }
+    }
+
+    fn show(&mut self, version: Version) {
+        let Some(write) = self.hidden.remove(&version) else { return };
+        if self.shown.get(&write.key).is_none_or(|shown| shown.version < version) {
+            self.shown.insert(write.key.clone(), write);
+        }
+    }
+
+    /// What it has, for the inspector.
+    pub(super) fn view(&self) -> View {
+        let view = self.shown.values().fold(View::default(), |view, write| view.durable("shows", write));
+        let view = self.hidden.values().fold(view, |view, write| view.durable("does not show yet", write));
+        view.durable("others have yet to hear", self.unheard.len())
+    }
+}

@@ -1,0 +1,146 @@
+//! A client: does one transaction after another, and each step by step.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::txn::items::Seen;
+use lightcone_kit::txn::language::{How, Op};
+use lightcone_kit::txn::outcome::{Outcome, Request, Txn};
+use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::Ctx;
+
+use super::messages::{Answer, Body, Msg, Timer};
+use super::{Params, STORE, TxnStore};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// Who it is.
+    pub me: NodeId,
+    /// The transactions that it was asked for.
+    pub calls: Calls<Op>,
+    /// The one under way.
+    pub running: Option<Running>,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Running {
+    /// How far it is.
+    pub progress: Progress,
+    /// How many requests it has sent.
+    requests: u32,
+    /// In which life of the store it began.
+    life: u32,
+    /// What it waits for.
+    asked: Option<Request>,
+}
+
+impl Client {
+    /// A client that was asked for nothing.
+    pub(super) fn new(me: NodeId) -> Client {
+        Client { me, calls: Calls::new(STORE), running: None }
+    }
+
+    /// A transaction is asked for.
+    pub(super) fn submit(
+        &mut self,
+        params: &Params,
+        id: OpId,
+        op: Op,
+        at: Option<NodeId>,
+        ctx: &mut Ctx<'_, TxnStore>,
+    ) {
+        self.calls.submit(Call { id, op, at });
+        self.start_next(params, ctx);
+    }
+
+    fn start_next(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
+        if self.calls.start_next().is_some() {
+            self.running = Some(Running::default());
+            self.begin(params, ctx);
+        }
+    }
+
+    /// Its number is on disk before it is used: after a crash none is used twice.
+    fn begin(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
+        ctx.persist(|disk| disk.started += 1);
+        self.proceed(params, ctx);
+    }
+
+    /// Takes the next step. Behind the last one it commits.
+    fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
+        let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
+        let request = match running.progress.next(&call.op, ctx) {
+            Next::Wait(span) => return ctx.set_timer(Timer::Think, span, span),
+            Next::Ask(Request::Read(_, items)) if params.behind > 0 && call.op.writes_nothing() => {
+                Request::Read(How::LookingBack, items)
+            }
+            Next::Ask(request) => request,
+        };
+        running.requests += 1;
+        running.asked = Some(request);
+        running.ask(params, self.calls.server(), ctx);
+    }
+
+    /// An answer; one that comes late or twice is about nothing that is waited for.
+    pub(super) fn on_answer(
+        &mut self,
+        params: &Params,
+        msg: &Msg,
+        answer: &Answer,
+        ctx: &mut Ctx<'_, TxnStore>,
+    ) {
+        let is_now = msg.txn.number == ctx.stable().started;
+        let Some(running) = self.running.as_mut().filter(|running| is_now && running.requests == msg.place)
+        else {
+            return;
+        };
+        let Some(asked) = running.asked.take() else { return };
+        let is_over = self.calls.current().is_none_or(|call| running.progress.is_over(&call.op));
+        running.life = msg.life;
+        if params.patience.0 > 0 {
+            ctx.cancel(Timer::Again);
+        }
+        match answer {
+            Answer::Ended(Outcome::Committed) if !is_over => {
+                (running.requests, running.life) = (0, 0);
+                return self.begin(params, ctx);
+            }
+            Answer::Ended(outcome) => return self.finish(params, outcome, ctx),
+            Answer::Read(seen) => running.progress.record(asked, seen),
+            Answer::Written => running.progress.record(asked, &Seen::new()),
+        }
+        self.proceed(params, ctx);
+    }
+
+    fn finish(&mut self, params: &Params, outcome: &Outcome, ctx: &mut Ctx<'_, TxnStore>) {
+        let (Some(running), Some(call)) = (self.running.take(), self.calls.finish()) else { return };
+        let ret = running.progress.end(outcome);
+        ctx.reply(call.id, ret);
+        self.start_next(params, ctx);
+    }
+
+    /// It has thought, or has waited long enough for an answer.
+    pub(super) fn on_timer(&mut self, params: &Params, timer: Timer, ctx: &mut Ctx<'_, TxnStore>) {
+        match (timer, &self.running) {
+            (Timer::Think, _) => self.proceed(params, ctx),
+            (_, Some(running)) => {
+                self.calls.try_next_server(ctx.server_count());
+                running.ask(params, self.calls.server(), ctx);
+            }
+            (_, None) => {}
+        }
+    }
+}
+
+impl Running {
+    /// Asks the store, by a server, or asks it again.
+    fn ask(&self, params: &Params, server: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
+        let Some(request) = self.asked.clone() else { return };
+        let txn = Txn { client: ctx.me(), number: ctx.stable().started };
+        ctx.send(server, Msg { txn, place: self.requests, life: self.life, body: Body::Ask(request) });
+        if params.patience.0 > 0 {
+            ctx.set_timer(Timer::Again, params.patience, params.patience);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+//! Chapter 2: replicated data, and what its clients may rely on.
+
+pub mod abd;
+pub mod backup;
+pub mod causal;
+pub mod dynamo;
+pub mod hat;
+pub mod isolation;
+pub mod search;
+pub mod session;
+pub mod single;
+
+mod compat;
+
+lightcone_kit::chapter! {
+    run_single: single::Single,
+    run_backup: backup::Backup,
+    run_abd: abd::Abd,
+    run_session: session::Session,
+    run_dynamo: dynamo::Dynamo,
+    run_causal: causal::Causal,
+    run_search: search::Search,
+    run_txn_store: isolation::TxnStore => explored,
+    run_hat: hat::Hat,
+}

@@ -1,0 +1,475 @@
+//! A search over shards with a deadline (Fox and Brewer, *Harvest, Yield, and Scalable Tolerant Systems*, HotOS 1999).
+//!
+//! The documents are dealt out over the shards B, C, D, …, each of which searches its own. A asks all of them, and puts
+//! together what they found. When the deadline comes and a shard has not answered, there are two ways out, and no third:
+//!
+//! - **harvest** is the share of all documents that an answer reflects. Answering with partial results gives that up;
+//! - **yield** is the share of requests that are answered. Refusing to answer without complete results gives that up.
+//!
+//! A deadline that is later is better for both, and is paid for in time. A partition that outlasts it is not to be bought off.
+
+use std::fmt;
+use std::str::FromStr;
+
+use itertools::Itertools;
+use lightcone_kit::client::{Call, Calls};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+/// Who asks the shards.
+pub const AGGREGATOR: NodeId = NodeId::server(0);
+/// How much longer than the deadline a client waits before it gives up.
+const PATIENCE: Ns = Ns::s(1);
+
+/// What there is to be found: the n-th document lies on the n-th shard, and so on round all shards.
+const DOCUMENTS: [&str; 24] = [
+    "time, clocks, and the ordering of events",
+    "the byzantine generals problem",
+    "impossibility of distributed consensus with one faulty process",
+    "distributed snapshots: determining global states",
+    "epidemic algorithms for replicated database maintenance",
+    "sharing memory robustly in message-passing systems",
+    "linearizability: a correctness condition for concurrent objects",
+    "causal memory: definitions, implementation, and programming",
+    "a critique of ansi sql isolation levels",
+    "harvest, yield, and scalable tolerant systems",
+    "the part-time parliament",
+    "paxos made simple",
+    "chain replication for supporting high throughput",
+    "dynamo: amazon's highly available key-value store",
+    "zookeeper: wait-free coordination for internet-scale systems",
+    "conflict-free replicated data types",
+    "don't settle for eventual: scalable causal consistency",
+    "spanner: google's globally-distributed database",
+    "in search of an understandable consensus algorithm",
+    "highly available transactions: virtues and limitations",
+    "calvin: fast distributed transactions for partitioned database systems",
+    "the tail at scale",
+    "probabilistically bounded staleness for practical partial quorums",
+    "consensus on transaction commit",
+];
+
+/// The protocol.
+#[derive(Debug)]
+pub struct Search {
+    params: Params,
+}
+
+/// What is given up when a shard is late.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Harvest {
+    /// Harvest: the answer is what has come.
+    #[default]
+    Partial,
+    /// Yield: without the whole there is no answer.
+    Full,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// How long the shards have.
+    pub deadline: Ns,
+    /// What is given up when one of them is late.
+    pub harvest: Harvest,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { deadline: Ns::ms(120), harvest: Harvest::Partial }
+    }
+}
+
+/// What a client asks for: documents with this in their titles.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Query(String);
+
+impl FromStr for Query {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Query, &'static str> {
+        match text.split_once(' ').map(|(verb, words)| (verb, words.trim())) {
+            Some((_, words)) if words.chars().count() > 40 => Err("one searches for at most 40 characters"),
+            Some(("search", words)) if !words.is_empty() => Ok(Query(words.to_lowercase())),
+            _ => Err("write `search WORDS`"),
+        }
+    }
+}
+
+impl fmt::Display for Query {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "search {}", self.0)
+    }
+}
+
+/// The response to a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Ret {
+    /// So many shards of so many have answered, and found so many documents: `3/4: 5 found`.
+    Found(u16, u16, u32),
+    /// So many shards of so many have answered, and that is not enough.
+    Refused(u16, u16),
+    /// Nobody has said anything.
+    NoAnswer,
+}
+
+impl fmt::Display for Ret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ret::Found(shards, all, found) => write!(f, "{shards}/{all}: {found} found"),
+            Ret::Refused(shards, all) => write!(f, "refused: {shards}/{all}"),
+            Ret::NoAnswer => f.write_str("no answer"),
+        }
+    }
+}
+
+/// What nodes say.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client asks the aggregator.
+    Ask(OpId, Query),
+    /// The aggregator asks a shard.
+    Look(OpId, Query),
+    /// A shard has found so many documents.
+    Hits(OpId, u32),
+    /// The aggregator answers.
+    Answer(OpId, Ret),
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// The aggregator: this search must be answered now.
+    Deadline(OpId),
+    /// A client: no answer yet.
+    Patience,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of the aggregator: the searches under way.
+    Aggregator(Map<OpId, Gathered>),
+    /// A shard has only its documents.
+    Shard,
+    /// Of a client.
+    Client(Client),
+}
+
+/// What has come of one search so far.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Gathered {
+    client: NodeId,
+    shards: Set<NodeId>,
+    found: u32,
+}
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    calls: Calls<Query>,
+    /// The last response.
+    last: Option<Ret>,
+    /// How many searches are over, and how many of them were answered.
+    requests: (u32, u32),
+    /// How many shards there were for those that were answered, and how many of them are in the answers.
+    harvest: (u32, u32),
+}
+
+impl Protocol for Search {
+    type Params = Params;
+    type State = State;
+    type Stable = (); // The documents are always there.
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Query;
+    type Ret = Ret;
+    const NAME: &'static str = "search";
+    const TITLE: &'static str = "Search over shards";
+    const CHAPTER: &'static str = "Availability and consistency";
+    const SUMMARY: &'static str = "A search with a deadline: answer with partial results, or not at all";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("deadline", "how long the shards have to answer, in ns of local time"),
+        (
+            "harvest",
+            "partial: when a shard is late, answer with the results so far; full: then there is no answer",
+        ),
+    ];
+    const OPS: &'static [&'static str] = &["search consensus", "search paxos", "search the"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Search, String> {
+        if nodes.servers < 2 {
+            return Err("there is no shard to ask: a search takes two servers at least".to_owned());
+        }
+        if params.deadline < Ns::ms(1) || params.deadline > Ns::s(3_600) {
+            return Err("`deadline` must be from 1 ms to an hour".to_owned());
+        }
+        Ok(Search { params })
+    }
+
+    /// Half of all messages are quick, and a few take very long: so it is where many machines answer one request (Dean and
+    /// Barroso, *The Tail at Scale*, 2013).
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(4), ..Scenario::new(Self::NAME, nodes.unwrap_or(5)) };
+        scenario.network.latency = Latency::LogNormal { median: Ns::ms(20), p99: Ns::ms(120) };
+        scenario.workload.clients = 2;
+        scenario.workload.every = Ns::ms(150);
+        let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+        scenario.workload.ops = vec![op("search consensus", 2), op("search distributed", 1)];
+        scenario
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let cut = |harvest: &str| {
+            let mut scenario = Self::scenario(None);
+            scenario.params.insert("harvest".to_owned(), harvest.into());
+            scenario.network.latency = Latency::default();
+            let alone = NodeId::server(4);
+            let rest = scenario.node_set().iter().filter(|&node| node != alone).collect_vec();
+            let groups = vec![vec![alone], rest];
+            let action = Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false };
+            scenario.push(Ns::s(1), action);
+            scenario
+        };
+        vec![
+            ("A shard is cut off: three quarters of an answer", cut("partial")),
+            ("A shard is cut off: no answer at all", cut("full")),
+        ]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Search>) -> State {
+        match ctx.me() {
+            AGGREGATOR => State::Aggregator(Map::new()),
+            me if !me.is_client() => State::Shard,
+            _ => State::Client(Client {
+                calls: Calls::new(AGGREGATOR),
+                last: None,
+                requests: (0, 0),
+                harvest: (0, 0),
+            }),
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Search>, ctx: &mut Ctx<'_, Search>) {
+        match (state, event) {
+            (State::Aggregator(searches), event) => self.on_aggregator(searches, event, ctx),
+            (State::Shard, Event::Message { from, msg: Msg::Look(op, query) }) => {
+                ctx.send(from, Msg::Hits(*op, hits(ctx.me(), ctx.server_count() - 1, query)));
+            }
+            (State::Shard, _) => {}
+            (State::Client(client), event) => client.on(&self.params, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, (): &()) -> Status {
+        let (role, weight) = match state {
+            State::Aggregator(_) => ("aggregator", Weight::Thick),
+            State::Shard => ("shard", Weight::Thin),
+            State::Client(_) => ("client", Weight::Thin),
+        };
+        Status { role, weight, epoch: None }
+    }
+
+    fn view(&self, state: &State, (): &()) -> View {
+        match state {
+            State::Aggregator(searches) => {
+                let add_search = |view: View, (op, gathered): (&OpId, &Gathered)| {
+                    view.field(
+                        "search",
+                        format!("{op}: {} shards, {}", gathered.shards.len(), gathered.found),
+                    )
+                };
+                searches.iter().fold(View::default(), add_search)
+            }
+            State::Shard => View::default().field("documents", "its share"),
+            State::Client(Client { calls, requests, harvest, .. }) => View::default()
+                .field("waiting", calls.waiting())
+                .field("yield", format!("{} of {} searches", requests.1, requests.0))
+                .field("harvest", format!("{} of {} shards", harvest.1, harvest.0)),
+        }
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        let (kind, label, sentence) = match msg {
+            Msg::Ask(_, query) => {
+                ("ask", format!("{}?", query.0), format!("Which documents have “{}”?", query.0))
+            }
+            Msg::Look(_, query) => {
+                ("look", format!("{}?", query.0), format!("Which of yours have “{}”?", query.0))
+            }
+            Msg::Hits(_, found) => ("hits", found.to_string(), format!("{found} of mine have it.")),
+            Msg::Answer(_, ret @ Ret::Found(shards, all, found)) => {
+                let sentence = format!("{found} have it, as {shards} of {all} shards say.");
+                ("answer", ret.to_string(), sentence)
+            }
+            Msg::Answer(_, ret) => {
+                ("answer", ret.to_string(), "Some shards are late, and I do not answer by halves.".to_owned())
+            }
+        };
+        MsgView { kind, label, sentence, epoch: None, routine: false }
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Deadline(_) => "deadline",
+            Timer::Patience => "the client's patience",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Search>>> {
+        vec![Box::new(Wish::new("full harvest", harvested)), Box::new(Wish::new("full yield", answered))]
+    }
+
+    fn promises(&self) -> Promises {
+        // One shard that is late costs harvest or yield.
+        Promises::invariants(Hazards::of(&[Hazard::Duplicate, Hazard::Skew, Hazard::Jump])).latency(Ns(self
+            .params
+            .deadline
+            .0
+            / 3))
+    }
+}
+
+/// How many documents of a shard have this in their titles.
+fn hits(shard: NodeId, shards: usize, query: &Query) -> u32 {
+    let mine = DOCUMENTS.iter().skip(usize::from(shard.number()) - 1).step_by(shards);
+    mine.filter(|title| title.contains(&query.0)).count() as u32
+}
+
+impl Search {
+    fn on_aggregator(
+        &self,
+        searches: &mut Map<OpId, Gathered>,
+        event: Event<'_, Search>,
+        ctx: &mut Ctx<'_, Search>,
+    ) {
+        let shards = ctx.server_count() as u16 - 1;
+        match event {
+            Event::Message { from, msg: Msg::Ask(op, query) } if !searches.contains_key(op) => {
+                searches.insert(*op, Gathered { client: from, shards: Set::new(), found: 0 });
+                for shard in ctx.peers() {
+                    ctx.send(shard, Msg::Look(*op, query.clone()));
+                }
+                ctx.set_timer(Timer::Deadline(*op), self.params.deadline, self.params.deadline);
+            }
+            Event::Message { from, msg: Msg::Hits(op, found) } => {
+                let Some(gathered) = searches.get_mut(op) else {
+                    return ctx.note(|| format!("{from} is too late: that search is over."));
+                };
+                if gathered.shards.insert(from) {
+                    gathered.found += found;
+                }
+                if gathered.shards.len() == usize::from(shards) {
+                    ctx.note(|| "All shards have answered.".to_owned());
+                    ctx.cancel(Timer::Deadline(*op));
+                    ctx.send(gathered.client, Msg::Answer(*op, Ret::Found(shards, shards, gathered.found)));
+                    searches.remove(op);
+                }
+            }
+            Event::Timer(Timer::Deadline(op)) => {
+                let Some(gathered) = searches.remove(&op) else { return };
+                let come = gathered.shards.len() as u16;
+                let ret = match self.params.harvest {
+                    Harvest::Partial => Ret::Found(come, shards, gathered.found),
+                    Harvest::Full => Ret::Refused(come, shards),
+                };
+                ctx.note(|| format!("Time is up, and {come} of {shards} shards have answered."));
+                ctx.send(gathered.client, Msg::Answer(op, ret));
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Client {
+    fn on(&mut self, params: &Params, event: Event<'_, Search>, ctx: &mut Ctx<'_, Search>) {
+        match event {
+            Event::Op { id, op, .. } => self.calls.submit(Call { id, op, at: None }),
+            Event::Message { msg: Msg::Answer(op, ret), .. }
+                if self.calls.current().is_some_and(|call| call.id == *op) =>
+            {
+                ctx.cancel(Timer::Patience);
+                self.finish(*ret, ctx);
+            }
+            Event::Message { .. } => return,
+            Event::Timer(_) => self.finish(Ret::NoAnswer, ctx),
+        }
+        if let Some(call) = self.calls.start_next() {
+            ctx.send(AGGREGATOR, Msg::Ask(call.id, call.op.clone()));
+            ctx.set_timer(Timer::Patience, params.deadline + PATIENCE, params.deadline + PATIENCE);
+        }
+    }
+
+    fn finish(&mut self, ret: Ret, ctx: &mut Ctx<'_, Search>) {
+        let Some(call) = self.calls.finish() else { return };
+        self.requests.0 += 1;
+        if let Ret::Found(shards, all, _) = ret {
+            self.requests.1 += 1;
+            self.harvest.0 += u32::from(all);
+            self.harvest.1 += u32::from(shards);
+        }
+        self.last = Some(ret);
+        ctx.reply(call.id, ret);
+    }
+}
+
+/// What every client would have, of every search. When a shard is late, one of the two wishes is not granted.
+#[derive(Clone, Debug)]
+struct Wish {
+    name: &'static str,
+    /// Why this answer does not grant it.
+    denied: fn(Ret) -> Option<String>,
+    /// How many searches of each client are over.
+    over: Map<NodeId, u32>,
+}
+
+impl Wish {
+    fn new(name: &'static str, denied: fn(Ret) -> Option<String>) -> Wish {
+        Wish { name, denied, over: Map::new() }
+    }
+}
+
+fn harvested(ret: Ret) -> Option<String> {
+    match ret {
+        Ret::Found(shards, all, _) if shards < all => {
+            Some(format!("is told what {shards} of {all} shards have found: the rest is missing."))
+        }
+        _ => None,
+    }
+}
+
+fn answered(ret: Ret) -> Option<String> {
+    match ret {
+        Ret::Found(..) => None,
+        Ret::Refused(shards, all) => {
+            Some(format!("is refused an answer, though {shards} of {all} shards had one."))
+        }
+        Ret::NoAnswer => Some("has heard nothing, and gives up.".to_owned()),
+    }
+}
+
+impl Monitor<Search> for Wish {
+    fn name(&self) -> &'static str {
+        self.name
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Search>, report: &mut Report<'_>) {
+        let node = seen.event.node;
+        let Some(State::Client(client)) = seen.state else { return };
+        let over = client.requests.0;
+        if std::mem::replace(self.over.or_default(node), over) < over
+            && let Some(why) = client.last.and_then(self.denied)
+        {
+            report.violated(format!("{node} {why}"), []);
+        }
+    }
+}

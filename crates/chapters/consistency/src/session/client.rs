@@ -1,0 +1,140 @@
+//! A client's session: what it has read and written, and whom it asks.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::register::{Op, PATIENCE, Ret};
+use lightcone_kit::words::TextOr;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event, View};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::database::{Vector, Wid, in_words, join};
+use super::{Msg, Params, Session, Timer, Which};
+
+/// When no server was far enough, a client waits so long before it asks them again.
+const PAUSE: Ns = Ns::ms(50);
+
+/// A client's memory: its session, which ends with it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    calls: Calls<Op>,
+    /// How many questions it has asked for the call under way, and whether the last one is open.
+    asked: (u32, bool),
+    /// What it has read.
+    pub(super) read: Vector,
+    /// What it has written.
+    pub(super) written: Vector,
+    /// How many of its operations are done, and the last one. Only monitors look at that.
+    pub(super) done: (u32, Option<Done>),
+}
+
+/// An operation that was done.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Done {
+    /// What.
+    pub op: Op,
+    /// Who did it.
+    pub server: NodeId,
+    /// What that one had before.
+    pub had: Vector,
+}
+
+impl Client {
+    /// A new session. It begins with the server of its client's number: c1 with A, c2 with B.
+    pub(super) fn boot(ctx: &Ctx<'_, Session>) -> Client {
+        let own = NodeId::server(ctx.me().number() % ctx.server_count().max(1) as u16);
+        let (read, written) = (Map::new(), Map::new());
+        Client { calls: Calls::new(own), asked: (0, false), read, written, done: (0, None) }
+    }
+
+    pub(super) fn on(&mut self, params: &Params, event: Event<'_, Session>, ctx: &mut Ctx<'_, Session>) {
+        match event {
+            Event::Op { id, op, at } => {
+                let any = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
+                let at = at.filter(|node| !node.is_client()).or(Some(any).filter(|_| !params.stick));
+                self.calls.submit(Call { id, op, at });
+                self.next(params, ctx);
+            }
+            Event::Message { from, msg: Msg::Done(which, ret, wid, had) } if self.is_open(*which) => {
+                self.on_done(*wid, from, had);
+                self.finish(params, ret.clone(), ctx);
+            }
+            Event::Message { from, msg: Msg::Behind(which) } if self.is_open(*which) => {
+                self.on_behind(params, from, ctx);
+            }
+            Event::Message { .. } => {}
+            Event::Timer(Timer::Again) => self.ask(params, ctx),
+            Event::Timer(_) => {
+                let is_waiting = self.asked.1;
+                let refused = Ret::Refused("no server has all that I have seen".into());
+                self.finish(params, if is_waiting { Ret::NoAnswer } else { refused }, ctx);
+            }
+        }
+    }
+
+    fn is_open(&self, (id, question): Which) -> bool {
+        self.asked == (question, true) && self.calls.current().is_some_and(|call| call.id == id)
+    }
+
+    fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Session>) {
+        if self.calls.start_next().is_some() {
+            self.asked = (0, false);
+            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+            self.ask(params, ctx);
+        }
+    }
+
+    fn ask(&mut self, params: &Params, ctx: &mut Ctx<'_, Session>) {
+        let Some(Call { id, op, .. }) = self.calls.current() else { return };
+        let (reads, writes) = match op {
+            Op::Get(_) => (params.monotonic_reads, params.read_your_writes),
+            Op::Put(..) => (params.writes_follow_reads, params.monotonic_writes),
+        };
+        let mut needs = Map::new();
+        for (vector, _) in [(&self.read, reads), (&self.written, writes)].iter().filter(|(_, is_on)| *is_on) {
+            join(&mut needs, vector);
+        }
+        self.asked = (self.asked.0 + 1, true);
+        ctx.send(self.calls.server(), Msg::Ask((*id, self.asked.0), op.clone(), needs));
+    }
+
+    fn on_behind(&mut self, params: &Params, from: NodeId, ctx: &mut Ctx<'_, Session>) {
+        let servers = ctx.server_count();
+        self.calls.try_next_server(servers);
+        self.asked.1 = false;
+        if self.asked.0.is_multiple_of(servers as u32) {
+            ctx.note(|| "No server has all that I have seen: I give them time.".to_owned());
+            return ctx.set_timer(Timer::Again, PAUSE, PAUSE);
+        }
+        ctx.note(|| format!("{from} is behind what I have seen: I ask {}.", self.calls.server()));
+        self.ask(params, ctx);
+    }
+
+    fn on_done(&mut self, wid: Option<Wid>, server: NodeId, had: &Vector) {
+        let Some(call) = self.calls.current() else { return };
+        let vector = if matches!(call.op, Op::Get(_)) { &mut self.read } else { &mut self.written };
+        if let Some(wid) = wid {
+            let count = vector.or_default(wid.server);
+            *count = wid.number.max(*count);
+        }
+        self.done = (self.done.0 + 1, Some(Done { op: call.op.clone(), server, had: had.clone() }));
+    }
+
+    fn finish(&mut self, params: &Params, ret: Ret, ctx: &mut Ctx<'_, Session>) {
+        let Some(call) = self.calls.finish() else { return };
+        ctx.cancel(Timer::Patience);
+        ctx.cancel(Timer::Again);
+        ctx.reply(call.id, ret);
+        self.next(params, ctx);
+    }
+
+    /// Its memory for the inspector.
+    pub(super) fn view(&self) -> View {
+        View::default()
+            .field("asks", self.calls.server())
+            .field("call", self.calls.current().map(|call| &call.op).text_or("none"))
+            .field("waiting calls", self.calls.waiting())
+            .field("has read", in_words(&self.read))
+            .field("has written", in_words(&self.written))
+    }
+}

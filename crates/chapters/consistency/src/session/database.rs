@@ -1,0 +1,130 @@
+//! A server's database, and how it acquires writes.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::register::{Op, Ret};
+use lightcone_kit::tree::TreeSet;
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, View};
+use lightcone_sim::sorted::Map;
+
+use super::{Msg, Session, Which};
+
+/// Which writes somebody has: of those that each server has accepted, the first so many.
+pub type Vector = Map<NodeId, u32>;
+
+/// Whether a vector has all that another has.
+fn has_all(vector: &Vector, other: &Vector) -> bool {
+    other.iter().all(|(server, count)| vector.get(server).is_some_and(|has| has >= count))
+}
+
+/// What either of two vectors has.
+pub(super) fn join(vector: &mut Vector, other: &Vector) {
+    for (&server, &count) in other {
+        let has = vector.or_default(server);
+        *has = count.max(*has);
+    }
+}
+
+/// A write's identity (*WID*), in the order in which all servers see writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Wid {
+    /// Its server's logical clock.
+    pub clock: u64,
+    /// Who accepted it.
+    pub server: NodeId,
+    /// As which of its own, from 1.
+    pub number: u32,
+}
+
+/// What a server has, on its disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Database {
+    clock: u64,
+    /// Which writes are in it.
+    pub(super) has: Vector,
+    /// What they come to: of each key the last.
+    registers: Map<EcoString, (Wid, EcoString)>,
+    /// The questions that led to a write or were turned down, so that a message that comes twice counts once.
+    settled: TreeSet<Which>,
+}
+
+impl Database {
+    /// Its content for the inspector.
+    pub(super) fn view(&self) -> View {
+        let view = View::default().durable("has", in_words(&self.has));
+        let register = |view: View, (key, (wid, value)): (&EcoString, &(Wid, EcoString))| {
+            view.durable("register", format!("{key}={value}, at {}.{}", wid.clock, wid.server))
+        };
+        self.registers.iter().fold(view, register)
+    }
+}
+
+/// A vector in words: `A's first 3, B's first 1`.
+pub(super) fn in_words(vector: &Vector) -> String {
+    let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
+    counts.join_or(", ", "nothing")
+}
+
+/// A server does at once what it is asked, if it has what it must have.
+pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
+    let is_write = matches!(op, Op::Put(..));
+    if is_write && ctx.stable().settled.contains(&which) {
+        return ctx.note(|| "This has come before.".to_owned());
+    }
+    let had = ctx.stable().has.clone();
+    if !has_all(&had, needs) {
+        ctx.note(|| format!("I have {}, and must have {}.", in_words(&had), in_words(needs)));
+        if is_write {
+            ctx.persist(|database| {
+                database.settled.insert(which);
+            });
+        }
+        return ctx.send(from, Msg::Behind(which));
+    }
+    let (ret, wid) = match op {
+        Op::Get(key) => {
+            let (wid, value) = ctx.stable().registers.get(key).cloned().unzip();
+            (Ret::Value(value), wid)
+        }
+        Op::Put(key, value) => {
+            let server = ctx.me();
+            let number = had.get(&server).map_or(0, |count| *count) + 1;
+            let wid = Wid { clock: ctx.stable().clock + 1, server, number };
+            ctx.persist(|database| {
+                database.clock = wid.clock;
+                database.has.insert(server, number);
+                database.registers.insert(key.clone(), (wid, value.clone()));
+                database.settled.insert(which);
+            });
+            (Ret::Ok, Some(wid))
+        }
+    };
+    ctx.send(from, Msg::Done(which, ret, wid, had));
+}
+
+/// Sends this server's whole database to a random peer.
+pub(super) fn gossip(ctx: &mut Ctx<'_, Session>) {
+    let peers = ctx.peers().collect_vec();
+    let all = Database { settled: TreeSet::new(), ..ctx.stable().clone() };
+    if let Some(&peer) = peers.get(ctx.pick(peers.len() as u64) as usize).filter(|_| all.clock > 0) {
+        ctx.send(peer, Msg::All(all));
+    }
+}
+
+/// Another server's writes come in, all at once, each in its place.
+pub(super) fn merge(theirs: &Database, ctx: &mut Ctx<'_, Session>) {
+    if has_all(&ctx.stable().has, &theirs.has) {
+        return;
+    }
+    ctx.persist(|database| {
+        database.clock = database.clock.max(theirs.clock);
+        join(&mut database.has, &theirs.has);
+        for (key, (wid, value)) in &theirs.registers {
+            if database.registers.get(key).is_none_or(|(had, _)| had < wid) {
+                database.registers.insert(key.clone(), (*wid, value.clone()));
+            }
+        }
+    });
+}

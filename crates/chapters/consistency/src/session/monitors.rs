@@ -1,0 +1,83 @@
+//! The four guarantees, watched from outside: are they kept, whether or not somebody makes sure of it?
+
+use itertools::Itertools;
+use lightcone_kit::register::Op;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::sorted::Map;
+
+use super::client::Done;
+use super::{Session, State};
+
+/// All four.
+pub(super) fn all() -> Vec<Box<dyn Monitor<Session>>> {
+    let monitor = |guarantee| Box::new(Kept { guarantee, sessions: Map::new() }) as Box<dyn Monitor<Session>>;
+    GUARANTEES.iter().map(monitor).collect_vec()
+}
+
+/// One of the four: a later operation of a session is done where the earlier ones' writes are.
+#[derive(Debug)]
+struct Guarantee {
+    name: &'static str,
+    /// The earlier operation and the later one, whether they are reads, and in a word.
+    earlier: (bool, &'static str),
+    later: (bool, &'static str),
+}
+
+const GUARANTEES: &[Guarantee] = &[
+    Guarantee { name: "read your writes", earlier: (false, "written"), later: (true, "reads") },
+    Guarantee { name: "monotonic reads", earlier: (true, "read"), later: (true, "reads") },
+    Guarantee { name: "writes follow reads", earlier: (true, "read"), later: (false, "writes") },
+    Guarantee { name: "monotonic writes", earlier: (false, "written"), later: (false, "writes") },
+];
+
+/// Whether a guarantee is kept, whether or not anybody makes sure of it.
+#[derive(Clone, Debug)]
+struct Kept {
+    guarantee: &'static Guarantee,
+    /// Of each client how many of its operations were looked at, and what it knows of.
+    sessions: Map<NodeId, (u32, Known)>,
+}
+
+/// Of each server's writes the last one that a client has read or written, and where it did.
+type Known = Map<NodeId, (u32, EventId)>;
+
+impl Monitor<Session> for Kept {
+    fn name(&self) -> &'static str {
+        self.guarantee.name
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Session>, report: &mut Report<'_>) {
+        let node = seen.event.node;
+        let client = match seen.state {
+            Some(State::Client(client)) => client,
+            Some(State::Server) => return,
+            None => return drop(self.sessions.remove(&node)),
+        };
+        let (count, known) = self.sessions.or_default(node);
+        let (done, Some(last)) = &client.done else { return };
+        if std::mem::replace(count, *done) == *done {
+            return;
+        }
+        let Guarantee { earlier, later, .. } = self.guarantee;
+        if matches!(last.op, Op::Get(_)) == later.0 {
+            let is_missing = |(server, (count, _)): &(&NodeId, &(u32, EventId))| {
+                last.had.get(server).is_none_or(|had| had < count)
+            };
+            if let Some((_, (_, event))) = known.iter().find(is_missing) {
+                let Done { op, server, .. } = last;
+                let text = format!(
+                    "{node} {} at {server} ({op}), which does not have what {node} has {} before.",
+                    later.1, earlier.1
+                );
+                report.violated(text, [*event]);
+            }
+        }
+        let vector = if earlier.0 { &client.read } else { &client.written };
+        for (&server, &count) in vector {
+            if known.get(&server).is_none_or(|(known, _)| *known < count) {
+                known.insert(server, (count, seen.event));
+            }
+        }
+    }
+}

@@ -1,0 +1,225 @@
+//! One copy: server A keeps the registers, and nobody else does.
+//!
+//! All that is asked passes one place and one moment there, so that what clients see is linearizable with nothing more done
+//! (Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, 1990). The price is availability: who
+//! cannot reach A can neither read nor write, and when A is down nobody can.
+//!
+//! The other servers only pass on what they are asked, or say where to ask.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::hunted;
+use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_kit::tree::TreeSet;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+/// Who has the copy.
+const COPY: NodeId = NodeId::server(0);
+
+/// The protocol.
+#[derive(Debug)]
+pub struct Single {
+    params: Params,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Whether the other servers pass on what they are asked; else they refuse it.
+    pub forward: bool,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { forward: true }
+    }
+}
+
+/// What nodes say.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client asks; or a server passes on what it was asked.
+    Ask(OpId, Op),
+    /// The answer, which goes to the client, whichever way the question came.
+    Answer(Answer<u64>),
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// The server with the copy remembers nothing that is not on its disk.
+    Copy,
+    /// Any other server.
+    Other,
+    /// Of a client.
+    Client(Client<u64>),
+}
+
+/// What is on the disk of the server with the copy.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// Each key's value, and the number of the write that it comes from.
+    registers: Map<EcoString, (u64, EcoString)>,
+    /// Every write that was made, so that a message that comes twice writes once.
+    made: TreeSet<OpId>,
+}
+
+impl Protocol for Single {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = (); // A client's patience.
+    type Op = Op;
+    type Ret = Ret;
+    const NAME: &'static str = "single";
+    const TITLE: &'static str = "One copy";
+    const CHAPTER: &'static str = "Availability and consistency";
+    const SUMMARY: &'static str = "One server keeps the registers, and all others have to ask it";
+    const PARAMS: &'static [(&'static str, &'static str)] =
+        &[("forward", "whether the other servers forward requests; otherwise they refuse them")];
+    const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Single, String> {
+        match nodes.servers {
+            0 => Err("somebody must keep the copy: there is no server".to_owned()),
+            _ => Ok(Single { params }),
+        }
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        register::usual_scenario(Self::NAME, nodes, 3)
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut cut = Self::scenario(None);
+        let others = (1..cut.nodes).map(NodeId::server).collect_vec();
+        let groups = vec![vec![COPY], others];
+        cut.push(Ns::s(1), Action::Partition { groups, until: Some(Ns::ms(2_500)), one_way: false });
+        let mut crash = Self::scenario(None);
+        crash.push(Ns::s(1), Action::Crash { node: COPY });
+        crash.push(Ns::ms(2_500), Action::Recover { node: COPY });
+        vec![("Cut off from the only copy", cut), ("The only copy is down", crash)]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Single>) -> State {
+        match ctx.me() {
+            COPY => State::Copy,
+            me if me.is_client() => State::Client(Client::boot(ctx)),
+            _ => State::Other,
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Single>, ctx: &mut Ctx<'_, Single>) {
+        match (state, event) {
+            (State::Client(client), Event::Message { msg: Msg::Answer(answer), .. }) => {
+                client.on_answer(answer, ctx);
+            }
+            (State::Client(client), event) => client.on(event, ctx),
+            (State::Copy, Event::Message { msg: Msg::Ask(id, op), .. }) => serve(*id, op, ctx),
+            (State::Other, Event::Message { msg: msg @ Msg::Ask(id, _), .. }) => {
+                if self.params.forward {
+                    ctx.note(|| "I have no copy: I pass it on.".to_owned());
+                    return ctx.send(COPY, msg.clone());
+                }
+                let ret = Ret::Refused(format!("ask {COPY}").into());
+                ctx.send(id.client, Msg::Answer(Answer { id: *id, ret, version: None }));
+            }
+            (State::Copy | State::Other, _) => {}
+        }
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        let (role, weight) = match state {
+            State::Copy => ("copy", Weight::Thick),
+            State::Other => ("server", Weight::Thin),
+            State::Client(_) => ("client", Weight::Thin),
+        };
+        Status { role, weight, epoch: None }
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        match state {
+            State::Client(client) => client.view(),
+            State::Other => View::default(),
+            State::Copy => {
+                let view = View::default().durable("writes", disk.made.len());
+                let register = |view: View, (key, (_, value)): (&EcoString, &(u64, EcoString))| {
+                    view.durable("register", format!("{key}={value}"))
+                };
+                disk.registers.iter().fold(view, register)
+            }
+        }
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        match msg {
+            Msg::Ask(_, op) => register::describe_ask(op),
+            Msg::Answer(answer) => register::describe_answer(&answer.ret),
+        }
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        register::DESCRIBE_PATIENCE.to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Single>>> {
+        vec![Box::new(NoStaleRead::default())]
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("linearizable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[1, 3])
+            .workload(hunted::REGISTERS)
+    }
+}
+
+impl Registers for Single {
+    type Version = u64;
+
+    fn ask(id: OpId, op: Op) -> Msg {
+        Msg::Ask(id, op)
+    }
+
+    fn patience() {}
+
+    fn client(state: &State) -> Option<&Client<u64>> {
+        match state {
+            State::Client(client) => Some(client),
+            State::Copy | State::Other => None,
+        }
+    }
+}
+
+/// The server with the copy does what it is asked: one operation after another.
+fn serve(id: OpId, op: &Op, ctx: &mut Ctx<'_, Single>) {
+    let had = ctx.stable().registers.get(op.key()).cloned();
+    let (ret, version) = match op {
+        Op::Get(_) => {
+            let (version, value) = had.unzip();
+            (Ret::Value(value), version)
+        }
+        Op::Put(..) if ctx.stable().made.contains(&id) => {
+            return ctx.note(|| "This has come before: it is written, and I have said so.".to_owned());
+        }
+        Op::Put(key, value) => {
+            let number = ctx.stable().made.len() as u64 + 1;
+            ctx.persist(|disk| {
+                disk.made.insert(id);
+                disk.registers.insert(key.clone(), (number, value.clone()));
+            });
+            (Ret::Ok, Some(number))
+        }
+    };
+    ctx.send(id.client, Msg::Answer(Answer { id, ret, version }));
+}

@@ -1,0 +1,9 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod registers;
+mod stores;
+mod transactions;
+
+use lightcone_story as story;

@@ -1,0 +1,21 @@
+//! Chapter 1: what nodes and networks do, and what they do wrong.
+
+pub mod counter;
+pub mod floodmin;
+pub mod metrics;
+pub mod oral;
+pub mod ping;
+pub mod stream;
+pub mod transfer;
+pub mod two_generals;
+
+lightcone_kit::chapter! {
+    run_generals + connections: two_generals::TwoGenerals => explored,
+    run_ping + connections: ping::Ping,
+    run_floodmin: floodmin::FloodMin,
+    run_oral: oral::Oral,
+    run_transfer: transfer::Transfer,
+    run_counter: counter::Counter,
+    run_stream: stream::Stream,
+    run_metrics: metrics::Metrics,
+}

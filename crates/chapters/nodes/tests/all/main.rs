@@ -1,0 +1,13 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod counter;
+mod floodmin;
+mod metrics;
+mod network;
+mod oral;
+mod stream;
+mod transfer;
+
+use lightcone_story as story;

@@ -1,0 +1,95 @@
+//! A client hands over its whole transaction, and waits.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::txn::language::{self, Op};
+use lightcone_kit::txn::outcome::{Ret, Why};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::schedule::obstacle;
+use super::server::{Answer, Question};
+use super::{Calvin, Timer};
+use crate::groups::asking::{Asking, GroupMsg};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// The transactions that it was asked for.
+    pub calls: Calls<Op>,
+    /// What it has asked.
+    pub asking: Asking<Question>,
+}
+
+impl Default for Client {
+    fn default() -> Client {
+        Client { calls: Calls::new(NodeId::server(0)), asking: Asking::default() }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub calvin: &'a Calvin,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Calvin>,
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Calvin>) {
+        let (groups, begun) = (&self.calvin.groups, self.ctx.stable().begun);
+        match event {
+            Event::Op { id, op, at } => {
+                self.client.calls.submit(Call { id, op, at });
+                self.start_next();
+            }
+            Event::Message { msg: GroupMsg::Answer(call, Answer(ret)), .. } => {
+                if call.txn == begun && self.client.asking.round.close(call).is_some() {
+                    self.ctx.cancel(Timer::Patience);
+                    self.end(ret.clone());
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(call, leader), .. } if call.txn == begun => {
+                self.client.asking.redirect(call, *leader, groups, self.ctx);
+            }
+            Event::Timer(Timer::Patience) => {
+                // Any server of the group may have run it.
+                for (call, group, question) in self.client.asking.round.open(self.ctx.me(), begun) {
+                    for server in groups.members(group) {
+                        self.ctx.send(server, GroupMsg::Ask(call, question.clone()));
+                    }
+                }
+                self.wait();
+            }
+            Event::Message { .. } | Event::Timer(_) => {}
+        }
+    }
+
+    fn start_next(&mut self) {
+        let Some(call) = self.client.calls.start_next() else { return };
+        let op = call.op.clone();
+        if let Some(why) = obstacle(&op) {
+            return self.end(Ret::Aborted(Why::Other(why.to_owned())));
+        }
+        // A transaction without any item has nothing to do.
+        let Some(group) = self.calvin.sequencer(self.ctx.me(), &op) else {
+            let gives_up = op.steps.contains(&language::Step::Abort);
+            return self.end(if gives_up { Ret::Aborted(Why::Wanted) } else { Ret::Committed(Vec::new()) });
+        };
+        // Its number is on disk before it is used: so nobody takes it for an earlier one.
+        self.ctx.persist(|disk| disk.begun += 1);
+        self.client.asking.round.begin([(group, Question::Run(op))]);
+        self.client.asking.send(self.ctx.stable().begun, &self.calvin.groups, self.ctx);
+        self.wait();
+    }
+
+    fn wait(&mut self) {
+        let patience = self.calvin.params.patience;
+        self.ctx.set_timer(Timer::Patience, patience, patience);
+    }
+
+    fn end(&mut self, ret: Ret) {
+        if let Some(call) = self.client.calls.finish() {
+            self.ctx.reply(call.id, ret);
+        }
+        self.start_next();
+    }
+}

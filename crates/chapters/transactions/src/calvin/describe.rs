@@ -1,0 +1,77 @@
+//! Nodes and messages for a reader.
+
+use itertools::Itertools;
+use lightcone_kit::txn::outcome::{Ret, listed};
+use lightcone_kit::words::TextOr;
+use lightcone_sim::protocol::{Status, View, Weight};
+
+use super::schedule::Waiting;
+use super::server::{Answer, Question};
+use super::{Disk, State};
+use crate::groups::asking::Words;
+use crate::shards::items;
+
+pub(super) fn status(state: &State) -> Status {
+    match state {
+        State::Server(server) => server.replica.status(),
+        State::Client(client) => {
+            let weight = if client.calls.current().is_some() { Weight::Thick } else { Weight::Thin };
+            Status { role: "client", weight, epoch: None }
+        }
+    }
+}
+
+pub(super) fn view(state: &State, disk: &Disk) -> View {
+    match state {
+        State::Server(server) => {
+            let schedule = &disk.schedule;
+            let view = View::default()
+                .durable("items", items(&schedule.items))
+                .durable("in order up to epoch", schedule.ordered)
+                .field("collected", server.collected.len());
+            schedule.queue.iter().fold(view, |view, Waiting { task, has_read, .. }| {
+                let waits = if *has_read { "waits for what others have read" } else { "waits for its turn" };
+                view.durable("queue", format!("{}: {} ({waits})", task.call.client, task.op))
+            })
+        }
+        State::Client(client) => {
+            let view = View::default().durable("transactions begun", disk.begun);
+            let current = client.calls.current().map(|call| &call.op).text_or("–");
+            view.field("transaction", current).field("waiting", client.calls.waiting())
+        }
+    }
+}
+
+pub(super) fn question(question: &Question) -> Words {
+    match question {
+        Question::Run(op) => ("run", "run".to_owned(), format!("Put this in order, and run it: {op}.")),
+        Question::Open(epoch) => (
+            "open",
+            format!("epoch {epoch}"),
+            format!("There will be transactions in epoch {epoch}. Close it in time."),
+        ),
+        Question::Batches(_, batches) => {
+            let label = batches.first().map_or("batch".to_owned(), |batch| format!("epoch {}", batch.epoch));
+            ("batch", label, format!("My group has agreed on this order. {}.", batches.iter().join("; ")))
+        }
+        Question::Reads(seen) => {
+            let seen = listed(seen);
+            ("reads", seen.clone(), format!("For this transaction, my group has read {seen}."))
+        }
+        Question::MissBatches(known) => (
+            "missing",
+            "batches?".to_owned(),
+            format!("I know {known} batches of your group. What has it agreed on since?"),
+        ),
+        Question::MissReads => {
+            ("missing", "reads?".to_owned(), "What has your group read for this transaction?".to_owned())
+        }
+    }
+}
+
+pub(super) fn answer(Answer(ret): &Answer) -> Words {
+    match ret {
+        Ret::Committed(_) => ("done", "done".to_owned(), format!("It has run: {ret}.")),
+        Ret::Aborted(_) => ("done", "gave up".to_owned(), format!("It has run, and was {ret}.")),
+    }
+}

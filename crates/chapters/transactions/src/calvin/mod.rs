@@ -1,0 +1,270 @@
+//! Calvin: agree on the order of transactions first, and then run them everywhere without another word (Thomson et al., *Calvin: Fast
+//! Distributed Transactions for Partitioned Database Systems*, SIGMOD 2012). Sections are the paper's.
+//!
+//! - **Partitions** hold the items, and each stands in several places: a group of servers. Each place has one server of each group, and
+//!   so it has all items.
+//! - **Sequencers** (§3.1, `server.rs`). The leader of a group collects transactions for a short time, an *epoch*, and writes them into
+//!   the group's log as one batch. When all groups have closed an epoch, the order of its transactions is known everywhere: group by
+//!   group, and in each batch one after another.
+//! - **Schedulers** (§3.2, `schedule.rs`). Each server runs those transactions that need its items, in this order. Servers of one place
+//!   send each other what they have read. After that, each knows all that the transaction needs, and does the same.
+//!
+//! No server can refuse a transaction, and none has to ask whether others will commit: there is no two-phase commit. If a server crashes,
+//! the same transactions run in other places. For all that, a transaction must be known as a whole beforehand: it cannot think in
+//! between, and must name its items (§3.2.1).
+//!
+//! # What is different from the paper
+//!
+//! - Epochs are opened by the first transaction, and the other groups are told. There all sequencers close one every 10 ms, whether or not
+//!   anybody wants something.
+//! - The sequencer's group runs the transaction too, and answers the client, even if it has none of the items.
+//! - A group's leader sends each batch to all servers. There, each server sends it to those of its own place.
+//! - All groups that have one of the items run the transaction. There, those that only read stop when they have told the others.
+//! - What a transaction reads must stand in its text. There, a first run can find that out (§3.2.1).
+//! - Servers keep their items on disk, and need no checkpoints.
+
+use lightcone_consensus::multi;
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_kit::{hunted, waits};
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::groups::asking::GroupMsg;
+use crate::groups::{self, Grouped, Groups, Logged};
+use client::Client;
+use schedule::Schedule;
+use server::{Answer, Question, Server};
+
+pub mod client;
+mod describe;
+mod explored;
+mod scenarios;
+pub mod schedule;
+pub mod server;
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Calvin {
+    params: Params,
+    groups: Groups,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// In how many places each item stands.
+    pub replicas: u16,
+    /// For how long a sequencer collects transactions.
+    pub epoch: Ns,
+    /// How often a group's leader shows that it is there.
+    pub heartbeat: Ns,
+    /// After how long somebody who hears nothing asks again.
+    pub patience: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            replicas: 3,
+            epoch: Ns::ms(10),
+            heartbeat: Ns::ms(50),
+            patience: Ns::ms(300),
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The rule that is left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// None.
+    #[default]
+    Correct,
+    /// Servers do not wait until all groups have closed an epoch, and run each batch when it comes.
+    AsTheyCome,
+}
+
+/// A node's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// A server: its log.
+    pub log: multi::Stable,
+    /// A server: its items, and how far it is with all that was agreed on.
+    pub schedule: Schedule,
+    /// A client: how many transactions it has begun.
+    pub begun: u32,
+}
+
+/// Protocol messages.
+pub type Msg = GroupMsg<Question, Answer>;
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// Something of a log.
+    Log(multi::Timer),
+    /// An epoch ends.
+    Epoch,
+    /// Something that others must say has not come.
+    Patience,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of a server.
+    Server(Box<Server>),
+    /// Of a client.
+    Client(Box<Client>),
+}
+
+impl Calvin {
+    /// The group that orders a client's transaction, and answers: one whose first leader is in the client's place. The first client
+    /// is where the first replicas are, and so on. If it can choose, a client takes the group with its first item.
+    fn sequencer(&self, client: NodeId, op: &Op) -> Option<u16> {
+        let (replicas, count) = (self.params.replicas, self.groups.count());
+        let home = schedule::home(op, count)?;
+        let is_near =
+            |&group: &u16| self.groups.first_leader(group).number() % replicas == client.number() % replicas;
+        [home].into_iter().chain(0..count).find(is_near).or(Some(home))
+    }
+
+    /// The servers of a node's place: one of each group, this one left out.
+    fn neighbours(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
+        let replicas = self.params.replicas;
+        let (place, count) = (me.number() % replicas, self.groups.count());
+        (0..count).map(move |group| NodeId::server(group * replicas + place)).filter(move |&node| node != me)
+    }
+}
+
+impl Logged for Disk {
+    fn log(&self) -> &multi::Stable {
+        &self.log
+    }
+
+    fn log_mut(&mut self) -> &mut multi::Stable {
+        &mut self.log
+    }
+}
+
+impl Grouped for Calvin {
+    fn groups(&self) -> &Groups {
+        &self.groups
+    }
+
+    fn patience(&self) -> Ns {
+        self.params.patience
+    }
+
+    fn log_timer(timer: multi::Timer) -> Timer {
+        Timer::Log(timer)
+    }
+}
+
+impl Protocol for Calvin {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "calvin";
+    const TITLE: &'static str = "Calvin";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str = "Servers first agree on the order of transactions, then run them in that order. No commit protocol is needed";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("replicas", "how many servers keep each item"),
+        (
+            "epoch",
+            "for how long transactions are collected before they are put in order, in ns of local time",
+        ),
+        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
+        ("variant", "the rule that is left out: correct (none), as-they-come"),
+    ];
+    const OPS: &'static [&'static str] = groups::OPS;
+
+    fn new(params: Params, nodes: Nodes) -> Result<Calvin, String> {
+        let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
+        waits::check(&[("patience", params.patience), ("epoch", params.epoch)])?;
+        Ok(Calvin { params, groups })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Calvin>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Box::default());
+        }
+        State::Server(Box::new(Server::start(self, ctx)))
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Calvin>, ctx: &mut Ctx<'_, Calvin>) {
+        match state {
+            State::Server(server) => server::Step { calvin: self, server, ctx }.on(event),
+            State::Client(client) => client::Step { calvin: self, client, ctx }.on(event),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    /// Each transaction has the colour of its client.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
+        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(multi::Timer::Leader) => "no leader heard",
+            Timer::Log(_) => "heartbeat",
+            Timer::Epoch => "the epoch ends",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Calvin>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("strict-serializable", Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[3, 6, 6])
+            .option(&["epoch=50ms"])
+            .workload(hunted::TRANSACTIONS)
+    }
+}

@@ -1,0 +1,50 @@
+//! Scenarios worth opening.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::time::Ns;
+
+use super::Calvin;
+use crate::groups;
+
+/// Two clients move money between accounts in two groups, and a third one looks at both.
+pub(super) fn usual(nodes: u16) -> Scenario {
+    let mut scenario = Scenario { until: Ns::s(3), ..groups::scenario(Calvin::NAME, nodes) };
+    scenario.workload.clients = 3;
+    // By then, each group has a leader.
+    scenario.workload.start = Ns::ms(200);
+    scenario.workload.every = Ns::ms(300);
+    let op = |op: &str, weight| WeightedOp { op: op.to_owned(), weight };
+    scenario.workload.ops = vec![op("txn r x, r y, w x -1, w y +1", 2), op("txn r x, r y", 1)];
+    scenario
+}
+
+/// These transactions, by time and client. Messages take 10 ms.
+fn script(ops: &[(u64, u16, &str)]) -> Scenario {
+    let mut scenario = Scenario { until: Ns::s(1), ..groups::scenario(Calvin::NAME, 6) };
+    scenario.workload.clients = 2;
+    scenario.workload.ops = Vec::new();
+    scenario.network.latency = Latency::Constant(Ns::ms(10));
+    for &(at, client, op) in ops {
+        let client = NodeId::client(client);
+        scenario.push(Ns::ms(at), Action::Op { client, op: op.to_owned(), node: None });
+    }
+    scenario
+}
+
+/// All examples, by title.
+pub(super) fn examples() -> Vec<(&'static str, Scenario)> {
+    let begin = (100, 0, "txn w x 10, w y 2");
+    let transfer = (300, 0, "txn r x, r y, w x -7, w y +7");
+    let both = script(&[begin, transfer, (300, 1, "txn r x, r y, w x -1, w y +1")]);
+    let mut slow = script(&[begin, transfer]);
+    // E leads the second group. Nobody can run anything before that group has closed the epoch.
+    slow.push(Ns::ms(290), Action::Pause { node: NodeId::server(4), vm: false });
+    slow.push(Ns::ms(450), Action::Resume { node: NodeId::server(4) });
+    vec![
+        ("A transfer between two groups", script(&[begin, transfer])),
+        ("Two transfers at once", both),
+        ("One slow sequencer delays all", slow),
+    ]
+}

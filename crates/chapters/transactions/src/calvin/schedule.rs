@@ -1,0 +1,185 @@
+//! The order in which a server runs transactions, and its items. Every server of a group does the same.
+
+use itertools::Itertools;
+use lightcone_kit::list::List;
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_kit::txn::language::{Op, Step};
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::{Map, Set, sort_by_key};
+
+use crate::groups::asking::Call;
+
+/// A transaction that was agreed on.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Task {
+    /// Whose it is.
+    pub call: Call,
+    /// What to do.
+    pub op: Op,
+}
+
+/// What a group has collected in an epoch, in order. Nothing more will come in this epoch or in an earlier one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Batch {
+    /// The epoch.
+    pub epoch: u64,
+    /// The transactions.
+    pub tasks: Vec<Task>,
+}
+
+/// A transaction that waits for its turn, or for what others have read.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Waiting {
+    /// The transaction.
+    pub task: Task,
+    /// What was read for it, by group.
+    pub reads: Map<u16, Seen>,
+    /// Whether this server has read its own items for it.
+    pub has_read: bool,
+}
+
+/// A server's data, and all that it has yet to do.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Schedule {
+    /// The items of its group.
+    pub items: TreeMap<Key, Value>,
+    /// All batches of each group, as far as they are known.
+    pub batches: Map<u16, List<Batch>>,
+    /// How many batches of each group are in the queue.
+    queued: Map<u16, usize>,
+    /// Up to which epoch all transactions are in the queue.
+    pub ordered: u64,
+    /// Transactions that have not run, in order.
+    pub queue: Vec<Waiting>,
+    /// How many transactions were put into the queue, and the last one of them.
+    pub count: (u64, Option<Call>),
+    /// The last one of each client.
+    last: Map<NodeId, Call>,
+    /// Values that other groups have sent for transactions that are not in the queue yet.
+    early: Map<Call, Map<u16, Seen>>,
+    /// What this server has read for each transaction.
+    pub read: TreeMap<Call, Seen>,
+    /// The result of each client's last transaction here, whether sent or not.
+    pub ended: Map<NodeId, (Call, Ret)>,
+}
+
+/// The items of a transaction, and whether it writes them.
+pub fn footprint(op: &Op) -> Map<Key, bool> {
+    let mut all: Map<Key, bool> = Map::new();
+    for step in &op.steps {
+        match step {
+            Step::Read(_, Items::One(key)) => _ = all.or_default(key.clone()),
+            Step::Write(key, _) | Step::Append(key, _) => *all.or_default(key.clone()) = true,
+            _ => {}
+        }
+    }
+    all
+}
+
+/// The group with a transaction's first item.
+pub fn home(op: &Op, groups: u16) -> Option<u16> {
+    let first = op.steps.iter().find_map(|step| match step {
+        Step::Read(_, Items::One(key)) | Step::Write(key, _) | Step::Append(key, _) => Some(key),
+        _ => None,
+    });
+    first.map(|key| key.shard(groups))
+}
+
+/// Why a transaction cannot be put in order, if it cannot (§3.2.1).
+pub fn obstacle(op: &Op) -> Option<&'static str> {
+    op.steps.iter().find_map(|step| match step {
+        Step::Wait(_) | Step::Commit => {
+            Some("a transaction must be known as a whole, and cannot think in between")
+        }
+        Step::Read(_, Items::All(_)) => Some("a transaction must name its items"),
+        _ => None,
+    })
+}
+
+impl Schedule {
+    /// A batch of a group. Those that come out of order are asked for again.
+    pub fn learn(&mut self, group: u16, place: usize, batch: &Batch) {
+        let known = self.batches.or_default(group);
+        if known.len() == place {
+            known.push_back(batch.clone());
+        }
+    }
+
+    /// How many batches of a group are known.
+    pub fn known(&self, group: u16) -> usize {
+        self.batches.get(&group).map_or(0, List::len)
+    }
+
+    /// The last epoch that a group is known to have closed.
+    pub fn closed(&self, group: u16) -> u64 {
+        self.batches.get(&group).and_then(List::last).map_or(0, |batch| batch.epoch)
+    }
+
+    /// Puts all epochs into the queue that all groups have closed: epoch by epoch, and group by group (§3.1). `is_hasty` takes batches
+    /// as they come. Tells whether there was any.
+    pub fn order(&mut self, groups: u16, is_hasty: bool) -> bool {
+        let closed = (0..groups).map(|group| self.closed(group)).min().unwrap_or(0);
+        let mut next: Vec<(u64, u16, Batch)> = Vec::new();
+        for group in 0..groups {
+            let queued = self.queued.get(&group).copied().unwrap_or(0);
+            let batches = self.batches.get(&group).into_iter().flat_map(List::iter).skip(queued);
+            let batches = batches.take_while(|batch| is_hasty || batch.epoch <= closed);
+            for batch in batches {
+                next.push((batch.epoch, group, batch.clone()));
+            }
+        }
+        let is_any = !next.is_empty();
+        sort_by_key(&mut next, |(epoch, group, _)| (*epoch, *group));
+        for (_, group, batch) in next {
+            *self.queued.or_default(group) += 1;
+            for task in batch.tasks {
+                // A client that asked twice gets one transaction. All servers see that at the same place.
+                if self.last.get(&task.call.client).is_none_or(|last| *last < task.call) {
+                    self.last.insert(task.call.client, task.call);
+                    self.count = (self.count.0 + 1, Some(task.call));
+                    let reads = self.early.remove(&task.call).unwrap_or_default();
+                    self.queue.push(Waiting { task, reads, has_read: false });
+                }
+            }
+        }
+        self.ordered = self.ordered.max(closed);
+        is_any
+    }
+
+    /// Another group has read its items for a transaction.
+    pub fn hear(&mut self, call: Call, group: u16, seen: &Seen) {
+        let waiting = self.queue.iter_mut().find(|waiting| waiting.task.call == call);
+        if let Some(waiting) = waiting {
+            waiting.reads.insert(group, seen.clone());
+        } else if self.last.get(&call.client).is_none_or(|last| *last < call) {
+            self.early.or_default(call).insert(group, seen.clone());
+        }
+    }
+
+    /// Places in the queue whose transactions need nothing that an earlier one still has to write, or to read before it is overwritten
+    /// (§3.2): they can run at the same time.
+    pub fn free(&self, is_mine: impl Fn(&Key) -> bool) -> Vec<usize> {
+        let (mut read, mut written): (Set<Key>, Set<Key>) = (Set::default(), Set::default());
+        let mut free = Vec::new();
+        for (place, waiting) in self.queue.iter().enumerate() {
+            let mine = footprint(&waiting.task.op)
+                .iter()
+                .filter(|(key, _)| is_mine(key))
+                .map(|(key, writes)| (key.clone(), *writes))
+                .collect_vec();
+            if mine.iter().all(|(key, writes)| !(written.contains(key) || *writes && read.contains(key))) {
+                free.push(place);
+            }
+            for (key, writes) in mine {
+                if writes {
+                    written.insert(key)
+                } else {
+                    read.insert(key)
+                };
+            }
+        }
+        free
+    }
+}

@@ -1,0 +1,379 @@
+//! A server: the sequencer of its group while it leads, and always a scheduler.
+
+use std::fmt;
+
+use itertools::Itertools;
+use lightcone_kit::replicated::Record;
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Key, Seen, Value};
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::{Outcome, Request, Ret, Txn, Why};
+use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_kit::words::JoinOr;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::schedule::{Batch, Task, footprint};
+use super::{Calvin, Timer, Variant};
+use crate::groups::Replica;
+use crate::groups::asking::{Call, GroupMsg, colour};
+
+/// What nodes ask and tell one another.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Question {
+    /// By a client: run this.
+    Run(Op),
+    /// By a sequencer, of the others: there will be transactions in this epoch, so close it in time.
+    Open(u64),
+    /// To all servers: my group has agreed on these batches, which come after so many others.
+    Batches(usize, Vec<Batch>),
+    /// To those who take part in a transaction, in one place: my group has read this for it.
+    Reads(Seen),
+    /// I know only so many batches of your group. What came then?
+    MissBatches(usize),
+    /// What has your group read for this transaction?
+    MissReads,
+}
+
+/// The response to a client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Answer(pub Ret);
+
+impl fmt::Display for Batch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let clients = self.tasks.iter().map(|task| task.call.client).join_or(" ", "–");
+        write!(f, "epoch {}: {clients}", self.epoch)
+    }
+}
+
+/// A server's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Its part in the log.
+    pub replica: Replica,
+    /// As a sequencer: what it has collected in this epoch.
+    pub collected: Vec<Task>,
+    /// The last epoch that anybody has opened.
+    pub opened: u64,
+    /// The last epoch that it has written into the log.
+    written: u64,
+    is_timing: bool,
+    is_waiting: bool,
+}
+
+/// One activation of a server.
+pub(super) struct Step<'a, 'c> {
+    pub calvin: &'a Calvin,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Calvin>,
+}
+
+impl Server {
+    pub(super) fn start(calvin: &Calvin, ctx: &mut Ctx<'_, Calvin>) -> Server {
+        let replica = Replica::start(calvin, ctx);
+        let opened = ctx.stable().schedule.ordered;
+        let mut server = Server {
+            replica,
+            collected: Vec::new(),
+            opened,
+            written: 0,
+            is_timing: false,
+            is_waiting: false,
+        };
+        Step { calvin, server: &mut server, ctx }.settle();
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Calvin>) {
+        match event {
+            Event::Message { from, msg: GroupMsg::Log(msg) } => {
+                self.server.replica.on_message(self.calvin, from, msg, self.ctx);
+            }
+            Event::Message { from, msg: GroupMsg::Ask(call, question) } => {
+                self.on_question(from, *call, question)
+            }
+            Event::Timer(Timer::Log(timer)) => self.server.replica.on_timer(self.calvin, timer, self.ctx),
+            Event::Timer(Timer::Epoch) => {
+                self.server.is_timing = false;
+                self.close_epoch();
+            }
+            Event::Timer(Timer::Patience) => {
+                self.server.is_waiting = false;
+                self.ask_for_what_is_missing();
+            }
+            // Clients answer nothing.
+            Event::Message { .. } | Event::Op { .. } => return,
+        }
+        self.settle();
+    }
+
+    fn mine(&self) -> u16 {
+        self.calvin.groups.of(self.ctx.me())
+    }
+
+    fn on_question(&mut self, from: NodeId, call: Call, question: &Question) {
+        let of = self.calvin.groups.of(from);
+        match question {
+            Question::Run(op) => self.on_transaction(from, call, op),
+            Question::Open(epoch) => self.server.opened = self.server.opened.max(*epoch),
+            Question::Batches(first, batches) => {
+                self.ctx.persist(|disk| {
+                    for (place, batch) in (*first..).zip(batches) {
+                        disk.schedule.learn(of, place, batch);
+                    }
+                });
+            }
+            Question::Reads(seen) => self.ctx.persist(|disk| disk.schedule.hear(call, of, seen)),
+            Question::MissBatches(known) => self.send_batches(from, *known),
+            Question::MissReads => {
+                if let Some(seen) = self.ctx.stable().schedule.read.get(&call).cloned() {
+                    self.ctx.send(from, GroupMsg::Ask(call, Question::Reads(seen)));
+                }
+            }
+        }
+    }
+
+    /// A client wants a transaction. Any server of the group that has run it can answer; only the leader takes a new one.
+    fn on_transaction(&mut self, from: NodeId, call: Call, op: &Op) {
+        if let Some((_, ret)) = self.ctx.stable().schedule.ended.get(&from).filter(|(last, _)| *last >= call)
+        {
+            let ret = ret.clone();
+            return self.ctx.send(from, GroupMsg::Answer(call, Answer(ret)));
+        }
+        if self.server.replica.leads().is_none() {
+            let me = self.ctx.me();
+            let leader = self.server.replica.leader(me).filter(|&leader| leader != me);
+            return self.ctx.send(from, GroupMsg::NotLeader(call, leader));
+        }
+        if self.server.collected.iter().all(|task| task.call != call) {
+            self.server.collected.push(Task { call, op: op.clone() });
+        }
+        // If no epoch is open, this transaction opens one.
+        if self.server.opened <= self.closed() {
+            self.server.opened += 1;
+            let (mine, groups) = (self.mine(), &self.calvin.groups);
+            let others = (0..groups.count()).filter(|&group| group != mine);
+            // Only who leads there needs to know.
+            for server in others.flat_map(|group| groups.members(group)) {
+                let open = Question::Open(self.server.opened);
+                self.ctx.send(server, GroupMsg::Ask(Call::about(Txn { client: from, number: 0 }), open));
+            }
+        }
+    }
+
+    /// The last epoch that this group has closed, or is about to.
+    fn closed(&self) -> u64 {
+        self.ctx.stable().schedule.closed(self.mine()).max(self.server.written)
+    }
+
+    /// An epoch ends: what was collected goes into the log. An empty batch says that nothing will come.
+    fn close_epoch(&mut self) {
+        if self.server.replica.leads().is_none() {
+            self.server.collected.clear();
+            return;
+        }
+        if self.server.opened <= self.closed() {
+            return;
+        }
+        self.server.written = self.server.opened;
+        let tasks = std::mem::take(&mut self.server.collected);
+        let epoch = tasks.first().map(|task| colour(task.call.client));
+        let batch = Batch { epoch: self.server.opened, tasks };
+        self.server.replica.write(self.calvin, Record::new(batch, epoch), self.ctx);
+    }
+
+    /// Does all that can be done.
+    fn settle(&mut self) {
+        self.take_log();
+        let (groups, is_hasty) =
+            (self.calvin.groups.count(), self.calvin.params.variant == Variant::AsTheyCome);
+        let schedule = &self.ctx.stable().schedule;
+        self.server.opened =
+            (0..groups).map(|group| schedule.closed(group)).fold(self.server.opened, u64::max);
+        let mut ordered = schedule.clone();
+        if ordered.order(groups, is_hasty) {
+            self.ctx.persist(|disk| disk.schedule = ordered);
+        }
+        self.run_all();
+        let is_behind = self.closed() < self.server.opened;
+        if self.server.replica.leads().is_some() && is_behind && !self.server.is_timing {
+            self.server.is_timing = true;
+            self.ctx.set_timer(Timer::Epoch, self.calvin.params.epoch, self.calvin.params.epoch);
+        }
+        let schedule = &self.ctx.stable().schedule;
+        let is_waiting = !schedule.queue.is_empty() || schedule.ordered < self.server.opened;
+        if is_waiting && !self.server.is_waiting {
+            self.server.is_waiting = true;
+            let patience = self.calvin.params.patience;
+            self.ctx.set_timer(Timer::Patience, patience, patience);
+        }
+    }
+
+    /// What the group has agreed on goes to all servers. Those of its own group would hear it with the next heartbeat, which is late.
+    fn take_log(&mut self) {
+        let mine = self.mine();
+        while let Some((_, record)) = self.server.replica.next(&self.ctx.stable().log) {
+            let Some(batch) = record.get::<Batch>() else { continue };
+            let place = self.ctx.stable().schedule.known(mine);
+            // The leader has told it already; or the log is read again, after a crash; or two leaders have closed the same
+            // epoch: then the first one counts, and clients waiting on the second retry.
+            if batch.epoch <= self.ctx.stable().schedule.closed(mine) {
+                continue;
+            }
+            self.ctx.persist(|disk| disk.schedule.learn(mine, place, batch));
+            if self.server.replica.leads().is_some() {
+                for peer in self.ctx.peers() {
+                    self.ctx.send(
+                        peer,
+                        GroupMsg::Ask(about(batch), Question::Batches(place, vec![batch.clone()])),
+                    );
+                }
+            }
+        }
+    }
+
+    /// Runs what is free to run, until nothing more is.
+    fn run_all(&mut self) {
+        let (calvin, mine) = (self.calvin, self.mine());
+        let is_mine = |key: &Key| key.shard(calvin.groups.count()) == mine;
+        loop {
+            let schedule = &self.ctx.stable().schedule;
+            let Some(place) = schedule.free(is_mine).into_iter().find(|&place| self.can_go_on(place)) else {
+                return;
+            };
+            self.proceed(place);
+        }
+    }
+
+    /// The groups that have a transaction's items.
+    fn groups(&self, op: &Op) -> Vec<u16> {
+        let all = footprint(op);
+        let count = self.calvin.groups.count();
+        (0..count).filter(|group| all.keys().any(|key| key.shard(count) == *group)).collect_vec()
+    }
+
+    fn can_go_on(&self, place: usize) -> bool {
+        let waiting = &self.ctx.stable().schedule.queue[place];
+        !waiting.has_read
+            || self.groups(&waiting.task.op).iter().all(|group| waiting.reads.contains_key(group))
+    }
+
+    /// Reads for a transaction, and tells the others; or runs it, if all have told what they have read.
+    fn proceed(&mut self, place: usize) {
+        let mine = self.mine();
+        let waiting = self.ctx.stable().schedule.queue[place].clone();
+        let (call, groups) = (waiting.task.call, self.groups(&waiting.task.op));
+        let sequencer = self.calvin.sequencer(call.client, &waiting.task.op);
+        let takes_part = |group: u16| groups.contains(&group) || sequencer == Some(group);
+        if !takes_part(mine) {
+            return self.ctx.persist(|disk| _ = disk.schedule.queue.remove(place));
+        }
+        if waiting.has_read {
+            return self.run(place);
+        }
+        let items = &self.ctx.stable().schedule.items;
+        let needed = footprint(&waiting.task.op);
+        let seen: Seen =
+            needed.keys().filter_map(|key| Some((key.clone(), items.get(key)?.clone()))).collect();
+        self.ctx.persist(|disk| {
+            disk.schedule.read.insert(call, seen.clone());
+            let waiting = &mut disk.schedule.queue[place];
+            waiting.has_read = true;
+            waiting.reads.insert(mine, seen.clone());
+        });
+        for neighbour in self.calvin.neighbours(self.ctx.me()) {
+            if groups.contains(&mine) && takes_part(self.calvin.groups.of(neighbour)) {
+                self.ctx.send(neighbour, GroupMsg::Ask(call, Question::Reads(seen.clone())));
+            }
+        }
+    }
+
+    /// Every server that takes part runs the whole transaction, and keeps what belongs to its group.
+    fn run(&mut self, place: usize) {
+        let (calvin, mine) = (self.calvin, self.mine());
+        let waiting = self.ctx.stable().schedule.queue[place].clone();
+        let read = waiting.reads.values().flat_map(|seen| seen.iter());
+        let mut items: TreeMap<Key, Value> = read.map(|(key, value)| (key.clone(), value.clone())).collect();
+        let before = items.clone();
+        let ret = run(&waiting.task.op, &mut items, self.ctx);
+        let call = waiting.task.call;
+        let is_mine = |key: &Key| key.shard(calvin.groups.count()) == mine;
+        self.ctx.persist(|disk| {
+            let schedule = &mut disk.schedule;
+            schedule.queue.remove(place);
+            for (key, value) in
+                items.iter().filter(|(key, value)| is_mine(key) && before.get(key) != Some(*value))
+            {
+                schedule.items.insert(key.clone(), value.clone());
+            }
+            // A transaction from before its client's restart can run after the next one.
+            if schedule.ended.get(&call.client).is_none_or(|(last, _)| *last < call) {
+                schedule.ended.insert(call.client, (call, ret.clone()));
+            }
+        });
+        let is_sequencer = calvin.sequencer(call.client, &waiting.task.op) == Some(mine);
+        if is_sequencer && self.server.replica.leads().is_some() {
+            self.ctx.send(call.client, GroupMsg::Answer(call, Answer(ret)));
+        }
+    }
+
+    fn send_batches(&mut self, to: NodeId, known: usize) {
+        let mine = self.mine();
+        let all = self.ctx.stable().schedule.batches.get(&mine);
+        let batches = all.into_iter().flat_map(|all| all.iter()).skip(known).cloned().collect_vec();
+        if let Some(first) = batches.first() {
+            let call = about(first);
+            self.ctx.send(to, GroupMsg::Ask(call, Question::Batches(known, batches)));
+        }
+    }
+
+    /// Something of another group has not come. Every server of that group has the same, wherever it stands.
+    fn ask_for_what_is_missing(&mut self) {
+        let (mine, groups) = (self.mine(), &self.calvin.groups);
+        let schedule = &self.ctx.stable().schedule;
+        let mut questions: Vec<(u16, Call, Question)> = Vec::new();
+        for group in (0..groups.count()).filter(|&group| group != mine) {
+            if schedule.closed(group) < self.server.opened {
+                let nobody = Call::about(Txn { client: self.ctx.me(), number: 0 });
+                questions.push((group, nobody, Question::MissBatches(schedule.known(group))));
+            }
+        }
+        for waiting in schedule.queue.iter().filter(|waiting| waiting.has_read) {
+            let missing = self.groups(&waiting.task.op).into_iter();
+            let missing = missing.filter(|group| !waiting.reads.contains_key(group));
+            questions.extend(missing.map(|group| (group, waiting.task.call, Question::MissReads)));
+        }
+        for (group, call, question) in questions {
+            for server in groups.members(group) {
+                self.ctx.send(server, GroupMsg::Ask(call, question.clone()));
+            }
+        }
+    }
+}
+
+/// A batch has the colour of its first transaction.
+fn about(batch: &Batch) -> Call {
+    let client = batch.tasks.first().map_or(NodeId::client(0), |task| task.call.client);
+    Call::about(Txn { client, number: 0 })
+}
+
+/// Runs a transaction on what was read for it.
+fn run(op: &Op, items: &mut TreeMap<Key, Value>, ctx: &mut Ctx<'_, Calvin>) -> Ret {
+    let (mut progress, mut now) = (Progress::default(), items.clone());
+    loop {
+        match progress.next(op, ctx) {
+            Next::Ask(Request::Commit) => {
+                *items = now;
+                return progress.end(&Outcome::Committed);
+            }
+            // Nobody gives a transaction that waits to a sequencer.
+            Next::Ask(Request::Abort) | Next::Wait(_) => return progress.end(&Outcome::Aborted(Why::Wanted)),
+            Next::Ask(request) => {
+                let seen = request.perform(&mut now);
+                progress.record(request, &seen);
+            }
+        }
+    }
+}

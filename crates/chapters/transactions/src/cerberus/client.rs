@@ -1,0 +1,186 @@
+//! A client runs its transaction. It begins by asking what there is, and ends by telling what it has written.
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_kit::txn::items::Items;
+use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::server::{Answer, KEEPER, Question, Vector};
+use super::{Cerberus, Timer};
+use crate::groups::asking::GroupMsg;
+use crate::program::Program;
+use crate::runner::{self, Parts, Phase, Runner, Runs};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// What it does.
+    pub runner: Runner<Question>,
+    /// The transaction under way, or the last one.
+    pub txn: Txn,
+    /// How often its transactions have begun again.
+    pub restarts: u32,
+}
+
+/// What is special about a transaction here.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Txn {
+    /// What it began with, to begin again.
+    first: Program,
+    /// How often it has begun again.
+    restarts: u32,
+    /// What it is about.
+    pub entity: EcoString,
+    /// What there was of the entity when it began.
+    pub known: Option<Vector>,
+    /// What it has heard of since.
+    heard: Vector,
+    /// Whether it has written, and only the keeper has to hear of it.
+    is_written: bool,
+    /// The stores it has read, and what the last writer of each knew.
+    pub read: Map<u16, Vector>,
+}
+
+impl Client {
+    pub(super) fn new(me: NodeId) -> Client {
+        Client { runner: Runner::new(me), txn: Txn::default(), restarts: 0 }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub cerberus: &'a Cerberus,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Cerberus>,
+}
+
+impl<'c> Runs<'c, Cerberus, Question, Answer> for Step<'_, 'c> {
+    fn parts(&mut self) -> Parts<'_, 'c, Cerberus, Question> {
+        Parts { protocol: self.cerberus, runner: &mut self.client.runner, ctx: self.ctx }
+    }
+
+    fn time(&mut self, timer: runner::Timer, span: Option<Ns>) {
+        match span {
+            Some(span) => self.ctx.set_timer(Timer::Client(timer), span, span),
+            None => self.ctx.cancel(Timer::Client(timer)),
+        }
+    }
+
+    fn begins(&mut self) -> u32 {
+        self.ctx.persist(|disk| disk.begun += 1);
+        let first = self.client.runner.program.clone().unwrap_or_default();
+        self.client.txn = Txn { first, ..Txn::default() };
+        self.ctx.stable().begun
+    }
+
+    fn reads(&mut self, items: Items) {
+        if let Some(known) = self.known(items.about()) {
+            let question = Question::Read(items.clone(), known);
+            let stores = self.cerberus.stores(&items).into_iter();
+            self.ask(stores.map(|store| (store, question.clone())).collect_vec());
+        }
+    }
+
+    fn commits(&mut self) {
+        let program = self.client.runner.program.iter();
+        let mut writes = program.flat_map(|program| program.writes.iter());
+        let write = writes.next().map(|(key, value)| (key.clone(), value.clone()));
+        if writes.next().is_some() {
+            return self.give_up(Why::Other("it may write one item only".to_owned()));
+        }
+        let Some((key, value)) = write else { return self.committed() };
+        if let Some(known) = self.known(key.part().0) {
+            let store = self.cerberus.store(&key);
+            self.ask(vec![(store, Question::Write(key, value, known))]);
+        }
+    }
+
+    fn gives_up(&mut self) {}
+
+    fn ended(&mut self, _: &Outcome) {}
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Cerberus>) {
+        match event {
+            Event::Op { id, op, at } => self.submit(id, op, at),
+            Event::Message { from, msg: GroupMsg::Answer(call, answer) } => {
+                if let Some((store, _)) = self.close(from, call) {
+                    self.on_answer(store, answer);
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(call, leader), .. } => self.redirect(call, *leader),
+            Event::Timer(Timer::Client(runner::Timer::Patience)) => self.doubt(),
+            Event::Timer(Timer::Client(runner::Timer::Think)) => self.run(),
+            Event::Message { .. } | Event::Timer(_) => {}
+        }
+    }
+
+    /// What there was of the entity when the transaction began. Who does not know that asks, and then goes on.
+    fn known(&mut self, entity: &str) -> Option<Vector> {
+        let txn = &mut self.client.txn;
+        if txn.entity.is_empty() {
+            txn.entity = entity.into();
+        }
+        if txn.entity != entity {
+            self.give_up(Why::Other("it may be about one entity only".to_owned()));
+            return None;
+        }
+        if txn.known.is_none() {
+            self.send_begin();
+        }
+        self.client.txn.known.clone()
+    }
+
+    fn send_begin(&mut self) {
+        let Txn { entity, heard, .. } = &self.client.txn;
+        let question = Question::Begin(entity.clone(), heard.clone());
+        self.ask(vec![(KEEPER, question)]);
+    }
+
+    fn on_answer(&mut self, store: u16, answer: &Answer) {
+        match answer {
+            Answer::Known(_) if self.client.txn.is_written => self.committed(),
+            Answer::Known(vector) => {
+                self.client.txn.known = Some(vector.clone());
+                match self.client.runner.phase.clone() {
+                    Phase::Read(items) => self.reads(items),
+                    Phase::Commit => self.commits(),
+                    Phase::Think => {}
+                }
+            }
+            Answer::Values(seen, last) => {
+                self.client.txn.read.insert(store, last.clone());
+                if let Some((_, seen)) = self.add_values(seen) {
+                    self.proceed(seen);
+                }
+            }
+            Answer::Written(vector) => {
+                (self.client.txn.heard, self.client.txn.is_written) = (vector.clone(), true);
+                self.send_begin();
+            }
+            Answer::Newer(vector) => self.restart(vector),
+        }
+    }
+
+    /// Somebody knew more. The transaction begins again, and its client need not know.
+    fn restart(&mut self, newer: &Vector) {
+        let txn = &mut self.client.txn;
+        if txn.restarts >= self.cerberus.params.restarts {
+            return self.give_up(Why::Other("others were always quicker".to_owned()));
+        }
+        self.ctx.note(|| format!("Somebody was here who knew {newer}. The transaction begins again."));
+        txn.restarts += 1;
+        txn.known = None;
+        txn.heard.merge(newer);
+        txn.read = Map::new();
+        self.client.runner.program = Some(txn.first.clone());
+        self.client.restarts += 1;
+        self.forget();
+        self.run();
+    }
+}

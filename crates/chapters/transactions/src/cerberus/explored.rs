@@ -1,0 +1,98 @@
+//! State invariants, and a small system in which all schedules are searched.
+
+use itertools::Itertools;
+use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
+
+use super::{Cerberus, Params, State, Variant};
+use crate::groups::{ONE_LOG, milestone};
+
+/// Who has seen an effect in one store has not missed its cause in another.
+const CAUSES: &str = "no effect without its cause";
+/// Nobody writes who knows less than somebody who has read there.
+const READERS: &str = "no write behind a reader's back";
+/// A store was written.
+const WRITTEN: &str = "a store is written";
+
+impl Explored for Cerberus {
+    const PROPERTIES: &'static [&'static str] = &[ONE_LOG, CAUSES, READERS];
+    const LOOKS_AT_ALL: bool = true;
+    const STAYS_BROKEN: bool = false;
+    const SOMETIMES: &'static [&'static str] = &[WRITTEN];
+
+    fn milestones(&self, me: NodeId, local: &Local<Cerberus>) -> Vec<Milestone> {
+        let log = (!me.is_client()).then(|| milestone(&self.groups, me, &local.stable.log));
+        log.flatten().into_iter().collect_vec()
+    }
+
+    fn always(&self, world: &World<'_, Cerberus>) -> Result<(), Broken> {
+        for (node, local) in &world.nodes {
+            match &local.state {
+                Some(State::Client(client)) => {
+                    let read = &client.txn.read;
+                    let missed = read.iter().flat_map(|(effect, knew)| {
+                        read.iter().filter(|(cause, last)| knew.count(**cause) > last.count(**cause)).map(
+                            move |(cause, _)| format!("{node} has read in store {effect} what was written by somebody who knew more of store {cause} than it has read there."),
+                        )
+                    }).next();
+                    if let Some(text) = missed {
+                        return Err(Broken { property: CAUSES, text });
+                    }
+                }
+                Some(State::Server(server)) => {
+                    if let Some(entity) = &server.items.behind {
+                        let text = format!(
+                            "{node} has let somebody write {entity} who knew less than others who had read it."
+                        );
+                        return Err(Broken { property: READERS, text });
+                    }
+                }
+                None => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn sometimes(&self, _: NodeId, local: &Local<Cerberus>) -> Vec<&'static str> {
+        let is_written =
+            matches!(&local.state, Some(State::Server(server)) if !server.items.update.is_empty());
+        is_written.then_some(WRITTEN).into_iter().collect_vec()
+    }
+}
+
+impl Modelled for Cerberus {
+    const SETTINGS: &'static [Setting] = &[
+        ("nodes", "servers: one keeps the vectors, the others are stores", 3),
+        ("clients", "clients: the first writes one item, and then uses the other; the others use both", 2),
+        (
+            "posts",
+            "whether the first one writes the other item, too, and the others read it; 0: the other way round",
+            1,
+        ),
+        ("variant", "the rule that is left out: 0 none, 1 unchecked, 2 forget-readers", 0),
+        ("timeouts", "timers that may fire, in all", 1),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
+    ];
+
+    const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
+        &[(&[("variant", 1)], CAUSES), (&[("variant", 2), ("posts", 0)], READERS)];
+
+    fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Cerberus>, String> {
+        let variant = match set("variant") {
+            0 => Variant::Correct,
+            1 => Variant::Unchecked,
+            2 => Variant::ForgetReaders,
+            _ => return Err("there are variants 0 to 2".to_owned()),
+        };
+        let params = Params { variant, restarts: 1, ..Params::default() };
+        let posts = set("posts") > 0;
+        let calls = (1..=set("clients")).map(|client| match (client, posts) {
+            (1, true) => vec!["txn w a1 1".to_owned(), "txn w a2 1".to_owned()],
+            (1, false) => vec!["txn w a1 1".to_owned(), "txn r a2".to_owned()],
+            (_, true) => vec!["txn r a1, r a2".to_owned()],
+            (_, false) => vec![format!("txn r a1, w a2 {client}")],
+        });
+        Ok(System { params, servers: set("nodes"), calls: calls.collect_vec() })
+    }
+}

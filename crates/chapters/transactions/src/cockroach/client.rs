@@ -1,0 +1,244 @@
+//! A client coordinates its transaction by itself (§3.1). In CockroachDB, the node does that to which the client is connected.
+
+use itertools::Itertools;
+use lightcone_kit::hybrid::Hybrid;
+use lightcone_kit::txn::items::{Items, Seen};
+use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::messages::{Age, Answer, Fate, Question, Reply, Writes};
+use super::{Cockroach, Timer, Variant};
+use crate::groups::asking::{self, GroupMsg};
+use crate::program::Program;
+use crate::runner::{self, Parts, Runner, Runs};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// What it does.
+    pub runner: Runner<Question>,
+    /// The transaction under way, or the last one.
+    pub txn: Txn,
+    /// Its clock.
+    pub(super) clock: Hybrid,
+    /// How often its transactions have begun again.
+    pub restarts: u32,
+}
+
+/// What is special about a transaction here.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Txn {
+    /// How old it is; that stays when it begins again.
+    age: Option<Age>,
+    /// What it began with, to begin again.
+    first: Program,
+    /// How often it has begun again.
+    restarts: u32,
+    /// Its timestamp: it reads what was there at that time.
+    pub at: Hybrid,
+    /// What was written after this was certainly not there when it began.
+    limit: Hybrid,
+    /// All that it has read.
+    pub read: Vec<(Items, Seen)>,
+    /// Where its record is, and in which ranges it has intents.
+    anchor: u16,
+    written: Vec<u16>,
+    /// At which timestamp it commits, as far as is known.
+    pub commit: Hybrid,
+    /// What it has written, once that is committed.
+    pub committed: Option<Writes>,
+}
+
+impl Client {
+    pub(super) fn new(me: NodeId) -> Client {
+        Client { runner: Runner::new(me), txn: Txn::default(), clock: Hybrid::default(), restarts: 0 }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub cockroach: &'a Cockroach,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Cockroach>,
+}
+
+impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
+    fn parts(&mut self) -> Parts<'_, 'c, Cockroach, Question> {
+        Parts { protocol: self.cockroach, runner: &mut self.client.runner, ctx: self.ctx }
+    }
+
+    fn time(&mut self, timer: runner::Timer, span: Option<Ns>) {
+        match span {
+            Some(span) => self.ctx.set_timer(Timer::Client(timer), span, span),
+            None => self.ctx.cancel(Timer::Client(timer)),
+        }
+    }
+
+    fn begins(&mut self) -> u32 {
+        self.ctx.persist(|disk| disk.begun += 1);
+        self.client.clock = self.client.clock.tick(self.ctx.now());
+        let (at, now) = (self.client.clock, self.ctx.now());
+        let first = self.client.runner.program.clone().unwrap_or_default();
+        let limit = at.later(self.cockroach.params.max_offset.0 as i64);
+        self.client.txn = Txn { age: Some((now, self.client.runner.me)), first, at, limit, ..Txn::default() };
+        self.ctx.stable().begun
+    }
+
+    fn reads(&mut self, items: Items) {
+        let Txn { at, limit, age, .. } = self.client.txn;
+        let age = age.filter(|_| !self.client.txn.written.is_empty());
+        let groups = self.cockroach.groups.having(&items).into_iter();
+        let questions =
+            groups.map(|group| (group, Question::Read(items.clone(), at, limit, age))).collect_vec();
+        self.ask(questions);
+    }
+
+    /// Lays intents on all that it writes. Who only reads has nothing more to do.
+    fn commits(&mut self) {
+        let groups = &self.cockroach.groups;
+        let Txn { at, age, .. } = self.client.txn;
+        self.client.txn.commit = at;
+        let mut parts: Map<u16, Writes> = Map::new();
+        for (key, value) in self.client.runner.program.iter().flat_map(|program| program.writes.iter()) {
+            parts.or_default(key.shard(groups.count())).insert(key.clone(), value.clone());
+        }
+        let written = parts.keys().copied().collect_vec();
+        let (Some(&anchor), Some(age)) = (written.first(), age) else { return self.committed_at(at) };
+        (self.client.txn.anchor, self.client.txn.written) = (anchor, written);
+        let write = |(&group, writes): (&u16, &Writes)| {
+            (group, Question::Write { age, at, anchor, writes: writes.clone() })
+        };
+        let questions = parts.iter().map(write).collect_vec();
+        self.ask(questions);
+    }
+
+    fn gives_up(&mut self) {
+        let why = Why::Other("its client gave it up".to_owned());
+        self.resolve(&Fate::Aborted(why), true);
+    }
+
+    fn ended(&mut self, _: &Outcome) {}
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Cockroach>) {
+        match event {
+            Event::Op { id, op, at } => self.submit(id, op, at),
+            Event::Message { from, msg: GroupMsg::Answer(call, reply) } => {
+                if self.close(from, call).is_some() {
+                    self.client.clock = self.client.clock.max(reply.clock);
+                    self.on_answer(&reply.answer);
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(call, leader), .. } => self.redirect(call, *leader),
+            Event::Timer(Timer::Client(runner::Timer::Patience)) => self.doubt(),
+            Event::Timer(Timer::Client(runner::Timer::Think)) => self.run(),
+            Event::Message { .. } | Event::Timer(_) => {}
+        }
+    }
+
+    fn on_answer(&mut self, answer: &Answer) {
+        let is_over = self.client.runner.asking.round.is_over();
+        match answer {
+            Answer::Values(seen) => {
+                if let Some((items, seen)) = self.add_values(seen) {
+                    self.client.txn.read.push((items, seen.clone()));
+                    self.proceed(seen);
+                }
+            }
+            Answer::Uncertain(newer) => {
+                self.restart(*newer, Why::Other("its clock was behind".to_owned()), false)
+            }
+            Answer::Written(at) => {
+                self.client.txn.commit = self.client.txn.commit.max(*at);
+                if is_over {
+                    self.refresh();
+                }
+            }
+            Answer::Refreshed(true) if is_over => self.finish(),
+            Answer::Refreshed(true) => {}
+            Answer::Refreshed(false) => {
+                let why = Why::Other("others have changed what it has read".to_owned());
+                self.restart(self.client.txn.commit, why, false);
+            }
+            Answer::Ended(Fate::Committed(at)) => {
+                self.resolve(&Fate::Committed(*at), false);
+                self.committed_at(*at);
+            }
+            Answer::Ended(Fate::Aborted(why)) => self.restart(self.client.txn.commit, why.clone(), true),
+        }
+    }
+
+    /// All intents stand. If the transaction was moved to a later timestamp, what it has read must still be there.
+    fn refresh(&mut self) {
+        let Txn { at, commit, read, .. } = &self.client.txn;
+        let (at, commit) = (*at, *commit);
+        if commit == at || read.is_empty() || self.cockroach.params.variant == Variant::NoRefresh {
+            return self.finish();
+        }
+        let mut parts: Map<u16, Vec<Items>> = Map::new();
+        for (items, _) in read {
+            for group in self.cockroach.groups.having(items) {
+                parts.or_default(group).push(items.clone());
+            }
+        }
+        self.ctx
+            .note(|| format!("I have read at {at} and can only commit at {commit}: has anything changed?"));
+        let refresh =
+            |(&group, items): (&u16, &Vec<Items>)| (group, Question::Refresh(items.clone(), at, commit));
+        let questions = parts.iter().map(refresh).collect_vec();
+        self.ask(questions);
+    }
+
+    /// The record decides for all intents at once.
+    fn finish(&mut self) {
+        let Txn { anchor, commit, .. } = self.client.txn;
+        self.ask(vec![(anchor, Question::End(Fate::Committed(commit)))]);
+    }
+
+    fn committed_at(&mut self, at: Hybrid) {
+        self.client.clock = self.client.clock.max(at);
+        let writes = self.client.runner.program.as_ref().map(|program| program.writes.clone());
+        (self.client.txn.commit, self.client.txn.committed) = (at, writes);
+        self.committed();
+    }
+
+    /// Tells ranges with intents how the transaction has ended. Nobody waits for the answers: intents that stay are found by others.
+    fn resolve(&mut self, fate: &Fate, with_record: bool) {
+        let Txn { anchor, written, .. } = &self.client.txn;
+        let (runner, groups) = (&self.client.runner, &self.cockroach.groups);
+        for &group in written.iter().filter(|&&group| with_record || group != *anchor) {
+            let call = asking::Call { client: runner.me, txn: runner.txn, round: 0, part: group };
+            let question =
+                if group == *anchor { Question::End(fate.clone()) } else { Question::Resolve(fate.clone()) };
+            self.ctx.send(runner.asking.leaders.of(group, groups), GroupMsg::Ask(call, question));
+        }
+    }
+
+    /// Begins again, at a later timestamp. Its client need not know.
+    fn restart(&mut self, at: Hybrid, why: Why, is_aborted: bool) {
+        let Txn { restarts, .. } = self.client.txn;
+        if restarts >= self.cockroach.params.restarts {
+            return self.give_up(why);
+        }
+        self.ctx.note(|| format!("The transaction begins again, at {at}: {why}."));
+        self.client.restarts += 1;
+        self.forget();
+        if is_aborted {
+            self.resolve(&Fate::Aborted(why), true);
+            self.ctx.persist(|disk| disk.begun += 1);
+            self.client.runner.txn = self.ctx.stable().begun;
+            self.client.txn.written.clear();
+        }
+        // Not just above what was in the way: others may have written since.
+        self.client.clock = self.client.clock.hear(at, self.ctx.now());
+        let txn = &mut self.client.txn;
+        (txn.at, txn.restarts) = (self.client.clock, restarts + 1);
+        txn.read.clear();
+        self.client.runner.program = Some(txn.first.clone());
+        self.run();
+    }
+}

@@ -1,0 +1,85 @@
+//! Leases as intervals of timestamps (§4.3). They keep transactions serializable, however wrong the clocks are.
+//!
+//! A leaseholder serves no read above its interval, and no write outside it. The intervals are in the range's log, and each starts
+//! where the last one ends. So no leaseholder writes below a read that an earlier one has served.
+
+use lightcone_kit::hybrid::Hybrid;
+use lightcone_kit::replicated::Record;
+use lightcone_kit::synod::Ballot;
+use lightcone_sim::time::Ns;
+
+use super::messages::Entry;
+use super::server::{Lease, Step};
+use super::{Cockroach, Variant};
+
+/// For how many heartbeats a lease reaches ahead of its holder's clock.
+const HEARTBEATS: u64 = 20;
+
+/// The timestamps of one lease.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Interval {
+    /// The ballot of its holder. `None`: the range has had no lease yet.
+    pub ballot: Option<Ballot>,
+    /// Its writes are above this.
+    pub start: Hybrid,
+    /// Its reads and writes are at or below this.
+    pub end: Hybrid,
+}
+
+impl Cockroach {
+    /// How far a lease reaches ahead of its holder's clock, in ns.
+    pub(super) fn lease_span(&self) -> i64 {
+        (self.params.heartbeat.0 * HEARTBEATS) as i64
+    }
+}
+
+impl Step<'_, '_> {
+    /// A new leader forgets what it knew as a leaseholder, and chooses where its lease starts.
+    pub(super) fn take_lease(&mut self) {
+        let ballot = self.server.replica.leads();
+        if ballot == self.server.lease.ballot {
+            return;
+        }
+        let (params, last) = (&self.cockroach.params, self.server.store.lease);
+        let start = match params.variant {
+            Variant::LeasesOverlap if last.ballot.is_some() => {
+                Hybrid { wall: self.ctx.now(), count: 0 }.later(params.max_offset.0 as i64)
+            }
+            _ => last.end,
+        };
+        self.server.lease = Lease::new(ballot, start, self.ctx.monotonic());
+    }
+
+    /// Writes the lease into the log, and extends it when half of it is used.
+    pub(super) fn renew_lease(&mut self) {
+        let (span, server) = (self.cockroach.lease_span(), &mut *self.server);
+        let Lease { ballot, start, proposed, .. } = server.lease;
+        let is_due = |end: Hybrid| end == server.store.lease.end && server.clock.later(span / 2) > end;
+        if ballot.is_none() || !proposed.is_none_or(is_due) {
+            return;
+        }
+        let end = server.clock.later(span).max(start).max(server.store.lease.end);
+        server.lease.proposed = Some(end);
+        let record = Record::new(Entry::Lease(Interval { ballot, start, end }), None);
+        server.replica.write(self.cockroach, record, self.ctx);
+    }
+
+    /// Whether the log has this server's lease.
+    pub(super) fn has_lease(&self) -> bool {
+        self.server.store.lease.ballot == self.server.lease.ballot
+    }
+
+    /// Whether it may read at a timestamp. The lease of its Paxos log tells it that no successor has written yet.
+    pub(super) fn may_read(&self, at: Hybrid) -> bool {
+        at <= self.server.store.lease.end
+            && self.server.replica.leads_alone(self.cockroach, Ns::ZERO, self.ctx)
+    }
+
+    /// Whether the last lease has run out. An earlier write would get a timestamp that is ahead of every clock, and readers would
+    /// miss it. A leader whose clock is far behind waits only as long as a lease can last.
+    pub(super) fn may_write(&self) -> bool {
+        let Lease { start, led_since, .. } = self.server.lease;
+        let span = Ns(self.cockroach.lease_span() as u64);
+        self.server.clock >= start || self.ctx.monotonic() >= led_since + span
+    }
+}

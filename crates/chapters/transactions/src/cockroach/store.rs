@@ -1,0 +1,84 @@
+//! A range's replicated state: its items with all their versions, intents, and the records of transactions.
+
+use itertools::Itertools;
+use lightcone_kit::hybrid::Hybrid;
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Items, Key};
+use lightcone_kit::txn::outcome::Txn;
+use lightcone_sim::sorted::Map;
+
+use super::lease::Interval;
+use super::messages::{Entry, Fate, Intent};
+use crate::versions::Versions;
+
+/// A replica's data. All of it comes from the log.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Store {
+    /// Each version of each item, by its timestamp.
+    pub versions: Versions<Hybrid>,
+    /// At most one intent an item.
+    pub intents: Map<Key, Intent>,
+    /// How transactions have ended that have their records here.
+    pub records: TreeMap<Txn, Fate>,
+    /// How transactions have ended whose intents here are gone. Those that come late are not laid any more.
+    pub resolved: TreeMap<Txn, Fate>,
+    /// The last one of them.
+    pub last: Option<(Txn, Fate)>,
+    /// The latest lease.
+    pub(super) lease: Interval,
+}
+
+impl Store {
+    /// Takes the next entry of the log. What was written twice counts once.
+    pub fn take(&mut self, entry: &Entry) {
+        match entry {
+            Entry::Write(intents) => {
+                for (key, intent) in intents.iter() {
+                    let is_over = self.resolved.contains_key(&intent.txn);
+                    // Paxos can choose an old leader's proposal after a later leader has served reads (§4.3).
+                    let is_in_lease = intent.at > self.lease.start;
+                    let is_free = self.intents.get(key).is_none_or(|other| other.txn == intent.txn);
+                    if !is_over && is_in_lease && is_free {
+                        self.intents.insert(key.clone(), intent.clone());
+                    }
+                }
+            }
+            Entry::Record(txn, fate) => {
+                if !self.records.contains_key(txn) {
+                    self.records.insert(*txn, fate.clone());
+                    self.resolve(*txn, fate);
+                }
+            }
+            Entry::Resolve(txn, fate) => self.resolve(*txn, fate),
+            Entry::Lease(lease) if lease.ballot >= self.lease.ballot => self.lease = *lease,
+            Entry::Lease(_) => {}
+        }
+    }
+
+    fn resolve(&mut self, txn: Txn, fate: &Fate) {
+        if self.resolved.contains_key(&txn) {
+            return;
+        }
+        self.resolved.insert(txn, fate.clone());
+        self.last = Some((txn, fate.clone()));
+        let mine = self
+            .intents
+            .iter()
+            .filter(|(_, intent)| intent.txn == txn)
+            .map(|(key, _)| key.clone())
+            .collect_vec();
+        for key in mine {
+            if let Some(Intent { value: Some(value), .. }) = self.intents.remove(&key)
+                && let Fate::Committed(at) = fate
+            {
+                self.versions.insert(key, *at, value);
+            }
+        }
+    }
+
+    /// The first intent of another transaction on some items, up to a timestamp.
+    pub fn intent(&self, items: &Items, until: Hybrid, txn: Txn) -> Option<&Intent> {
+        let mut intents = self.intents.iter().filter(|(key, _)| items.has(key)).map(|(_, intent)| intent);
+        intents.find(|intent| intent.txn != txn && intent.at <= until)
+    }
+}

@@ -1,0 +1,171 @@
+//! Groups as replicated state machines that execute client requests in order.
+
+use std::fmt::{self, Debug, Display};
+use std::hash::Hash;
+
+use lightcone_consensus::multi;
+use lightcone_kit::replicated::Record;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Protocol};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::asking::{Call, GroupMsg, colour};
+use super::{Grouped, Logged, Replica};
+
+/// A protocol with such groups. Clients ask a `Q`, and hear an `A`.
+pub trait Serves<Q, A>: Grouped + Protocol<Msg = GroupMsg<Q, A>> {
+    /// What each server of a group has.
+    type Items: Clone + Default + PartialEq;
+
+    /// Runs what a client asks. All servers of a group do so, in the same order.
+    fn run(&self, items: &mut Self::Items, question: &Q, ctx: &mut Ctx<'_, Self>) -> A;
+
+    /// Whether a copy of this question that arrives later could write, even if this one changes nothing. Then it needs a place in
+    /// the log, so that the group remembers its answer.
+    fn may_write(&self, _question: &Q) -> bool {
+        false
+    }
+
+    /// What a client hears that has asked something else since.
+    fn late(&self) -> Option<A> {
+        None
+    }
+
+    /// Whether a group looks if it has run a question before.
+    fn runs_once(&self) -> bool {
+        true
+    }
+
+    /// Whether a leader answers by itself although somebody else may lead by now.
+    fn trusts_itself(&self) -> bool {
+        false
+    }
+}
+
+/// What stands in the log.
+#[derive(Clone, Debug, Hash)]
+struct Entry<Q> {
+    call: Call,
+    question: Q,
+}
+
+impl<Q: Display> Display for Entry<Q> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.call.client, self.question)
+    }
+}
+
+/// A server's memory. All but its part in the log comes from the log.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Server<I, A> {
+    /// Its part in the log.
+    pub replica: Replica,
+    /// What its group has.
+    pub items: I,
+    /// The last question of each client, and what it was answered.
+    pub ended: Map<NodeId, (Call, A)>,
+    /// For readers of a run: a question that was run twice.
+    pub twice: Option<Call>,
+}
+
+impl<I, A: Clone> Server<I, A> {
+    /// A server starts, or starts again.
+    pub fn start<P, Q>(protocol: &P, ctx: &mut Ctx<'_, P>) -> Server<I, A>
+    where
+        P: Serves<Q, A, Items = I>,
+        I: Clone + Default + PartialEq,
+        Q: Clone + Display + Hash + Send + Sync + 'static,
+    {
+        let replica = Replica::start(protocol, ctx);
+        let mut server = Server { replica, items: I::default(), ended: Map::new(), twice: None };
+        server.execute(protocol, ctx);
+        server
+    }
+
+    /// A message has come.
+    pub fn on_message<P, Q>(&mut self, protocol: &P, from: NodeId, msg: &GroupMsg<Q, A>, ctx: &mut Ctx<'_, P>)
+    where
+        P: Serves<Q, A, Items = I>,
+        I: Clone + Default + PartialEq,
+        Q: Clone + Display + Hash + Send + Sync + 'static,
+    {
+        match msg {
+            GroupMsg::Log(msg) => self.replica.on_message(protocol, from, msg, ctx),
+            GroupMsg::Ask(call, question) => self.answer_client(protocol, *call, question, ctx),
+            // Servers ask nobody.
+            GroupMsg::Answer(..) | GroupMsg::NotLeader(..) => return,
+        }
+        self.execute(protocol, ctx);
+    }
+
+    /// A timer of its log has fired.
+    pub fn on_timer<P, Q>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>)
+    where
+        P: Serves<Q, A, Items = I>,
+        I: Clone + Default + PartialEq,
+        Q: Clone + Display + Hash + Send + Sync + 'static,
+    {
+        self.replica.on_timer(protocol, timer, ctx);
+        self.execute(protocol, ctx);
+    }
+
+    fn answer_client<P, Q>(&mut self, protocol: &P, call: Call, question: &Q, ctx: &mut Ctx<'_, P>)
+    where
+        P: Serves<Q, A, Items = I>,
+        I: Clone + PartialEq,
+        Q: Clone + Display + Hash + Send + Sync + 'static,
+    {
+        let me = ctx.me();
+        if self.replica.leads().is_none() {
+            let leader = self.replica.leader(me).filter(|&leader| leader != me);
+            return ctx.send(call.client, GroupMsg::NotLeader(call, leader));
+        }
+        if let Some((last, answer)) = self.ended.get(&call.client)
+            && call <= *last
+            && protocol.runs_once()
+        {
+            let answer = if call == *last { Some(answer.clone()) } else { protocol.late() };
+            return answer
+                .into_iter()
+                .for_each(|answer| ctx.send(call.client, GroupMsg::Answer(call, answer)));
+        }
+        let answers_alone = protocol.trusts_itself() || self.replica.leads_alone(protocol, Ns::ZERO, ctx);
+        if answers_alone && !protocol.may_write(question) {
+            let mut items = self.items.clone();
+            let answer = protocol.run(&mut items, question, ctx);
+            if items == self.items {
+                ctx.note(|| {
+                    "This changes nothing, and nobody else leads: it needs no place in the log.".to_owned()
+                });
+                return ctx.send(call.client, GroupMsg::Answer(call, answer));
+            }
+        }
+        let entry = Entry { call, question: question.clone() };
+        self.replica.write(protocol, Record::new(entry, Some(colour(call.client))), ctx);
+    }
+
+    /// Runs what the group has agreed on. The leader answers.
+    fn execute<P, Q>(&mut self, protocol: &P, ctx: &mut Ctx<'_, P>)
+    where
+        P: Serves<Q, A, Items = I>,
+        Q: 'static,
+    {
+        while let Some((_, record)) = self.replica.next(ctx.stable().log()) {
+            let Some(Entry { call, question }) = record.get::<Entry<Q>>() else { continue };
+            if let Some((last, _)) = self.ended.get(&call.client)
+                && call <= last
+            {
+                if protocol.runs_once() {
+                    continue;
+                }
+                self.twice = Some(*call);
+            }
+            let answer = protocol.run(&mut self.items, question, ctx);
+            self.ended.insert(call.client, (*call, answer.clone()));
+            if self.replica.leads().is_some() {
+                ctx.send(call.client, GroupMsg::Answer(*call, answer));
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! Chapter 5: transactions over several nodes.
+
+pub mod calvin;
+pub mod cerberus;
+pub mod cockroach;
+pub mod groups;
+pub mod percolator;
+pub mod program;
+pub mod runner;
+pub mod saga;
+pub mod shards;
+pub mod single_writer;
+pub mod spanner;
+pub mod three_phase_commit;
+pub mod two_phase_commit;
+pub mod versions;
+
+mod compat;
+
+lightcone_kit::chapter! {
+    run_2pc + connections: two_phase_commit::TwoPhaseCommit => explored,
+    run_3pc: three_phase_commit::ThreePhaseCommit => explored,
+    run_single_writer: single_writer::SingleWriter => explored,
+    run_percolator: percolator::Percolator => explored,
+    run_saga: saga::Saga => explored,
+    run_shards: shards::Shards => explored,
+    run_spanner: spanner::Spanner => explored,
+    run_cockroach: cockroach::Cockroach => explored,
+    run_calvin: calvin::Calvin => explored,
+    run_cerberus: cerberus::Cerberus => explored,
+}

@@ -1,0 +1,40 @@
+//! Lock cleanup (§2.2): a client that meets another's lock looks up that transaction's outcome and applies it there.
+
+use lightcone_kit::txn::items::Key;
+use lightcone_kit::txn::outcome::Why;
+
+use super::Variant;
+use super::client::{Phase, Step};
+use super::messages::{Fate, Lock};
+
+impl Step<'_, '_> {
+    pub(super) fn on_lock(&mut self, key: &Key, lock: &Lock) {
+        let Some(running) = &self.client.running else { return };
+        let then = Box::new(running.phase.clone());
+        let (key, lock) = (key.clone(), lock.clone());
+        self.ctx.note(|| {
+            let Lock { client, primary, .. } = &lock;
+            format!(
+                "{key} is locked by {client}'s transaction. Its primary lock is at {primary}: how did it end?"
+            )
+        });
+        self.enter(if self.percolator.is(Variant::IgnorePrimary) {
+            Phase::Clean(key, lock, Fate::RolledBack, then)
+        } else {
+            Phase::Status(key, lock, then)
+        });
+    }
+
+    /// The other transaction has not ended. Who only reads waits. Who writes gives up: two of them could wait for each other.
+    pub(super) fn on_alive(&mut self) {
+        let Some(running) = &mut self.client.running else { return };
+        let Phase::Status(key, lock, then) = running.phase.clone() else { return };
+        if !matches!(*then, Phase::Read(_)) {
+            return self.give_up(Why::Other(format!("{key} is locked by {}", lock.client)));
+        }
+        running.phase = Phase::Backoff(then);
+        let backoff = self.percolator.params.backoff;
+        self.ctx.cancel(super::Timer::Again);
+        self.ctx.set_timer(super::Timer::Backoff, backoff, backoff);
+    }
+}

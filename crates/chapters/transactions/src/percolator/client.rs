@@ -1,0 +1,373 @@
+//! A client runs and commits its transactions by itself (Figure 6).
+
+use itertools::Itertools;
+use lightcone_kit::client::{self, Calls};
+use lightcone_kit::txn::items::{Items, Key, Seen};
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Answer, Body, Call, Fate, Lock, Msg, Request, Timer, Timestamp};
+use super::{ORACLE, Percolator, Variant};
+use crate::program::{Next, Program};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// Who it is.
+    pub me: NodeId,
+    /// The transactions that it was asked for.
+    pub calls: Calls<Op>,
+    /// The one under way.
+    pub running: Option<Running>,
+    /// The last one that it committed: its start timestamp, and what it wrote.
+    pub committed: Option<(Timestamp, Vec<Key>)>,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Running {
+    /// Its steps.
+    pub program: Program,
+    /// Its start timestamp; 0: it has none yet.
+    pub start: Timestamp,
+    /// Its commit timestamp; 0: it has none yet.
+    pub commit: Timestamp,
+    /// What it is doing.
+    pub phase: Phase,
+    /// How many rounds of requests it has sent.
+    round: u32,
+    /// The requests of this round that have no answer.
+    waiting: Map<u16, (NodeId, Request)>,
+    /// What this round has read so far.
+    seen: Seen,
+    /// All that it has read at its start timestamp.
+    pub snapshot: Vec<(Items, Seen)>,
+}
+
+/// What a transaction is doing.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Phase {
+    /// It gets its start timestamp.
+    Start,
+    /// It waits, as its text says.
+    Think,
+    /// It reads.
+    Read(Items),
+    /// It looks whether it can lock the primary, or the other items.
+    Check(Part),
+    /// It locks the primary, or the other items.
+    Prewrite(Part),
+    /// It gets its commit timestamp.
+    CommitTimestamp,
+    /// It commits the primary.
+    Commit,
+    /// It has met another's lock, and asks how that transaction ended. Then it goes on as before.
+    Status(Key, Lock, Box<Phase>),
+    /// It finishes there what the other one has left.
+    Clean(Key, Lock, Fate, Box<Phase>),
+    /// The other one may be alive: it waits, and tries again.
+    Backoff(Box<Phase>),
+}
+
+/// Some of the items that a transaction writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Part {
+    /// The first one.
+    Primary,
+    /// All others.
+    Rest,
+}
+
+impl Client {
+    pub(super) fn new(me: NodeId) -> Client {
+        Client { me, calls: Calls::new(ORACLE), running: None, committed: None }
+    }
+}
+
+impl Running {
+    fn new(program: Program) -> Running {
+        Running {
+            program,
+            start: 0,
+            commit: 0,
+            phase: Phase::Start,
+            round: 0,
+            waiting: Map::default(),
+            seen: Seen::default(),
+            snapshot: Vec::new(),
+        }
+    }
+
+    /// The item with the primary lock.
+    fn primary(&self) -> Option<&Key> {
+        self.program.writes.keys().next()
+    }
+
+    /// What this phase asks servers for.
+    fn requests(&self, percolator: &Percolator, me: NodeId) -> Vec<(NodeId, Request)> {
+        let at = |key: &Key, request| (percolator.tablet(key), request);
+        let writes = |part: Part| {
+            let (skip, take) = if part == Part::Primary { (0, 1) } else { (1, usize::MAX) };
+            self.program.writes.iter().skip(skip).take(take)
+        };
+        match &self.phase {
+            Phase::Start | Phase::CommitTimestamp => vec![(ORACLE, Request::Timestamp)],
+            Phase::Read(items @ Items::One(key)) => vec![at(key, Request::Get(items.clone(), self.start))],
+            Phase::Read(items) => {
+                percolator.tablets().map(|node| (node, Request::Get(items.clone(), self.start))).collect_vec()
+            }
+            Phase::Check(part) => {
+                writes(*part).map(|(key, _)| at(key, Request::Check(key.clone(), self.start))).collect_vec()
+            }
+            Phase::Prewrite(part) => {
+                let Some(primary) = self.primary().cloned() else { return Vec::new() };
+                let lock = Lock { start: self.start, client: me, primary, since: 0 };
+                let prewrite = |(key, value): (&Key, &Option<_>)| {
+                    at(key, Request::Prewrite(key.clone(), value.clone(), lock.clone()))
+                };
+                writes(*part).map(prewrite).collect_vec()
+            }
+            Phase::Commit => {
+                let fate = Fate::Committed(self.commit);
+                writes(Part::Primary)
+                    .map(|(key, _)| at(key, Request::Finish(key.clone(), self.start, fate)))
+                    .collect_vec()
+            }
+            Phase::Status(_, lock, _) => {
+                vec![at(&lock.primary, Request::Status(lock.primary.clone(), lock.start))]
+            }
+            Phase::Clean(key, lock, fate, _) => {
+                vec![at(key, Request::Finish(key.clone(), lock.start, *fate))]
+            }
+            Phase::Think | Phase::Backoff(_) => Vec::new(),
+        }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub percolator: &'a Percolator,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Percolator>,
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Percolator>) {
+        match event {
+            Event::Op { id, op, at } => {
+                self.client.calls.submit(client::Call { id, op, at });
+                self.start_next();
+            }
+            Event::Message { msg: Msg { call, body: Body::Answer(answer) }, .. } => {
+                self.on_answer(call, answer);
+            }
+            Event::Message { .. } => {}
+            Event::Timer(Timer::Again) => self.ask_again(),
+            Event::Timer(Timer::Think) => self.run(),
+            Event::Timer(Timer::Backoff) => {
+                if let Some(Running { phase: Phase::Backoff(then), .. }) = &self.client.running {
+                    let then = (**then).clone();
+                    self.enter(then);
+                }
+            }
+        }
+    }
+
+    fn start_next(&mut self) {
+        if self.client.calls.start_next().is_some() {
+            self.begin(Program::default());
+        }
+    }
+
+    /// Its number is on disk before it is used: so no answer from before a crash is taken for one of this transaction.
+    fn begin(&mut self, program: Program) {
+        self.ctx.persist(|disk| disk.begun += 1);
+        self.client.committed = None;
+        self.client.running = Some(Running::new(program));
+        self.enter(Phase::Start);
+    }
+
+    /// Begins a phase, and sends its requests.
+    pub(super) fn enter(&mut self, phase: Phase) {
+        let Some(running) = &mut self.client.running else { return };
+        running.phase = phase;
+        running.round += 1;
+        running.seen = Seen::default();
+        let requests = running.requests(self.percolator, self.client.me);
+        running.waiting = (0..).zip(requests).collect();
+        if running.waiting.is_empty() {
+            return self.on_all_answered();
+        }
+        self.ask_again();
+    }
+
+    /// Sends what has no answer.
+    fn ask_again(&mut self) {
+        let Some(running) = &self.client.running else { return };
+        let (txn, round, client) = (self.ctx.stable().begun, running.round, self.client.me);
+        for (part, (node, request)) in running.waiting.iter() {
+            let call = Call { txn, round, part: *part, client };
+            self.ctx.send(*node, Msg { call, body: Body::Ask(request.clone()) });
+        }
+        if !running.waiting.is_empty() {
+            let patience = self.percolator.params.patience;
+            self.ctx.set_timer(Timer::Again, patience, patience);
+        }
+    }
+
+    fn on_answer(&mut self, call: &Call, answer: &Answer) {
+        let is_now = call.txn == self.ctx.stable().begun;
+        let Some(running) =
+            self.client.running.as_mut().filter(|running| is_now && running.round == call.round)
+        else {
+            return;
+        };
+        if running.waiting.remove(&call.part).is_none() {
+            return;
+        }
+        match answer {
+            Answer::Timestamp(timestamp) if running.phase == Phase::Start => running.start = *timestamp,
+            Answer::Timestamp(timestamp) => running.commit = *timestamp,
+            Answer::Values(seen) => {
+                running.seen.extend(seen.iter().map(|(key, value)| (key.clone(), value.clone())));
+            }
+            Answer::Free | Answer::Prewritten => {}
+            Answer::Conflict(key) => return self.give_up(Why::FirstCommitterWins(key.clone())),
+            Answer::Locked(key, lock) => return self.on_lock(key, lock),
+            Answer::Alive => return self.on_alive(),
+            Answer::Ended(fate) => return self.on_fate(*fate),
+        }
+        if running.waiting.is_empty() {
+            self.ctx.cancel(Timer::Again);
+            self.on_all_answered();
+        }
+    }
+
+    /// A transaction has ended at an item: this one, or one that has left a lock.
+    fn on_fate(&mut self, fate: Fate) {
+        let Some(running) = &self.client.running else { return };
+        match (running.phase.clone(), fate) {
+            (Phase::Status(key, lock, then), _) => self.enter(Phase::Clean(key, lock, fate, then)),
+            (Phase::Clean(_, _, _, then), _) => self.enter(*then),
+            (Phase::Commit, Fate::Committed(_)) => {
+                self.ctx.cancel(Timer::Again);
+                self.on_commit_point();
+            }
+            _ => self.give_up(Why::Other("others took its client for dead".to_owned())),
+        }
+    }
+
+    /// All answers of a phase have come.
+    fn on_all_answered(&mut self) {
+        let is_early = self.percolator.is(Variant::EarlyCommitTimestamp);
+        let Some(running) = &mut self.client.running else { return };
+        match running.phase.clone() {
+            Phase::Start => self.run(),
+            Phase::Read(items) => {
+                let seen = std::mem::take(&mut running.seen);
+                running.snapshot.push((items, seen.clone()));
+                running.program.answer(seen);
+                self.run();
+            }
+            Phase::Check(part) => self.enter(Phase::Prewrite(part)),
+            Phase::Prewrite(Part::Primary) => self.lock(Part::Rest),
+            Phase::Prewrite(Part::Rest) if is_early => self.enter(Phase::Commit),
+            Phase::Prewrite(Part::Rest) => self.enter(Phase::CommitTimestamp),
+            Phase::CommitTimestamp if is_early => self.lock(Part::Primary),
+            Phase::CommitTimestamp => self.enter(Phase::Commit),
+            // These end with an answer of their own, or with a timer.
+            Phase::Commit | Phase::Status(..) | Phase::Clean(..) | Phase::Think | Phase::Backoff(_) => {}
+        }
+    }
+
+    /// Takes the next steps of the transaction.
+    fn run(&mut self) {
+        let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {
+            return;
+        };
+        match running.program.next(&call.op, self.ctx) {
+            Next::Read(items) => self.enter(Phase::Read(items)),
+            Next::Wait(span) => {
+                running.phase = Phase::Think;
+                self.ctx.set_timer(Timer::Think, span, span);
+            }
+            Next::GiveUp => self.give_up(Why::Wanted),
+            Next::Commit if running.program.writes.is_empty() => self.end(),
+            Next::Commit if self.percolator.is(Variant::EarlyCommitTimestamp) => {
+                self.enter(Phase::CommitTimestamp);
+            }
+            Next::Commit => self.lock(Part::Primary),
+        }
+    }
+
+    /// Prewrites. Without conditional mutations, reading and writing a row are two requests (§2.5).
+    fn lock(&mut self, part: Part) {
+        self.enter(if self.percolator.params.conditional {
+            Phase::Prewrite(part)
+        } else {
+            Phase::Check(part)
+        });
+    }
+
+    /// The primary is committed, and so is the transaction. If the client crashed here, others would finish the rest.
+    fn on_commit_point(&mut self) {
+        let Some(running) = &self.client.running else { return };
+        let keys = running.program.writes.keys().cloned().collect_vec();
+        let (start, commit) = (running.start, running.commit);
+        self.ctx.note(|| format!("The primary is committed at {commit}, and so is the transaction."));
+        self.finish_others(&keys[1..], Fate::Committed(commit));
+        self.client.committed = Some((start, keys));
+        self.end();
+    }
+
+    /// Finishes the transaction at these items. Nobody waits for the answers: a lock that stays is found by others.
+    fn finish_others(&mut self, keys: &[Key], fate: Fate) {
+        let Some(running) = &self.client.running else { return };
+        let (txn, client) = (self.ctx.stable().begun, self.client.me);
+        for (part, key) in (0..).zip(keys) {
+            let call = Call { txn, round: running.round + 1, part, client };
+            let request = Request::Finish(key.clone(), running.start, fate);
+            self.ctx.send(self.percolator.tablet(key), Msg { call, body: Body::Ask(request) });
+        }
+    }
+
+    /// The transaction has no effect. Locks that it may have are removed.
+    pub(super) fn give_up(&mut self, why: Why) {
+        let Some(running) = &self.client.running else { return };
+        let mut phase = &running.phase;
+        while let Phase::Status(_, _, then) | Phase::Clean(_, _, _, then) | Phase::Backoff(then) = phase {
+            phase = then;
+        }
+        if !matches!(phase, Phase::Read(_) | Phase::Start | Phase::Think) {
+            let keys = running.program.writes.keys().cloned().collect_vec();
+            self.finish_others(&keys, Fate::RolledBack);
+        }
+        self.ctx.cancel(Timer::Again);
+        self.reply(&Outcome::Aborted(why));
+    }
+
+    /// The transaction is committed. After a `commit` in the middle, the rest is another one.
+    fn end(&mut self) {
+        let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {
+            return;
+        };
+        let mut program = std::mem::take(&mut running.program);
+        if !program.is_over(&call.op) {
+            program.writes = Map::default();
+            return self.begin(program);
+        }
+        running.program = program;
+        self.reply(&Outcome::Committed);
+    }
+
+    fn reply(&mut self, outcome: &Outcome) {
+        let program = self.client.running.take().map(|running| running.program);
+        if let (Some(call), Some(program)) = (self.client.calls.finish(), program) {
+            self.ctx.reply(call.id, program.end(outcome));
+        }
+        self.start_next();
+    }
+}

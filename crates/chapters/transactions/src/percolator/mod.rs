@@ -1,0 +1,267 @@
+//! Percolator (Peng and Dabek, *Large-scale Incremental Processing Using Distributed Transactions and Notifications*, OSDI 2010):
+//! transactions over many servers, none of which knows what a transaction is. TiDB works like this. Section numbers are the paper's.
+//!
+//! # The idea
+//!
+//! Each item has three columns (§2.2, Figure 5):
+//!
+//! | column | at | holds |
+//! |---|---|---|
+//! | `data` | the start timestamp of the transaction that wrote it | the value |
+//! | `lock` | the same | that this transaction has not ended, and where its **primary** lock is |
+//! | `write` | the commit timestamp | which `data` is committed |
+//!
+//! The client does the work (Figure 6):
+//!
+//! 1. It gets a start timestamp from the **oracle**, and reads what was committed before. Its writes stay with the client.
+//! 2. **Prewrite**: it locks all items that it writes, the primary first. If another transaction has committed a write since the
+//!    start timestamp, or holds a lock, it gives up.
+//! 3. It gets a commit timestamp. Then it replaces the primary lock by a `write`. This one step of one server is the **commit
+//!    point**. The other locks follow.
+//!
+//! # When a client crashes
+//!
+//! Its locks stay. Who meets such a lock asks the server of the primary (§2.2). If the primary was committed, the lock is **rolled
+//! forward**, and else **rolled back**. While the client may still live, others wait: a lock that is younger than `lock_ttl` counts.
+//!
+//! Messages here can come late and twice. So who rolls a lock back leaves a record of this, as TiKV does: a prewrite that comes
+//! later finds it.
+//!
+//! # What is assumed
+//!
+//! A is the oracle, and the others store items. Each has a disk that lasts: in the paper, Bigtable and GFS see to that. Observers
+//! and notifications (§2.4) are left out.
+//!
+//! Where to find what: `client.rs` has a transaction's way, `cleanup.rs` what it does when it meets a lock, `tablet.rs` what a
+//! server does with its three columns.
+
+mod cleanup;
+mod client;
+mod describe;
+mod explored;
+mod messages;
+mod scenarios;
+mod tablet;
+
+use lightcone_kit::txn::items::Key;
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_kit::{hunted, waits};
+use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use client::{Client, Phase, Running};
+pub use messages::{Answer, Body, Fate, Lock, Msg, Request, Timer, Timestamp};
+pub use tablet::{Cell, Disk, Write};
+
+/// The timestamp oracle.
+pub const ORACLE: NodeId = NodeId::server(0);
+
+/// How many timestamps the oracle takes from its disk at once (§2.3).
+const RANGE: Timestamp = 100;
+
+/// Parameters. All times are those of the node's own clock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Percolator, or Percolator without one of its rules.
+    pub variant: Variant,
+    /// Whether a server can check and lock an item in one request (§2.5).
+    pub conditional: bool,
+    /// How old a lock must be before others take its client for dead.
+    pub lock_ttl: Ns,
+    /// How long a client waits before it reads a locked item again.
+    pub backoff: Ns,
+    /// After how long a client that hears nothing asks again.
+    pub patience: Ns,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            variant: Variant::Correct,
+            conditional: true,
+            lock_ttl: Ns::ms(500),
+            backoff: Ns::ms(50),
+            patience: Ns::ms(300),
+        }
+    }
+}
+
+/// Percolator, or Percolator without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// All rules hold.
+    #[default]
+    Correct,
+    /// Who meets an old lock removes it, and does not look at the primary.
+    IgnorePrimary,
+    /// Who rolls back leaves no record of it.
+    NoRollbackRecord,
+    /// Reads do not wait for locks.
+    ReadPastLocks,
+    /// The commit timestamp is taken before the locks.
+    EarlyCommitTimestamp,
+    /// The oracle keeps nothing on disk.
+    ForgetfulOracle,
+}
+
+/// The protocol, with its parameters.
+#[derive(Clone, Debug)]
+pub struct Percolator {
+    params: Params,
+    servers: u16,
+}
+
+/// What a node keeps in memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// The oracle: the last timestamp that it gave out.
+    Oracle(Timestamp),
+    /// Storage keeps all on disk.
+    Tablet,
+    /// A client.
+    Client(Box<Client>),
+}
+
+impl Percolator {
+    fn is(&self, variant: Variant) -> bool {
+        self.params.variant == variant
+    }
+
+    /// All servers that store items.
+    fn tablets(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (1..self.servers).map(NodeId::server)
+    }
+
+    /// Where an item is stored: with two such servers, `x` is at B and `y` at C.
+    fn tablet(&self, key: &Key) -> NodeId {
+        NodeId::server(1 + key.shard(self.servers - 1))
+    }
+
+    /// Timestamps ascend, also after a crash: the disk holds one that is above all that were given out (§2.3).
+    fn next_timestamp(&self, last: &mut Timestamp, ctx: &mut Ctx<'_, Percolator>) -> Answer {
+        if *last == ctx.stable().reserved {
+            if self.is(Variant::ForgetfulOracle) {
+                *last += 1;
+                return Answer::Timestamp(*last);
+            }
+            ctx.persist(|disk| disk.reserved += RANGE);
+        }
+        *last += 1;
+        Answer::Timestamp(*last)
+    }
+}
+
+impl Protocol for Percolator {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "percolator";
+    const TITLE: &'static str = "Percolator";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str = "Clients commit transactions over many servers by themselves, with locks in the data and a timestamp oracle";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        (
+            "variant",
+            "the rule that is left out: correct (none), ignore-primary, no-rollback-record, read-past-locks, \
+             early-commit-timestamp, forgetful-oracle",
+        ),
+        ("conditional", "whether a server can check and lock an item in one request: true or false"),
+        ("lock_ttl", "how old a lock must be before others take its client for dead, in ns of local time"),
+        ("backoff", "how long a client waits before it reads a locked item again, in ns of local time"),
+        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
+    ];
+    const OPS: &'static [&'static str] =
+        &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Percolator, String> {
+        if nodes.servers < 2 {
+            return Err(
+                "there must be an oracle, and a server that stores items: at least 2 servers".to_owned()
+            );
+        }
+        waits::check(&[("backoff", params.backoff), ("patience", params.patience)])?;
+        Ok(Percolator { params, servers: nodes.servers })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(3))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Percolator>) -> State {
+        match ctx.me() {
+            me if me.is_client() => State::Client(Box::new(Client::new(me))),
+            ORACLE => State::Oracle(ctx.stable().reserved),
+            _ => State::Tablet,
+        }
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Percolator>, ctx: &mut Ctx<'_, Percolator>) {
+        if let State::Client(client) = state {
+            return client::Step { percolator: self, client, ctx }.on(event);
+        }
+        let Event::Message { from, msg: Msg { call, body: Body::Ask(request) } } = event else { return };
+        let answer = match (state, request) {
+            (State::Oracle(last), Request::Timestamp) => self.next_timestamp(last, ctx),
+            (State::Tablet, request) => self.serve(request, ctx),
+            _ => return,
+        };
+        ctx.send(from, Msg { call: *call, body: Body::Answer(answer) });
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    /// Each transaction has the colour of its client.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Again => "no answer",
+            Timer::Think => "thinking",
+            Timer::Backoff => "read again",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Percolator>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        let under = self.params.conditional.then_some(Hazards::ASYNCHRONOUS);
+        Promises::invariants(under)
+            .model("snapshot-isolation", under)
+            .service(under)
+            .sizes(&[2, 3])
+            .option(&["lock_ttl=100ms"])
+            .workload(hunted::TRANSACTIONS)
+    }
+}

@@ -1,0 +1,171 @@
+//! A server that stores items in three columns (§2.2). Each request is one transaction on one row of Bigtable.
+
+use lightcone_kit::list::List;
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_sim::protocol::Ctx;
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Answer, Fate, Lock, Request, Timestamp};
+use super::{Percolator, Variant};
+
+/// A node's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// The oracle: no timestamp above this was given out.
+    pub reserved: Timestamp,
+    /// Storage: its items.
+    pub cells: Map<Key, Cell>,
+    /// A client: how many transactions it has begun.
+    pub begun: u32,
+}
+
+/// An item, with its columns.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Cell {
+    /// Values, by the start timestamps of their transactions.
+    pub data: TreeMap<Timestamp, Value>,
+    /// The lock, if there is one.
+    pub lock: Option<Lock>,
+    /// What is committed, in the order of commit timestamps.
+    pub write: List<Write>,
+    /// The start timestamps of transactions that were rolled back.
+    pub rolled_back: List<Timestamp>,
+}
+
+/// Records that a transaction's value is committed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Write {
+    /// Its commit timestamp.
+    pub commit: Timestamp,
+    /// Its start timestamp, under which its value stands in `data`.
+    pub start: Timestamp,
+}
+
+impl Cell {
+    /// The value that was committed last up to a timestamp.
+    pub fn as_of(&self, at: Timestamp) -> Option<&Value> {
+        let write = self.write.iter().rev().find(|write| write.commit <= at)?;
+        self.data.get(&write.start)
+    }
+
+    /// How a transaction ended here; `None`: it did not, or it never came here.
+    pub fn fate(&self, start: Timestamp) -> Option<Fate> {
+        let write = self.write.iter().rev().find(|write| write.start == start);
+        let is_rolled_back = || self.rolled_back.iter().any(|other| *other == start);
+        write
+            .map(|write| Fate::Committed(write.commit))
+            .or_else(|| is_rolled_back().then_some(Fate::RolledBack))
+    }
+
+    /// Whether this transaction has locked it.
+    pub fn is_locked_by(&self, start: Timestamp) -> bool {
+        self.lock.as_ref().is_some_and(|lock| lock.start == start)
+    }
+}
+
+impl Percolator {
+    /// Answers a client.
+    pub(super) fn serve(&self, request: &Request, ctx: &mut Ctx<'_, Percolator>) -> Answer {
+        match request {
+            Request::Get(items, at) => self.get(items, *at, ctx),
+            Request::Check(key, start) => obstacle(key, *start, ctx).unwrap_or(Answer::Free),
+            Request::Prewrite(key, value, lock) => prewrite(key, value.as_ref(), lock, ctx),
+            Request::Finish(key, start, fate) => Answer::Ended(self.finish(key, *start, *fate, ctx)),
+            Request::Status(key, start) => self.status_of(key, *start, ctx),
+            // Nobody asks storage for that.
+            Request::Timestamp => Answer::Alive,
+        }
+    }
+
+    /// A lock from before the timestamp may still become a committed write from before it. So a read has to wait.
+    fn get(&self, items: &Items, at: Timestamp, ctx: &Ctx<'_, Percolator>) -> Answer {
+        let mut seen = Seen::default();
+        for (key, cell) in ctx.stable().cells.iter().filter(|(key, _)| items.has(key)) {
+            if let Some(lock) = cell.lock.as_ref().filter(|lock| lock.start <= at)
+                && !self.is(Variant::ReadPastLocks)
+            {
+                return Answer::Locked(key.clone(), lock.clone());
+            }
+            if let Some(value) = cell.as_of(at) {
+                seen.insert(key.clone(), value.clone());
+            }
+        }
+        Answer::Values(seen)
+    }
+
+    /// Replaces a lock by a `write`, or removes it. Says how the transaction has really ended here.
+    fn finish(&self, key: &Key, start: Timestamp, fate: Fate, ctx: &mut Ctx<'_, Percolator>) -> Fate {
+        let cell = ctx.stable().cells.get(key);
+        if let Some(known) = cell.and_then(|cell| cell.fate(start)) {
+            return known;
+        }
+        let is_locked = cell.is_some_and(|cell| cell.is_locked_by(start));
+        match fate {
+            Fate::Committed(commit) if is_locked => ctx.persist(|disk| {
+                let cell = disk.cells.or_default(key.clone());
+                cell.write.push_back(Write { commit, start });
+                cell.lock = None;
+            }),
+            // Its lock is gone, so others have rolled it back.
+            Fate::Committed(_) => return Fate::RolledBack,
+            Fate::RolledBack => {
+                let leaves_record = !self.is(Variant::NoRollbackRecord);
+                ctx.persist(|disk| {
+                    let cell = disk.cells.or_default(key.clone());
+                    cell.data.remove(&start);
+                    cell.lock = cell.lock.take().filter(|_| !is_locked);
+                    if leaves_record {
+                        cell.rolled_back.push_back(start);
+                    }
+                });
+            }
+        }
+        fate
+    }
+
+    /// Somebody has met a lock of the transaction whose primary lock is here.
+    fn status_of(&self, key: &Key, start: Timestamp, ctx: &mut Ctx<'_, Percolator>) -> Answer {
+        let cell = ctx.stable().cells.get(key);
+        let lock = cell.and_then(|cell| cell.lock.as_ref()).filter(|lock| lock.start == start);
+        let age = lock.map(|lock| ctx.now().saturating_sub(lock.since));
+        if age.is_some_and(|age| age < self.params.lock_ttl.0 as i64) {
+            return Answer::Alive;
+        }
+        if let Some(lock) = lock {
+            let client = lock.client;
+            ctx.note(|| format!("The primary lock is old, so {client} counts as dead: I roll back."));
+        }
+        Answer::Ended(self.finish(key, start, Fate::RolledBack, ctx))
+    }
+}
+
+/// Why a transaction cannot lock an item, if there is a reason; or that it has done so already.
+fn obstacle(key: &Key, start: Timestamp, ctx: &Ctx<'_, Percolator>) -> Option<Answer> {
+    let cell = ctx.stable().cells.get(key)?;
+    if let Some(fate) = cell.fate(start) {
+        return Some(Answer::Ended(fate));
+    }
+    if cell.is_locked_by(start) {
+        return Some(Answer::Prewritten);
+    }
+    if cell.write.last().is_some_and(|write| write.commit >= start) {
+        return Some(Answer::Conflict(key.clone()));
+    }
+    cell.lock.clone().map(|lock| Answer::Locked(key.clone(), lock))
+}
+
+fn prewrite(key: &Key, value: Option<&Value>, lock: &Lock, ctx: &mut Ctx<'_, Percolator>) -> Answer {
+    if let Some(obstacle) = obstacle(key, lock.start, ctx) {
+        return obstacle;
+    }
+    let since = ctx.now();
+    ctx.persist(|disk| {
+        let cell = disk.cells.or_default(key.clone());
+        if let Some(value) = value {
+            cell.data.insert(lock.start, value.clone());
+        }
+        cell.lock = Some(Lock { since, ..lock.clone() });
+    });
+    Answer::Prewritten
+}

@@ -1,0 +1,319 @@
+//! Sagas: a long transaction as a row of short ones, each of which can be undone (Garcia-Molina and Salem, *Sagas*, SIGMOD 1987).
+//!
+//! A is the coordinator. Each other server does one step: B books the flight, C the hotel, D the car. Every step is committed at
+//! once, so nothing stays locked. If a step fails, those before it are undone in reverse order by **compensations**.
+//!
+//! - The coordinator writes down how far it is before it goes on. So it can finish every saga after a crash.
+//! - Steps and compensations are repeated until they are answered, and done once. A compensation that comes before its step makes
+//!   sure that the step is never done.
+//! - Others see what is half done. And a step that cannot be undone has to come last (`final_step`).
+//!
+//! - [`coordinator`]: the saga's way forward and back;
+//! - [`service`]: a step, and its compensation.
+
+mod coordinator;
+mod describe;
+mod explored;
+mod service;
+
+use std::fmt;
+use std::str::FromStr;
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::tree::TreeMap;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+/// The server that leads all sagas. All others do steps, in their order.
+pub const COORDINATOR: NodeId = NodeId::server(0);
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Saga {
+    params: Params,
+    servers: u16,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// The server whose step cannot be undone, such as `D`; empty: there is none.
+    pub final_step: String,
+    /// After how long somebody who hears nothing asks again.
+    pub patience: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { final_step: String::new(), patience: Ns::ms(300), variant: Variant::Correct }
+    }
+}
+
+/// The rule that is left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// None.
+    #[default]
+    Correct,
+    /// A service does not remember what it has undone. A copy of the step that comes late does it again.
+    ForgetUndone,
+}
+
+/// What clients ask for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Op {
+    /// A saga, in which this server says no.
+    Book(Option<NodeId>),
+    /// How many bookings a server has.
+    Look,
+}
+
+impl FromStr for Op {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Op, &'static str> {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let server = |name: &str| name.parse::<NodeId>().ok().filter(|node| !node.is_client());
+        match words[..] {
+            ["book"] => Ok(Op::Book(None)),
+            ["look"] => Ok(Op::Look),
+            ["book", no] => {
+                let no = no.strip_prefix("no=").and_then(server).filter(|node| *node != COORDINATOR);
+                no.map(|node| Op::Book(Some(node))).ok_or("who says no must do a step: `book no=D`")
+            }
+            _ => Err("it must be `book`, `book no=D` or `look`"),
+        }
+    }
+}
+
+impl fmt::Display for Op {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Op::Book(None) => f.write_str("book"),
+            Op::Book(Some(node)) => write!(f, "book no={node}"),
+            Op::Look => f.write_str("look"),
+        }
+    }
+}
+
+/// The response to a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Ret {
+    /// All steps are done.
+    Booked,
+    /// All steps that were done are undone.
+    Undone,
+    /// So many bookings are there.
+    Bookings(u32),
+}
+
+impl fmt::Display for Ret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ret::Booked => f.write_str("booked"),
+            Ret::Undone => f.write_str("undone"),
+            Ret::Bookings(1) => f.write_str("1 booking"),
+            Ret::Bookings(count) => write!(f, "{count} bookings"),
+        }
+    }
+}
+
+/// Protocol messages. A saga has the name of its client's call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// A client asks the coordinator, or a service.
+    Ask(OpId, Op),
+    /// The answer.
+    Answer(OpId, Ret),
+    /// Do your step, or say no.
+    Do(OpId, bool),
+    /// It is done, or it cannot be.
+    Did(OpId, bool),
+    /// Undo your step.
+    Undo(OpId),
+    /// It has no effect any more; `false`: it cannot be undone.
+    Undid(OpId, bool),
+}
+
+/// How far a saga is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Phase {
+    /// Its steps are done, one after another. This server's is next.
+    Forward(NodeId),
+    /// Its steps are undone. This server's is next.
+    Back(NodeId),
+    /// It has ended.
+    Ended(Ret),
+}
+
+/// What has become of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Step {
+    /// It is done.
+    Done,
+    /// It was undone, or will never be done.
+    Undone,
+}
+
+/// What is on a node's disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Disk {
+    /// Of the coordinator: each saga, who says no in it, and how far it is.
+    pub sagas: TreeMap<OpId, (Option<NodeId>, Phase)>,
+    /// Of a service: its steps.
+    pub steps: TreeMap<OpId, Step>,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// A server. All that it knows is on its disk.
+    Server,
+    /// A client.
+    Client(Calls<Op>),
+}
+
+impl Saga {
+    fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Saga>, ctx: &mut Ctx<'_, Saga>) {
+        match event {
+            Event::Op { id, op, at } => {
+                let at = if op == Op::Look { at } else { Some(COORDINATOR) };
+                calls.submit(Call { id, op, at });
+            }
+            Event::Message { msg: Msg::Answer(id, ret), .. } => {
+                if calls.current().is_none_or(|call| call.id != *id) {
+                    return;
+                }
+                calls.finish();
+                ctx.cancel(());
+                ctx.reply(*id, *ret);
+            }
+            Event::Timer(()) => return self.ask(calls, ctx),
+            Event::Message { .. } => return,
+        }
+        if calls.start_next().is_some() {
+            self.ask(calls, ctx);
+        }
+    }
+
+    fn ask(&self, calls: &Calls<Op>, ctx: &mut Ctx<'_, Saga>) {
+        if let Some(call) = calls.current() {
+            ctx.send(calls.server(), Msg::Ask(call.id, call.op));
+            ctx.set_timer((), self.params.patience, self.params.patience);
+        }
+    }
+}
+
+impl Protocol for Saga {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    /// No answer came.
+    type Timer = ();
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "saga";
+    const TITLE: &'static str = "Sagas";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str =
+        "Each step is committed at once, and undone by another one if a later step fails";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("final_step", "the server whose step cannot be undone, such as D; empty: there is none"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns"),
+        ("variant", "the rule that is left out: correct (none), forget-undone"),
+    ];
+    const OPS: &'static [&'static str] = &["book", "book no=D", "look"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Saga, String> {
+        let is_known = || {
+            let node = params.final_step.parse::<NodeId>().ok();
+            node.is_some_and(|node| !node.is_client() && (1..nodes.servers).contains(&node.number()))
+        };
+        match () {
+            () if nodes.servers < 2 => Err("there must be a coordinator and a service: 2 nodes".to_owned()),
+            () if params.patience == Ns::ZERO => Err("`patience` must be more than 0".to_owned()),
+            () if !params.final_step.is_empty() && !is_known() => {
+                Err(format!("`final_step` is {}, and that server does no step", params.final_step))
+            }
+            () => Ok(Saga { params, servers: nodes.servers }),
+        }
+    }
+
+    /// Two journeys: for the second one there is no car.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::s(1), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.network.latency = Latency::Constant(Ns::ms(10));
+        scenario.workload.clients = 2;
+        let ask = |client, op: String| Action::Op { client: NodeId::client(client), op, node: None };
+        scenario.push(Ns::ms(50), ask(0, "book".to_owned()));
+        let last = NodeId::server(scenario.nodes.max(2) - 1);
+        scenario.push(Ns::ms(300), ask(1, format!("book no={last}")));
+        scenario
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        let mut crash = Self::scenario(None);
+        crash.push(Ns::ms(85), Action::Crash { node: COORDINATOR });
+        crash.push(Ns::ms(200), Action::Recover { node: COORDINATOR });
+        let mut wrong = Self::scenario(None);
+        wrong.params.insert("final_step".to_owned(), "B".into());
+        vec![("The coordinator crashes, and goes on", crash), ("What cannot be undone comes first", wrong)]
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Saga>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Calls::new(COORDINATOR));
+        }
+        if ctx.me() == COORDINATOR {
+            self.proceed(ctx);
+        }
+        State::Server
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Saga>, ctx: &mut Ctx<'_, Saga>) {
+        match state {
+            State::Client(calls) => self.on_client(calls, event, ctx),
+            State::Server if ctx.me() == COORDINATOR => self.on_coordinator(event, ctx),
+            State::Server => self.on_service(event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        describe::status(state, disk)
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, (): &()) -> String {
+        "no answer".to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Saga>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[4])
+            .option(&["patience=100ms"])
+            .workload(&["book", "book", "book no=C", "book no=D", "look"])
+    }
+}

@@ -1,0 +1,140 @@
+//! A client runs its transaction on one shard after another.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::{Outcome, Request, Why};
+use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::server::{Answer, Piece};
+use super::{Shards, Timer};
+use crate::groups::asking::{Asking, GroupMsg};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// The transactions that it was asked for.
+    pub calls: Calls<Op>,
+    /// The one under way.
+    pub running: Option<Running>,
+    /// The question under way.
+    pub asking: Asking<Piece>,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Running {
+    /// Whose it is.
+    pub me: NodeId,
+    /// How far it is.
+    pub progress: Progress,
+}
+
+impl Default for Client {
+    fn default() -> Client {
+        Client { calls: Calls::new(NodeId::server(0)), running: None, asking: Asking::default() }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub shards: &'a Shards,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Shards>,
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Shards>) {
+        let groups = &self.shards.groups;
+        match event {
+            Event::Op { id, op, at } => {
+                self.client.calls.submit(Call { id, op, at });
+                self.start_next();
+            }
+            Event::Message { from, msg: GroupMsg::Answer(call, answer) } => {
+                if call.txn == self.ctx.stable().begun && self.client.asking.round.close(call).is_some() {
+                    self.client.asking.leaders.learn(from, groups);
+                    self.ctx.cancel(Timer::Patience);
+                    self.on_answer(answer);
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(call, leader), .. } => {
+                if call.txn == self.ctx.stable().begun {
+                    self.client.asking.redirect(call, *leader, groups, self.ctx);
+                }
+            }
+            Event::Timer(Timer::Patience) => {
+                self.client.asking.doubt(groups);
+                self.ask();
+            }
+            Event::Timer(Timer::Think) => self.run(),
+            Event::Message { .. } | Event::Timer(Timer::Log(_)) => {}
+        }
+    }
+
+    /// Its number is on disk before it is used: so no shard takes it for an earlier one.
+    fn start_next(&mut self) {
+        if self.client.calls.start_next().is_some() {
+            self.ctx.persist(|disk| disk.begun += 1);
+            self.client.running = Some(Running { me: self.ctx.me(), progress: Progress::default() });
+            self.run();
+        }
+    }
+
+    /// Takes the next steps: here, or on the shard whose item comes next.
+    fn run(&mut self) {
+        loop {
+            let (Some(call), Some(running)) = (self.client.calls.current(), &mut self.client.running) else {
+                return;
+            };
+            if let Some(key) = running.progress.next_key(&call.op) {
+                let piece = Piece { op: call.op.clone(), progress: running.progress.clone() };
+                self.client.asking.round.begin([(self.shards.shard(key), piece)]);
+                return self.ask();
+            }
+            match running.progress.next(&call.op, self.ctx) {
+                Next::Wait(span) => return self.ctx.set_timer(Timer::Think, span, span),
+                Next::Ask(Request::Commit) if running.progress.is_over(&call.op) => {
+                    return self.end(&Outcome::Committed);
+                }
+                Next::Ask(Request::Commit) => {}
+                Next::Ask(Request::Abort) => return self.end(&Outcome::Aborted(Why::Wanted)),
+                Next::Ask(_) => {
+                    let why = "no shard has all of these items: name one at a time";
+                    return self.end(&Outcome::Aborted(Why::Other(why.to_owned())));
+                }
+            }
+        }
+    }
+
+    fn ask(&mut self) {
+        if !self.client.asking.round.is_over() {
+            self.client.asking.send(self.ctx.stable().begun, &self.shards.groups, self.ctx);
+            let patience = self.shards.params.patience;
+            self.ctx.set_timer(Timer::Patience, patience, patience);
+        }
+    }
+
+    fn on_answer(&mut self, answer: &Answer) {
+        let Some(running) = &mut self.client.running else { return };
+        match answer {
+            Answer::Done(progress) => {
+                running.progress = progress.clone();
+                self.run();
+            }
+            Answer::GaveUp(progress) => {
+                running.progress = progress.clone();
+                self.end(&Outcome::Aborted(Why::Wanted));
+            }
+            Answer::Late => self.end(&Outcome::Aborted(Why::NumberedBefore)),
+        }
+    }
+
+    fn end(&mut self, outcome: &Outcome) {
+        if let (Some(call), Some(running)) = (self.client.calls.finish(), self.client.running.take()) {
+            self.ctx.reply(call.id, running.progress.end(outcome));
+        }
+        self.start_next();
+    }
+}

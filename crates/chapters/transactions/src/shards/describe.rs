@@ -1,0 +1,51 @@
+//! Nodes and messages for a reader.
+
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Key, Value};
+use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::protocol::View;
+
+use super::server::{Answer, Piece, Server};
+use super::{Disk, State};
+use crate::groups::asking::Words;
+
+/// Items as `x=1 y=2`.
+pub(crate) fn items(items: &TreeMap<Key, Value>) -> String {
+    items.iter().map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
+}
+
+pub(super) fn view(state: &State, disk: &Disk) -> View {
+    match state {
+        State::Server(server) => {
+            let Server { items: all, ended, .. } = &**server;
+            View::default()
+                .durable("log", disk.log.chosen.last_index())
+                .field("items", items(all))
+                .field("clients answered", ended.len())
+        }
+        State::Client(client) => {
+            let view = View::default().durable("transactions begun", disk.begun);
+            let current = client.calls.current().map(|call| &call.op).text_or("–");
+            view.field("transaction", current).field("waiting", client.calls.waiting())
+        }
+    }
+}
+
+pub(super) fn piece(piece: &Piece) -> Words {
+    let key = piece.progress.next_key(&piece.op);
+    let label = key.map_or("run".to_owned(), |key| format!("run {key}"));
+    ("run", label, format!("Run your part of `{}` as a whole.", piece.op))
+}
+
+pub(super) fn answer(answer: &Answer) -> Words {
+    match answer {
+        Answer::Done(_) => ("done", "done".to_owned(), "My part is done.".to_owned()),
+        Answer::GaveUp(_) => (
+            "gave-up",
+            "gave up".to_owned(),
+            "The condition is not met, so I have changed nothing. What other shards have done stays."
+                .to_owned(),
+        ),
+        Answer::Late => ("late", "late".to_owned(), "You have had later transactions.".to_owned()),
+    }
+}

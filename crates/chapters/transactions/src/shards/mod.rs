@@ -1,0 +1,227 @@
+//! Shards that know nothing of one another: each is a replicated log, and runs transactions on its own items one after another.
+//!
+//! This is half of what VoltDB does (Stonebraker and Weisberg, *The VoltDB Main Memory DBMS*, 2013): a transaction on one shard runs
+//! there as a whole, without any lock, because nothing else runs meanwhile. The other half is missing on purpose: nobody coordinates
+//! a transaction on several shards. Its client runs it **piece by piece**, one shard after another. Each piece is atomic, and the
+//! whole is not.
+//!
+//! - **Servers** stand in groups, and each group keeps one log by Multi-Paxos ([`crate::groups`]). What stands in the log
+//!   runs in this order on each server of the group ([`server`]).
+//! - **A client** asks the leader of one shard after another, and repeats a question until it has an answer ([`client`]).
+//!
+//! So a shard is strictly serializable, and so is everything in which each transaction stays on one shard. A transfer between two
+//! shards is **torn**: others can see the first half alone, and if the client crashes in between, it stays that way.
+
+use lightcone_consensus::multi;
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_kit::{hunted, waits};
+use lightcone_sim::ids::Nodes;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::groups::asking::{GroupMsg, colour};
+use crate::groups::{self, Disk, Grouped, Groups};
+use client::Client;
+use server::{Answer, Piece, Server};
+
+pub mod client;
+mod describe;
+mod explored;
+mod scenarios;
+pub mod server;
+
+pub(crate) use describe::items;
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Shards {
+    params: Params,
+    groups: Groups,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// How many servers keep each shard.
+    pub replicas: u16,
+    /// How often a leader shows that it is there.
+    pub heartbeat: Ns,
+    /// After how long a client that hears nothing asks again.
+    pub patience: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { replicas: 3, heartbeat: Ns::ms(50), patience: Ns::ms(300), variant: Variant::Correct }
+    }
+}
+
+/// The rule that is left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// None.
+    #[default]
+    Correct,
+    /// A shard does not look whether it has run a piece before.
+    RunTwice,
+    /// A leader reads by itself, although it may have been replaced.
+    ReadAtOnce,
+}
+
+/// Protocol messages.
+pub type Msg = GroupMsg<Piece, Answer>;
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// Something of a log.
+    Log(multi::Timer),
+    /// No answer came.
+    Patience,
+    /// A transaction waits, as its text says.
+    Think,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of a server.
+    Server(Box<Server>),
+    /// Of a client.
+    Client(Box<Client>),
+}
+
+impl Grouped for Shards {
+    fn groups(&self) -> &Groups {
+        &self.groups
+    }
+
+    fn patience(&self) -> Ns {
+        self.params.patience
+    }
+
+    fn log_timer(timer: multi::Timer) -> Timer {
+        Timer::Log(timer)
+    }
+}
+
+impl Protocol for Shards {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "shards";
+    const TITLE: &'static str = "Independent shards";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str =
+        "Each shard runs its transactions one after another; nobody coordinates those on several shards";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("replicas", "how many servers keep each shard"),
+        ("heartbeat", "how often a shard's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
+        ("variant", "the rule that is left out: correct (none), run-twice, read-at-once"),
+    ];
+    const OPS: &'static [&'static str] = &[
+        "txn r x, w x -5, r y, w y +5",
+        "txn r x, r y",
+        "txn lock x, if x >= 10, w x -10",
+        "txn append z 1",
+    ];
+
+    fn new(params: Params, nodes: Nodes) -> Result<Shards, String> {
+        let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
+        waits::check(&[("patience", params.patience)])?;
+        Ok(Shards { params, groups })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Shards>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Box::default());
+        }
+        State::Server(Box::new(Server::start(self, ctx)))
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Shards>, ctx: &mut Ctx<'_, Shards>) {
+        match state {
+            State::Server(server) => match event {
+                Event::Message { from, msg } => server.on_message(self, from, msg, ctx),
+                Event::Timer(Timer::Log(timer)) => server.on_timer(self, timer, ctx),
+                Event::Timer(_) | Event::Op { .. } => {}
+            },
+            State::Client(client) => client::Step { shards: self, client, ctx }.on(event),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        match state {
+            State::Server(server) => server.replica.status(),
+            State::Client(client) => match &client.running {
+                Some(running) => {
+                    Status { role: "active", weight: Weight::Thick, epoch: Some(colour(running.me)) }
+                }
+                None => Status { role: "client", weight: Weight::Thin, epoch: None },
+            },
+        }
+    }
+
+    /// Each transaction has the colour of its client.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
+        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::piece, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(multi::Timer::Leader) => "no leader heard",
+            Timer::Log(_) => "heartbeat",
+            Timer::Patience => "no answer",
+            Timer::Think => "thinking",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Shards>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::invariants(hunted::LEASES)
+            .model("strict-serializable by key", hunted::LEASES)
+            .service(hunted::LEASES)
+            .sizes(&[3, 6])
+            .workload(hunted::ONE_ITEM)
+            .workload(hunted::TRANSACTIONS)
+    }
+}

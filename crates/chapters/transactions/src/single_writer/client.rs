@@ -1,0 +1,191 @@
+//! A client: reads from the database in its memory, and sends the writer what is to be written.
+
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::{Outcome, Request, Ret, Why};
+use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::{About, Database, Msg, STORAGE, SingleWriter, Timer, Variant};
+
+/// Its memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// Its transactions. They go to the server that writes, as far as it knows.
+    pub calls: Calls<Op>,
+    /// The newest database that it has heard of. `None`: it has just started.
+    pub database: Option<Database>,
+    /// The transaction under way.
+    pub running: Option<Running>,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Running {
+    progress: Progress,
+    /// The database that it reads, whatever happens meanwhile. `None`: it waits for one.
+    pub snapshot: Option<Database>,
+    /// Whether the writer has to do the rest.
+    is_sent: bool,
+}
+
+impl Client {
+    /// A client that was asked for nothing and knows nothing.
+    pub(super) fn new() -> Client {
+        let writer = NodeId::server(STORAGE.number() + 1);
+        Client { calls: Calls::new(writer), database: None, running: None }
+    }
+}
+
+impl SingleWriter {
+    pub(super) fn on_client(
+        &self,
+        client: &mut Client,
+        event: Event<'_, SingleWriter>,
+        ctx: &mut Ctx<'_, SingleWriter>,
+    ) {
+        match event {
+            // There is one writer, so nobody can choose a server.
+            Event::Op { id, op, .. } => client.calls.submit(Call { id, op, at: None }),
+            Event::Message { msg: Msg::Is(record, about), .. } => {
+                if client.database.is_none() {
+                    ctx.cancel(Timer::Patience);
+                }
+                client.learn(&record.database, &self.params.variant);
+                self.on_writer_known(client, record.writer, ctx);
+                self.on_answer(client, *about, ctx);
+            }
+            Event::Message { from, msg: Msg::News(database) | Msg::Heartbeat(database) } => {
+                client.learn(database, &self.params.variant);
+                self.on_writer_known(client, Some(from), ctx);
+            }
+            Event::Timer(Timer::Work) => self.proceed(client, ctx),
+            Event::Timer(_) => self.ask_again(client, ctx),
+            Event::Message { .. } => {}
+        }
+        self.finish_what_is_stored(client, ctx);
+        while client.database.is_some() && client.running.is_none() && client.calls.start_next().is_some() {
+            client.running = Some(Running { progress: Progress::default(), snapshot: None, is_sent: false });
+            self.take_snapshot(client, ctx);
+        }
+    }
+
+    /// Chooses what to read: the database in memory, or, with `sync`, what the storage has.
+    fn take_snapshot(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
+        let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
+        // The writer has the last database anyway.
+        let asks = self.params.sync && call.op.writes_nothing();
+        if asks {
+            ctx.send(STORAGE, Msg::Look(Some(call.id)));
+            return ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+        }
+        running.snapshot.clone_from(&client.database);
+        self.proceed(client, ctx);
+    }
+
+    /// The storage has answered: no later database can have been there when the transaction began.
+    fn on_answer(&self, client: &mut Client, about: About, ctx: &mut Ctx<'_, SingleWriter>) {
+        let is_waited_for = client.calls.current().is_some_and(|call| about == About::Transaction(call.id));
+        let Some(running) =
+            client.running.as_mut().filter(|running| is_waited_for && running.snapshot.is_none())
+        else {
+            return;
+        };
+        running.snapshot.clone_from(&client.database);
+        ctx.cancel(Timer::Patience);
+        self.proceed(client, ctx);
+    }
+
+    /// Goes on with a transaction. What it reads is here; the writer does what writes, from there to the end.
+    fn proceed(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
+        let (Some(call), Some(running)) = (client.calls.current(), &mut client.running) else { return };
+        let op = &call.op;
+        let outcome = loop {
+            if running.progress.is_in_last(op) && !op.writes_nothing() {
+                running.is_sent = true;
+                return self.transact(client, ctx);
+            }
+            let request = match running.progress.next(op, ctx) {
+                Next::Wait(span) => return ctx.set_timer(Timer::Work, span, span),
+                Next::Ask(request) => request,
+            };
+            let Some(snapshot) = &running.snapshot else { return };
+            match &request {
+                Request::Read(_, items) => {
+                    let seen = snapshot.read(items);
+                    running.progress.record(request, &seen);
+                }
+                Request::Commit if !running.progress.is_over(op) => {
+                    running.snapshot.clone_from(&client.database)
+                }
+                Request::Commit => break Outcome::Committed,
+                // What writes is the writer's.
+                Request::Abort | Request::Write(..) | Request::Append(..) => {
+                    break Outcome::Aborted(Why::Wanted);
+                }
+            }
+        };
+        let ret = running.progress.clone().end(&outcome);
+        self.finish(client, ret, ctx);
+    }
+
+    /// Sends the writer what is left of the transaction.
+    fn transact(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
+        let (Some(call), Some(running)) = (client.calls.current(), &client.running) else { return };
+        ctx.send(client.calls.server(), Msg::Transact(call.id, call.op.clone(), running.progress.clone()));
+        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+    }
+
+    /// Looks for its transaction in the database: how it ended stands there.
+    fn finish_what_is_stored(&self, client: &mut Client, ctx: &mut Ctx<'_, SingleWriter>) {
+        let is_sent = client.running.as_ref().is_some_and(|running| running.is_sent);
+        let (Some(call), Some(database)) = (client.calls.current(), &client.database) else { return };
+        if let Some(ret) = database.ended.get(&call.id).cloned().filter(|_| is_sent) {
+            ctx.cancel(Timer::Patience);
+            self.finish(client, ret, ctx);
+        }
+    }
+
+    fn finish(&self, client: &mut Client, ret: Ret, ctx: &mut Ctx<'_, SingleWriter>) {
+        client.running = None;
+        if let Some(call) = client.calls.finish() {
+            ctx.reply(call.id, ret);
+        }
+    }
+
+    /// Somebody else writes than it thought: a transaction that waits goes there.
+    fn on_writer_known(&self, client: &mut Client, writer: Option<NodeId>, ctx: &mut Ctx<'_, SingleWriter>) {
+        if client.calls.redirect(writer, ctx.server_count())
+            && client.running.as_ref().is_some_and(|running| running.is_sent)
+        {
+            self.transact(client, ctx);
+        }
+    }
+
+    /// No answer came. Perhaps another server writes: the storage knows.
+    fn ask_again(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
+        match &client.running {
+            Some(running) if running.is_sent => {
+                ctx.send(STORAGE, Msg::Look(None));
+                return self.transact(client, ctx);
+            }
+            Some(running) if running.snapshot.is_none() => {
+                ctx.send(STORAGE, Msg::Look(client.calls.current().map(|call| call.id)));
+            }
+            None if client.database.is_none() => ctx.send(STORAGE, Msg::Look(None)),
+            _ => return, // The answer came in another way.
+        }
+        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+    }
+}
+
+impl Client {
+    /// Keeps the newer of two databases.
+    fn learn(&mut self, database: &Database, variant: &Variant) {
+        let is_newer = self.database.as_ref().is_none_or(|known| known.t < database.t);
+        if is_newer || *variant == Variant::AnySnapshot {
+            self.database = Some(database.clone());
+        }
+    }
+}

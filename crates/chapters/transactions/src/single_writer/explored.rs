@@ -1,0 +1,111 @@
+//! State invariants, and a small system in which all schedules are searched.
+
+use itertools::Itertools;
+use lightcone_kit::digest::digest;
+use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::single_step::Local;
+
+use super::{Database, Params, STORAGE, SingleWriter, State, Variant};
+
+/// The n-th transaction is the same one, wherever somebody has heard of it.
+const ONE_HISTORY: &str = "one history";
+/// No transaction is run twice.
+const RUN_ONCE: &str = "run once";
+/// No reader goes back to an older database.
+const FORWARD: &str = "readers go forward";
+
+const STORED: &str = "a transaction is stored";
+const REPLACED: &str = "another server takes over";
+
+/// The database that a node shows to others or to its user.
+fn database(me: NodeId, local: &Local<SingleWriter>) -> Option<&Database> {
+    match &local.state {
+        Some(State::Client(client)) => client.database.as_ref(),
+        _ => Some(&local.stable.database).filter(|_| me == STORAGE),
+    }
+}
+
+impl Explored for SingleWriter {
+    const PROPERTIES: &'static [&'static str] = &[ONE_HISTORY, RUN_ONCE, FORWARD];
+    const LOOKS_BETWEEN: bool = true;
+    const SOMETIMES: &'static [&'static str] = &[STORED, REPLACED];
+
+    fn milestones(&self, me: NodeId, local: &Local<SingleWriter>) -> Vec<Milestone> {
+        let last = database(me, local).and_then(|database| Some((database.t, database.last?)));
+        let Some((t, id)) = last else { return Vec::new() };
+        let milestone = |property, about, is| Milestone {
+            property,
+            about,
+            is,
+            text: format!("{me} knows {id} as transaction {t}"),
+        };
+        let (t, id) = (u64::from(t), digest(id));
+        vec![milestone(ONE_HISTORY, t, id), milestone(RUN_ONCE, id, t)]
+    }
+
+    fn between(
+        &self,
+        before: &World<'_, SingleWriter>,
+        after: &World<'_, SingleWriter>,
+    ) -> Result<(), Broken> {
+        for ((node, before), (_, after)) in before.nodes.iter().zip(&after.nodes) {
+            let (Some(State::Client(_)), Some(State::Client(_))) = (&before.state, &after.state) else {
+                continue;
+            };
+            let (Some(old), Some(new)) = (database(*node, before), database(*node, after)) else { continue };
+            if new.t < old.t {
+                let text = format!("{node} has read from {old}, and goes back to {new}.");
+                return Err(Broken { property: FORWARD, text });
+            }
+        }
+        Ok(())
+    }
+
+    fn sometimes(&self, me: NodeId, local: &Local<SingleWriter>) -> Vec<&'static str> {
+        let record = Some(&local.stable).filter(|_| me == STORAGE);
+        let stored = record.filter(|record| record.database.t > 0).map(|_| STORED);
+        let replaced = record.filter(|record| record.epoch > 1).map(|_| REPLACED);
+        stored.into_iter().chain(replaced).collect_vec()
+    }
+
+    fn looks_alike(&self, one: &Local<SingleWriter>, other: &Local<SingleWriter>) -> bool {
+        let shown = |local: &Local<SingleWriter>| match &local.state {
+            Some(State::Client(client)) => client.database.as_ref().map(|database| database.t),
+            _ => None,
+        };
+        shown(one) == shown(other)
+    }
+}
+
+impl Modelled for SingleWriter {
+    const SETTINGS: &'static [Setting] = &[
+        ("nodes", "the storage, and servers that can write", 3),
+        ("clients", "clients that each write once", 1),
+        (
+            "variant",
+            "the rule that is left out: 0 none, 1 no-compare, 2 answer-early, 3 run-twice, 4 any-snapshot",
+            0,
+        ),
+        ("timeouts", "timers that may fire, in all", 2),
+        ("idle", "whether to deliver messages that change nothing; 0: they stay under way", 0),
+    ];
+
+    /// Random runs find what the other variants break.
+    const BROKEN_BY: &'static [(&'static [(&'static str, u64)], &'static str)] =
+        &[(&[("variant", 3), ("duplicates", 1)], RUN_ONCE), (&[("variant", 4)], FORWARD)];
+
+    fn system(set: &dyn Fn(&str) -> u64) -> Result<System<SingleWriter>, String> {
+        let variant = match set("variant") {
+            0 => Variant::Correct,
+            1 => Variant::NoCompare,
+            2 => Variant::AnswerEarly,
+            3 => Variant::RunTwice,
+            4 => Variant::AnySnapshot,
+            _ => return Err("there are variants 0 to 4".to_owned()),
+        };
+        let params = Params { variant, missed: 1, ..Params::default() };
+        let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".to_owned()]).collect_vec();
+        Ok(System { params, servers: set("nodes"), calls })
+    }
+}

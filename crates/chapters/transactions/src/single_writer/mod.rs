@@ -1,0 +1,306 @@
+//! A database with a single writer, and values that never change: the architecture of Datomic.
+//!
+//! - **Storage**, A, holds one record: the database, and who writes. It changes the record only if nobody else has done so since
+//!   ([`storage`]).
+//! - **One writer**, the *transactor*, runs all transactions that write, one after another, and stores each new database before
+//!   anybody hears of it ([`writer`]). The other servers stand by.
+//! - **Readers**, the *peers*, are the clients. Each has a whole database in its memory, and answers itself from that. It never
+//!   waits, and what it reads may be old ([`client`]).
+//!
+//! So transactions that write are strictly serializable. A client that only reads sees them in the same order, perhaps later. If
+//! it wants to see all that has been committed, it must ask the storage first (`sync`).
+//!
+//! Sources: Datomic's documentation, [*ACID*](https://docs.datomic.com/transactions/acid.html) and
+//! [*High Availability*](https://docs.datomic.com/operation/ha.html); Kingsbury, [*Jepsen: Datomic Pro
+//! 1.0.7075*](https://jepsen.io/analyses/datomic-pro-1.0.7075) (2024), §1.
+//!
+//! **What is different from Datomic.** The steps of a transaction see one another, as in SQL. With `sync` a client asks the storage,
+//! and not the transactor: one that was replaced would not know it. The storage is one server, whose disk is never lost.
+
+use std::fmt;
+
+use lightcone_kit::hunted;
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Items, Key, Seen, Value};
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_kit::txn::progress::Progress;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use client::Client;
+use writer::Writer;
+
+pub mod client;
+mod describe;
+mod explored;
+mod scenarios;
+mod storage;
+pub mod writer;
+
+/// The server that holds the record. All others can write.
+pub const STORAGE: NodeId = NodeId::server(0);
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct SingleWriter {
+    params: Params,
+    nodes: Nodes,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// Whether clients ask the storage how far it is, before they read.
+    pub sync: bool,
+    /// How often a writer shows that it is there.
+    pub heartbeat: Ns,
+    /// How many of these it may miss, before another server takes over.
+    pub missed: u32,
+    /// How long the writer takes for a transaction.
+    pub work: Ns,
+    /// After how long somebody who hears nothing asks again.
+    pub patience: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            sync: false,
+            heartbeat: Ns::ms(250),
+            missed: 2,
+            work: Ns::ZERO,
+            patience: Ns::ms(300),
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The rule that is left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// None.
+    #[default]
+    Correct,
+    /// The storage takes each new database, whatever it was made from. So one of two writers overwrites what the other has done.
+    NoCompare,
+    /// The writer answers before its new database is stored. After a crash nobody knows of it.
+    AnswerEarly,
+    /// The writer does not look whether it has run a transaction before.
+    RunTwice,
+    /// Readers take each database that comes, even if it is older than theirs.
+    AnySnapshot,
+}
+
+/// A database as it was at one moment. It never changes: a transaction makes another one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Database {
+    /// How many transactions have made it (the *basis t*).
+    pub t: u32,
+    /// The last of them.
+    pub last: Option<OpId>,
+    /// All items.
+    pub items: TreeMap<Key, Value>,
+    /// Each transaction, and what its client is told.
+    pub ended: TreeMap<OpId, Ret>,
+}
+
+impl Database {
+    /// What some of its items are.
+    pub fn read(&self, items: &Items) -> Seen {
+        items.among(&self.items)
+    }
+}
+
+/// The storage's one record.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Record {
+    /// How often another server has begun to write.
+    pub epoch: u32,
+    /// Who writes. `None`: nobody has ever done so.
+    pub writer: Option<NodeId>,
+    /// How often that one has shown that it is there.
+    pub beats: u32,
+    /// The database.
+    pub database: Database,
+}
+
+impl Record {
+    /// Whether it was written after another.
+    fn is_newer_than(&self, other: &Record) -> bool {
+        let age = |record: &Record| (record.epoch, record.database.t, record.beats);
+        age(self) > age(other)
+    }
+}
+
+/// Protocol messages.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Msg {
+    /// To the storage: what is there? From the writer it is also a sign of life. A client that must know for a transaction names it.
+    Look(Option<OpId>),
+    /// To the storage: I write from here on, if nobody has shown up since this epoch and beat.
+    TakeOver(u32, u32),
+    /// To the storage: this is the next database, if nobody else has made one.
+    Store(Database),
+    /// From the storage: this is there. And what it was asked about.
+    Is(Record, About),
+    /// To the writer: run this transaction, of which so much is done.
+    Transact(OpId, Op, Progress),
+    /// From the writer, after a transaction: this is the database.
+    News(Database),
+    /// From the writer, from time to time: this is still the database.
+    Heartbeat(Database),
+}
+
+/// What the storage was asked about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum About {
+    /// Nothing in particular.
+    Anything,
+    /// Who writes.
+    Writer,
+    /// A transaction: what to read, or whether it is stored.
+    Transaction(OpId),
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// A server other than the storage: the next heartbeat.
+    Heartbeat,
+    /// The writer has worked on its transaction, or a client has thought.
+    Work,
+    /// No answer came.
+    Patience,
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of the storage, which has all on its disk.
+    Storage,
+    /// Of a server that writes or stands by.
+    Writer(Writer),
+    /// Of a client.
+    Client(Client),
+}
+
+impl Protocol for SingleWriter {
+    type Params = Params;
+    type State = State;
+    type Stable = Record;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "single_writer";
+    const TITLE: &'static str = "One writer, many readers";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str =
+        "One server runs all transactions that write; clients read from a database in their own memory";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("sync", "whether clients ask the storage for its latest version before they read"),
+        ("heartbeat", "how often the writer sends a heartbeat, in ns"),
+        ("missed", "how many heartbeats it may miss, before another server takes over"),
+        ("work", "how long the writer takes for a transaction, in ns"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns"),
+        (
+            "variant",
+            "the rule that is left out: correct (none), no-compare, answer-early, run-twice, any-snapshot",
+        ),
+    ];
+    const OPS: &'static [&'static str] =
+        &["txn w x 1", "txn r x, r y", "txn r x, w x +1", "txn r x, wait 200ms, r y"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<SingleWriter, String> {
+        match () {
+            () if nodes.servers < 2 => Err("there must be a storage and a writer: 2 nodes".to_owned()),
+            () if params.heartbeat == Ns::ZERO || params.patience == Ns::ZERO => {
+                Err("`heartbeat` and `patience` must be more than 0".to_owned())
+            }
+            () => Ok(SingleWriter { params, nodes }),
+        }
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes)
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, SingleWriter>) -> State {
+        let me = ctx.me();
+        if me == STORAGE {
+            return State::Storage;
+        }
+        ctx.send(STORAGE, Msg::Look(None));
+        if me.is_client() {
+            ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+            return State::Client(Client::new());
+        }
+        ctx.set_timer(Timer::Heartbeat, self.params.heartbeat, self.params.heartbeat);
+        State::Writer(Writer::default())
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, SingleWriter>, ctx: &mut Ctx<'_, SingleWriter>) {
+        match state {
+            State::Storage => storage::on(&self.params, event, ctx),
+            State::Writer(writer) => self.on_writer(writer, event, ctx),
+            State::Client(client) => self.on_client(client, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Record) -> Status {
+        describe::status(state)
+    }
+
+    fn view(&self, state: &State, disk: &Record) -> View {
+        describe::view(state, disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Heartbeat => "heartbeat",
+            Timer::Work => "work",
+            Timer::Patience => "no answer",
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<SingleWriter>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        Promises::default()
+            .model("strong-session-serializable", Hazards::ASYNCHRONOUS)
+            .model("strict-serializable", self.params.sync.then_some(Hazards::ASYNCHRONOUS))
+            .service(Hazards::ASYNCHRONOUS)
+            .sizes(&[2, 3, 4])
+            .option(&["sync=true"])
+            .option(&["work=20ms"])
+            .workload(hunted::TRANSACTIONS)
+    }
+}
+
+impl fmt::Display for Database {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "t={}", self.t)
+    }
+}

@@ -1,0 +1,216 @@
+//! A server that writes, or stands by to do so.
+
+use lightcone_kit::list::List;
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::{Outcome, Request, Why};
+use lightcone_kit::txn::progress::{Next, Progress};
+use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::protocol::{Ctx, Event};
+
+use super::{About, Database, Msg, Record, STORAGE, SingleWriter, Timer, Variant};
+
+/// Its memory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Writer {
+    /// The storage's record, as far as it knows.
+    pub record: Record,
+    /// Whether it is the writer, as far as it knows.
+    pub writes: bool,
+    /// How many heartbeats the writer has missed, as one sees that stands by.
+    pub missed: u32,
+    /// The record at its last heartbeat.
+    before: (u32, u32),
+    /// Transactions that wait for their turn.
+    pub queue: List<Task>,
+    /// The one under way.
+    pub current: Option<Current>,
+}
+
+/// A transaction that a client wants.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Task {
+    /// Which.
+    pub id: OpId,
+    op: Op,
+    /// What of it the client has done itself.
+    progress: Progress,
+}
+
+/// A transaction under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Current {
+    /// As it came, should it have to be run again.
+    pub task: Task,
+    progress: Progress,
+    /// The database that it makes.
+    pub next: Database,
+    /// Whether it is on its way to the storage.
+    pub is_sent: bool,
+}
+
+impl SingleWriter {
+    pub(super) fn on_writer(
+        &self,
+        writer: &mut Writer,
+        event: Event<'_, SingleWriter>,
+        ctx: &mut Ctx<'_, SingleWriter>,
+    ) {
+        match event {
+            Event::Message { from, msg: Msg::Transact(id, op, progress) } => {
+                let task = Task { id: *id, op: op.clone(), progress: progress.clone() };
+                self.on_transact(writer, from, task, ctx);
+            }
+            Event::Message { msg: Msg::Is(record, _), .. } => self.on_record(writer, record, ctx),
+            Event::Timer(Timer::Heartbeat) => self.on_heartbeat(writer, ctx),
+            Event::Timer(Timer::Work) => self.run(writer, ctx),
+            Event::Timer(Timer::Patience) => self.store(writer, ctx),
+            Event::Message { .. } | Event::Op { .. } => {}
+        }
+    }
+
+    /// A client wants a transaction. One that has been run is not run again.
+    fn on_transact(&self, writer: &mut Writer, from: NodeId, task: Task, ctx: &mut Ctx<'_, SingleWriter>) {
+        if !writer.writes {
+            return ctx.send(from, Msg::Is(writer.record.clone(), About::Writer));
+        }
+        if self.has_run(writer, task.id) {
+            return ctx.send(from, Msg::News(writer.record.database.clone()));
+        }
+        let is_known = writer.queue.iter().chain(writer.current.iter().map(|current| &current.task));
+        if is_known.into_iter().all(|known| known.id != task.id) {
+            writer.queue.push_back(task);
+            self.start_next(writer, ctx);
+        }
+    }
+
+    /// Whether the database says how a transaction ended.
+    fn has_run(&self, writer: &Writer, id: OpId) -> bool {
+        writer.record.database.ended.contains_key(&id) && self.params.variant != Variant::RunTwice
+    }
+
+    /// Begins the next transaction when the one before has ended: there is never more than one.
+    fn start_next(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
+        while writer.current.is_none() {
+            let Some(task) = writer.queue.pop_front() else { return };
+            // Another server may have written for a while, and have run it.
+            if !self.has_run(writer, task.id) {
+                self.start(writer, task, ctx);
+            }
+        }
+    }
+
+    fn start(&self, writer: &mut Writer, task: Task, ctx: &mut Ctx<'_, SingleWriter>) {
+        let (progress, next) = (task.progress.clone(), writer.record.database.clone());
+        writer.current = Some(Current { task, progress, next, is_sent: false });
+        if self.params.work.0 > 0 {
+            return ctx.set_timer(Timer::Work, self.params.work, self.params.work);
+        }
+        self.run(writer, ctx);
+    }
+
+    /// Runs the transaction on the database, up to its end or to a pause.
+    fn run(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
+        let Some(current) = writer.current.as_mut().filter(|current| !current.is_sent) else { return };
+        let outcome = loop {
+            let request = match current.progress.next(&current.task.op, ctx) {
+                Next::Wait(span) => return ctx.set_timer(Timer::Work, span, span),
+                Next::Ask(request) => request,
+            };
+            match request {
+                Request::Commit => break Outcome::Committed,
+                Request::Abort => break Outcome::Aborted(Why::Wanted),
+                _ => {}
+            }
+            let seen = request.perform(&mut current.next.items);
+            current.progress.record(request, &seen);
+        };
+        let Current { task, progress, next, .. } = current;
+        if outcome != Outcome::Committed {
+            next.items = writer.record.database.items.clone();
+        }
+        // How it ended belongs to the database, too: a copy of the request may come later.
+        next.t += 1;
+        next.last = Some(task.id);
+        next.ended.insert(task.id, progress.clone().end(&outcome));
+        current.is_sent = true;
+        if self.params.variant == Variant::AnswerEarly {
+            self.publish(&Msg::News(next.clone()), ctx);
+        }
+        self.store(writer, ctx);
+    }
+
+    /// Brings the new database to the storage.
+    fn store(&self, writer: &Writer, ctx: &mut Ctx<'_, SingleWriter>) {
+        let Some(current) = writer.current.as_ref().filter(|current| current.is_sent) else { return };
+        ctx.send(STORAGE, Msg::Store(current.next.clone()));
+        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+    }
+
+    /// Tells all clients what the database is.
+    fn publish(&self, news: &Msg, ctx: &mut Ctx<'_, SingleWriter>) {
+        for client in (0..self.nodes.clients).map(NodeId::client) {
+            ctx.send(client, news.clone());
+        }
+    }
+
+    /// The storage has answered. Perhaps the new database is there, perhaps another writer was faster.
+    fn on_record(&self, writer: &mut Writer, record: &Record, ctx: &mut Ctx<'_, SingleWriter>) {
+        let me = ctx.me();
+        let is_first = record.writer.is_none() && me == NodeId::server(STORAGE.number() + 1);
+        if is_first {
+            return ctx.send(STORAGE, Msg::TakeOver(record.epoch, record.beats));
+        }
+        if !record.is_newer_than(&writer.record) {
+            return;
+        }
+        writer.record = record.clone();
+        let wrote = std::mem::replace(&mut writer.writes, record.writer == Some(me));
+        if !writer.writes {
+            if wrote {
+                ctx.note(|| "Another server writes: I stand by.".to_owned());
+                (writer.queue, writer.current) = (List::new(), None);
+                ctx.cancel(Timer::Work);
+                ctx.cancel(Timer::Patience);
+            }
+            return;
+        }
+        if !wrote {
+            writer.missed = 0;
+            ctx.note(|| "I am the writer.".to_owned());
+            self.publish(&Msg::Heartbeat(record.database.clone()), ctx);
+        }
+        let Some(current) = writer.current.as_ref() else { return };
+        if record.database.last == Some(current.task.id) && current.is_sent {
+            ctx.cancel(Timer::Patience);
+            writer.current = None;
+            self.publish(&Msg::News(record.database.clone()), ctx);
+            self.start_next(writer, ctx);
+        } else if record.database.t >= current.next.t {
+            ctx.note(|| "The database has changed since I began: I run the transaction again.".to_owned());
+            let task = current.task.clone();
+            writer.current = None;
+            if !self.has_run(writer, task.id) {
+                return self.start(writer, task, ctx);
+            }
+            self.start_next(writer, ctx);
+        }
+    }
+
+    /// Shows that it is there. One that stands by looks whether the writer still does so.
+    fn on_heartbeat(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
+        ctx.set_timer(Timer::Heartbeat, self.params.heartbeat, self.params.heartbeat);
+        let Record { epoch, beats, ref database, .. } = writer.record;
+        if writer.writes {
+            self.publish(&Msg::Heartbeat(database.clone()), ctx);
+            return ctx.send(STORAGE, Msg::Look(None));
+        }
+        let is_silent = std::mem::replace(&mut writer.before, (epoch, beats)) == (epoch, beats);
+        writer.missed = if is_silent { writer.missed + 1 } else { 0 };
+        if writer.missed < self.params.missed {
+            return ctx.send(STORAGE, Msg::Look(None));
+        }
+        ctx.note(|| "The writer is silent: I take over.".to_owned());
+        writer.missed = 0;
+        ctx.send(STORAGE, Msg::TakeOver(epoch, beats));
+    }
+}

@@ -1,0 +1,194 @@
+//! A client runs its transaction, and has the groups commit it. It speaks to each of them itself, which saves a trip over long distances
+//! (§4.2.1).
+
+use itertools::Itertools;
+use lightcone_kit::synod::Ballot;
+use lightcone_kit::txn::items::{Items, Seen};
+use lightcone_kit::txn::outcome::Outcome;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::messages::{Age, Answer, Commit, Fate, Question, Timestamp, Writes};
+use super::{Spanner, Timer};
+use crate::groups::Groups;
+use crate::groups::asking::{self, GroupMsg, Leaders};
+use crate::runner::{self, Parts, Phase, Runner, Runs};
+
+/// A client's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Client {
+    /// What it does.
+    pub runner: Runner<Question>,
+    /// The transaction under way, or the last one.
+    pub txn: Txn,
+    /// Whom it asks for reads in the past: the nearest replicas. While it does so, whom it asks otherwise.
+    others: Leaders,
+    is_near: bool,
+    /// How many transactions it knows to have ended, and the timestamp of the last one, if that was committed.
+    pub told: (u32, Option<Timestamp>),
+    /// Whether that one only read. Its timestamp may not have passed.
+    pub has_only_read: bool,
+    /// The greatest timestamp of its transactions. Where its own clock is wrong, it still sees what it has written.
+    known: Timestamp,
+}
+
+/// What is special about a transaction here.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Txn {
+    /// How old it is.
+    age: Option<Age>,
+    /// If it only reads: the timestamp at which it does so.
+    pub at: Option<Timestamp>,
+    /// Where it has locked something, and who led the group then.
+    touched: Map<u16, Ballot>,
+    /// All that it has read at its timestamp.
+    pub snapshot: Vec<(Items, Seen)>,
+}
+
+impl Client {
+    pub(super) fn new(me: NodeId, groups: &Groups) -> Client {
+        // Each place has a replica of each group. The first client is where the first replicas are, and so on.
+        let mut others = Leaders::default();
+        for group in 0..groups.count() {
+            let members = groups.members(group).collect_vec();
+            others.learn(members[usize::from(me.number()) % members.len()], groups);
+        }
+        let (runner, txn) = (Runner::new(me), Txn::default());
+        Client { runner, txn, others, is_near: false, told: (0, None), has_only_read: false, known: 0 }
+    }
+}
+
+/// One activation of a client.
+pub(super) struct Step<'a, 'c> {
+    pub spanner: &'a Spanner,
+    pub client: &'a mut Client,
+    pub ctx: &'a mut Ctx<'c, Spanner>,
+}
+
+impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
+    fn parts(&mut self) -> Parts<'_, 'c, Spanner, Question> {
+        Parts { protocol: self.spanner, runner: &mut self.client.runner, ctx: self.ctx }
+    }
+
+    fn time(&mut self, timer: runner::Timer, span: Option<Ns>) {
+        match span {
+            Some(span) => self.ctx.set_timer(Timer::Client(timer), span, span),
+            None => self.ctx.cancel(Timer::Client(timer)),
+        }
+    }
+
+    fn begins(&mut self) -> u32 {
+        self.ctx.persist(|disk| disk.begun += 1);
+        let behind = self.spanner.params.behind;
+        let only_reads = self.client.runner.calls.current().is_some_and(|call| call.op.writes_nothing());
+        // Whatever was acknowledged before has a timestamp below TT.now().latest (§4.2.2).
+        let latest = self.ctx.interval().1.max(self.client.known);
+        let at = only_reads.then(|| latest - behind.0 as Timestamp);
+        let age = Some((self.ctx.now(), self.client.runner.me));
+        self.client.txn = Txn { age, at, ..Txn::default() };
+        if self.client.is_near != (only_reads && behind > Ns::ZERO) {
+            self.client.is_near = !self.client.is_near;
+            std::mem::swap(&mut self.client.others, &mut self.client.runner.asking.leaders);
+        }
+        self.ctx.stable().begun
+    }
+
+    fn reads(&mut self, items: Items) {
+        let (groups, txn) = (&self.spanner.groups, &self.client.txn);
+        let question = |group: u16| match (txn.at, txn.age) {
+            (None, Some(age)) => {
+                Question::Read { age, items: items.clone(), again: txn.touched.get(&group).copied() }
+            }
+            (at, _) => Question::ReadAt(items.clone(), at.unwrap_or_default()),
+        };
+        let questions = groups.having(&items).into_iter().map(|group| (group, question(group)));
+        let questions = questions.collect_vec();
+        self.ask(questions);
+    }
+
+    /// All groups that the transaction has touched take part. The first one coordinates.
+    fn commits(&mut self) {
+        let (groups, txn) = (&self.spanner.groups, &self.client.txn);
+        let (Some(program), Some(age), None) = (&self.client.runner.program, txn.age, txn.at) else {
+            return self.committed_at(txn.at);
+        };
+        let mut parts: Map<u16, Writes> =
+            txn.touched.keys().map(|&group| (group, Writes::default())).collect();
+        for (key, value) in program.writes.iter() {
+            parts.or_default(key.shard(groups.count())).insert(key.clone(), value.clone());
+        }
+        let all = parts.keys().copied().collect_vec();
+        let Some(&coordinator) = all.first() else { return self.committed_at(None) };
+        let commit = |(&group, writes): (&u16, &Writes)| {
+            let (writes, again) = (writes.clone(), txn.touched.get(&group).copied());
+            (group, Question::Commit(Commit { age, writes, again, coordinator, groups: all.clone() }))
+        };
+        let questions = parts.iter().map(commit).collect_vec();
+        self.ask(questions);
+    }
+
+    /// Tells the groups to release its locks. A group that does not hear this releases them after `idle`.
+    fn gives_up(&mut self) {
+        let runner = &self.client.runner;
+        if runner.phase == Phase::Commit {
+            return;
+        }
+        for &group in self.client.txn.touched.keys() {
+            let call = asking::Call { client: runner.me, txn: runner.txn, round: 0, part: group };
+            let leader = runner.asking.leaders.of(group, &self.spanner.groups);
+            self.ctx.send(leader, GroupMsg::Ask(call, Question::Abandon));
+        }
+    }
+
+    fn ended(&mut self, outcome: &Outcome) {
+        if *outcome != Outcome::Committed {
+            self.client.told = (self.client.told.0 + 1, None);
+        }
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Spanner>) {
+        match event {
+            Event::Op { id, op, at } => self.submit(id, op, at),
+            Event::Message { from, msg: GroupMsg::Answer(call, answer) } => {
+                if let Some((group, _)) = self.close(from, call) {
+                    self.on_answer(group, answer);
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(call, leader), .. } => self.redirect(call, *leader),
+            Event::Timer(Timer::Client(runner::Timer::Patience)) => self.doubt(),
+            Event::Timer(Timer::Client(runner::Timer::Think)) => self.run(),
+            Event::Message { .. } | Event::Timer(_) => {}
+        }
+    }
+
+    fn on_answer(&mut self, group: u16, answer: &Answer) {
+        let seen = match answer {
+            Answer::Values(seen) => seen,
+            Answer::Locked(seen, ballot) => {
+                self.client.txn.touched.insert(group, *ballot);
+                seen
+            }
+            // The coordinator speaks for all.
+            Answer::Ended(Fate::Committed(at)) => return self.committed_at(Some(*at)),
+            Answer::Ended(Fate::Aborted(why)) => return self.give_up(why.clone()),
+        };
+        if let Some((items, seen)) = self.add_values(seen) {
+            self.client.txn.snapshot.push((items, seen.clone()));
+            self.proceed(seen);
+        }
+    }
+
+    fn committed_at(&mut self, at: Option<Timestamp>) {
+        let is_last = self.client.runner.program.as_ref().zip(self.client.runner.calls.current());
+        if is_last.is_some_and(|(program, call)| program.is_over(&call.op)) {
+            self.client.told = (self.client.told.0 + 1, at);
+            self.client.has_only_read = self.client.txn.at.is_some();
+        }
+        self.client.known = self.client.known.max(at.unwrap_or(0));
+        self.committed();
+    }
+}

@@ -1,0 +1,147 @@
+//! Nodes and messages for a reader.
+
+use itertools::Itertools;
+use lightcone_kit::readings::ms;
+use lightcone_kit::txn::items::Key;
+use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_sim::protocol::{Status, View};
+
+use super::client::Client;
+use super::messages::{Answer, Commit, Fate, Question, Timestamp, Writes};
+use super::server::Server;
+use super::{Disk, State};
+use crate::groups::asking::Words;
+
+/// How many versions are shown.
+const SHOWN: usize = 6;
+
+pub(super) fn status(state: &State) -> Status {
+    match state {
+        State::Server(server) => server.replica.status(),
+        State::Client(client) => client.runner.status(),
+    }
+}
+
+pub(super) fn view(state: &State, disk: &Disk) -> View {
+    match state {
+        State::Server(server) => server_view(server, disk),
+        State::Client(client) => client_view(client),
+    }
+}
+
+fn server_view(server: &Server, disk: &Disk) -> View {
+    let Server { store, office, waiting, .. } = server;
+    let view = View::default().durable("log", disk.log.chosen.last_index());
+    let versions = store.versions.iter().collect_vec();
+    let view = versions.into_iter().rev().take(SHOWN).fold(view, |view, (key, at, value)| {
+        view.field("version", format!("{key} = {value} since {}", ms(at)))
+    });
+    let view = store.prepared.iter().fold(view, |view, (txn, prepared)| {
+        view.field("prepared", format!("{}'s transaction, at {}", txn.client, ms(prepared.at)))
+    });
+    let view = office.locks.0.iter().fold(view, |view, (txn, held)| {
+        let list = |items: &[_]| items.iter().join(" ");
+        let held = match (list(&held.reads), list(&held.writes)) {
+            (reads, writes) if writes.is_empty() => format!("reads {reads}"),
+            (reads, writes) if reads.is_empty() => format!("writes {writes}"),
+            (reads, writes) => format!("reads {reads}, writes {writes}"),
+        };
+        view.field("locks", format!("{} {held}", txn.client))
+    });
+    if waiting.is_empty() { view } else { view.field("questions that wait", waiting.len()) }
+}
+
+fn client_view(client: &Client) -> View {
+    let view = client.runner.view();
+    let view = match client.told.1 {
+        Some(at) => view.field("last commit", ms(at)),
+        None => view,
+    };
+    match client.txn.at.filter(|_| client.runner.program.is_some()) {
+        Some(at) => view.field("reads at", ms(at)),
+        None => view,
+    }
+}
+
+fn written(writes: &Writes) -> String {
+    let word = |(key, value): (&Key, &Option<_>)| format!("{key}={}", shown(value.as_ref()));
+    writes.iter().map(word).join(" ")
+}
+
+fn fate(fate: &Fate) -> Words {
+    match fate {
+        Fate::Committed(at) => (
+            "committed",
+            format!("committed {}", ms(*at)),
+            format!("The transaction is committed, with the timestamp {}.", ms(*at)),
+        ),
+        Fate::Aborted(why) => {
+            ("aborted", "aborted".to_owned(), format!("The transaction is aborted: {why}."))
+        }
+    }
+}
+
+pub(super) fn question(question: &Question) -> Words {
+    match question {
+        Question::Read { items, .. } => {
+            ("read", format!("r {items}"), format!("Lock {items} for reading. What is there?"))
+        }
+        Question::ReadAt(items, at) => {
+            ("read-at", format!("r {items} @{}", ms(*at)), format!("What was {items} at {}?", ms(*at)))
+        }
+        Question::Commit(commit) => commit_told(commit),
+        Question::Abandon => {
+            ("abandon", "forget it".to_owned(), "My transaction has ended. Let its locks go.".to_owned())
+        }
+        Question::Vote(_, Ok(at)) => vote(*at),
+        Question::Vote(_, Err(why)) => {
+            ("vote", "no".to_owned(), format!("My group cannot commit the transaction: {why}."))
+        }
+        Question::Wound(by) => (
+            "wound",
+            "give it up".to_owned(),
+            format!("{by}'s transaction is older and waits for this one. Abort it, if you have not decided."),
+        ),
+        Question::End(ended) => fate(ended),
+        Question::Advance(at) => (
+            "advance",
+            "advance".to_owned(),
+            format!("Promise that nothing more will be committed up to {}, so that I can answer.", ms(*at)),
+        ),
+    }
+}
+
+fn vote(at: Timestamp) -> Words {
+    let sentence = format!("My group is prepared. It can commit at {} or later.", ms(at));
+    ("vote", "prepared".to_owned(), sentence)
+}
+
+fn commit_told(commit: &Commit) -> Words {
+    let what = match written(&commit.writes) {
+        writes if writes.is_empty() => "You have only read.".to_owned(),
+        writes => format!("Write {writes}."),
+    };
+    let others = commit.groups.len() - 1;
+    let role = match others {
+        0 => "No other group takes part.".to_owned(),
+        _ => format!("Group {} coordinates, {} take part.", commit.coordinator + 1, others + 1),
+    };
+    ("commit", "commit".to_owned(), format!("Commit my transaction. {what} {role}"))
+}
+
+pub(super) fn answer(answer: &Answer) -> Words {
+    match answer {
+        Answer::Values(seen) | Answer::Locked(seen, _) => {
+            let values = match seen.iter().next() {
+                Some((_, value)) if seen.len() == 1 => shown(Some(value)),
+                Some(_) => listed(seen),
+                None => shown(None),
+            };
+            let is_locked = matches!(answer, Answer::Locked(..));
+            let sentence =
+                if is_locked { format!("It is {values}, and locked.") } else { format!("It was {values}.") };
+            ("value", values, sentence)
+        }
+        Answer::Ended(ended) => fate(ended),
+    }
+}

@@ -1,0 +1,407 @@
+//! A group's leader: locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
+
+use itertools::Itertools;
+use lightcone_kit::synod::Ballot;
+use lightcone_kit::txn::items::Items;
+use lightcone_kit::txn::outcome::{Txn, Why};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use super::locks::{Held, Lock, Locks};
+use super::messages::{Age, Answer, Commit, Entry, Fate, Prepared, Question, Timestamp, Writes};
+use super::server::Step;
+use super::{Timer, Variant};
+use crate::groups::asking::{Call, GroupMsg};
+
+/// What only a leader knows. Its successor begins with what the log says.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Office {
+    /// With which ballot it leads.
+    ballot: Option<Ballot>,
+    /// The greatest timestamp that it has given, or promised to leave alone.
+    pub last: Timestamp,
+    /// Who has locked what.
+    pub locks: Locks,
+    /// Entries under way, by transaction, with their timestamps.
+    written: Map<Txn, Timestamp>,
+    /// Transactions that this group coordinates.
+    pub deciding: Map<Txn, Deciding>,
+    /// By client: which of its transactions has lost its locks here.
+    gone: Map<NodeId, u32>,
+    /// When it last heard of a transaction that has locks.
+    heard: Map<Txn, Ns>,
+    /// Whether the timer is set by which forgotten transactions are found.
+    is_tidying: bool,
+    /// As a follower: up to which timestamp it wants to be able to read.
+    pub asked: Timestamp,
+}
+
+/// A transaction that is not decided yet.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Deciding {
+    /// What its client has asked for, and what this group is to write.
+    commit: Option<(Call, Commit)>,
+    /// Which groups are prepared, and at which timestamps.
+    pub votes: Map<u16, Timestamp>,
+    /// Since when.
+    since: Ns,
+}
+
+impl Office {
+    /// Whether something under way may write one of these items at this timestamp or before it.
+    pub fn may_write(&self, items: &Items, at: Timestamp) -> bool {
+        let writes = |txn: &Txn| {
+            let held = self.locks.0.get(txn);
+            held.is_some_and(|held| held.writes.iter().any(|written| written.meet(items)))
+        };
+        self.written.iter().any(|(txn, written)| *written <= at && writes(txn))
+    }
+
+    fn next_timestamp(&mut self) -> Timestamp {
+        self.last = self.last.saturating_add(1);
+        self.last
+    }
+
+    /// A transaction has lost its locks, and cannot commit any more.
+    fn forget(&mut self, txn: Txn) {
+        self.locks.0.remove(&txn);
+        self.heard.remove(&txn);
+        let gone = self.gone.or_default(txn.client);
+        *gone = (*gone).max(txn.number);
+    }
+}
+
+impl Step<'_, '_> {
+    /// It begins to lead, or leads no more.
+    pub(super) fn take_office(&mut self) {
+        let ballot = self.server.replica.leads();
+        if ballot == self.server.office.ballot {
+            return;
+        }
+        let store = &self.server.store;
+        // Timestamps only grow, also those that an earlier leader has promised to leave alone.
+        let last = store.safe.max(store.newest).max(self.latest());
+        let held = |prepared: &Prepared| Held {
+            age: prepared.age,
+            reads: prepared.reads.clone(),
+            writes: prepared.writes.keys().cloned().map(Items::One).collect_vec(),
+        };
+        let locks = store.prepared.iter().map(|(txn, prepared)| (*txn, held(prepared)));
+        let locks = Locks(locks.filter(|_| ballot.is_some()).collect());
+        self.server.office = Office { ballot, last, locks, ..Office::default() };
+    }
+
+    pub(super) fn answer_as_leader(&mut self, from: NodeId, call: &Call, question: &Question) -> bool {
+        let txn = call.txn();
+        match question {
+            Question::Read { age, items, again } => self.read(call, *age, items, *again),
+            Question::Commit(commit) => self.commit(call, commit),
+            Question::Abandon => {
+                self.server.office.forget(txn);
+                true
+            }
+            Question::Vote(group, vote) => self.vote(from, txn, *group, vote),
+            Question::Wound(by) => {
+                if self.server.store.ended.get(&txn).is_none() {
+                    self.give_up(txn, Why::Other(format!("{by}'s transaction is older")));
+                }
+                true
+            }
+            Question::End(fate) => {
+                self.end(txn, fate);
+                true
+            }
+            Question::Advance(at) => {
+                let last = self.server.office.last.max(*at).max(self.latest());
+                self.server.office.last = last;
+                self.write(Entry::Safe(last));
+                true
+            }
+            Question::ReadAt(..) => false,
+        }
+    }
+
+    /// Why a transaction cannot go on here, if it cannot.
+    fn obstacle(&self, txn: Txn, again: Option<Ballot>) -> Option<Why> {
+        let office = &self.server.office;
+        let is_gone = office.gone.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
+        if again.is_some() && again != office.ballot {
+            Some(Why::Other("a group has another leader, which does not know its locks".to_owned()))
+        } else if is_gone || (again.is_some() && !office.locks.0.contains_key(&txn)) {
+            Some(Why::Other(
+                "an older transaction has taken its locks, or it was silent for too long".to_owned(),
+            ))
+        } else {
+            None
+        }
+    }
+
+    /// Locks items for a transaction, or says that it has to wait.
+    fn lock(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> bool {
+        loop {
+            match self.server.office.locks.take(txn, age, items, to_write) {
+                Lock::Held => break,
+                Lock::Wait => return false,
+                Lock::Wound(younger) => {
+                    let gone = younger.into_iter().map(|other| self.wound(other, txn)).collect_vec();
+                    if gone.contains(&false) {
+                        return false;
+                    }
+                }
+            }
+        }
+        let now = self.ctx.monotonic();
+        self.server.office.heard.insert(txn, now);
+        true
+    }
+
+    /// An older transaction needs what this one has locked. Tells whether it is free: who is prepared cannot let go by itself.
+    fn wound(&mut self, txn: Txn, by: Txn) -> bool {
+        let (mine, client) = (self.spanner.groups.of(self.ctx.me()), by.client);
+        if let Some(prepared) = self.server.store.prepared.get(&txn) {
+            let coordinator = prepared.coordinator;
+            let is_first = self.server.office.heard.remove(&txn).is_some();
+            if is_first && coordinator != mine {
+                self.send_to_leader(coordinator, txn, Question::Wound(client));
+            }
+            return false;
+        }
+        if self.server.office.written.contains_key(&txn) {
+            return false;
+        }
+        if self.server.office.deciding.contains_key(&txn) {
+            self.give_up(txn, Why::Other(format!("{client}'s transaction is older")));
+            return false;
+        }
+        self.ctx.note(|| format!("{client}'s transaction is older, so {}'s loses its locks.", txn.client));
+        self.server.office.forget(txn);
+        true
+    }
+
+    fn read(&mut self, call: &Call, age: Age, items: &Items, again: Option<Ballot>) -> bool {
+        let (txn, client) = (call.txn(), call.client);
+        if let Some(why) = self.obstacle(txn, again) {
+            self.ctx.send(client, GroupMsg::Answer(*call, Answer::Ended(Fate::Aborted(why))));
+            return true;
+        }
+        let Some(ballot) = self.server.office.ballot else { return false };
+        if !self.lock(txn, age, std::slice::from_ref(items), false) {
+            return false;
+        }
+        let seen = self.server.store.versions.as_of(items, Timestamp::MAX);
+        self.ctx.send(client, GroupMsg::Answer(*call, Answer::Locked(seen, ballot)));
+        true
+    }
+
+    /// A client wants to commit. A participant prepares; the coordinator waits for all of them.
+    fn commit(&mut self, call: &Call, commit: &Commit) -> bool {
+        let (txn, mine) = (call.txn(), self.spanner.groups.of(self.ctx.me()));
+        let is_coordinator = commit.coordinator == mine;
+        if let Some(fate) = self.server.store.ended.get(&txn).cloned() {
+            if is_coordinator {
+                self.ctx.send(call.client, GroupMsg::Answer(*call, Answer::Ended(fate)));
+            }
+            return true;
+        }
+        let office = &self.server.office;
+        let is_asked = office.deciding.get(&txn).is_some_and(|deciding| deciding.commit.is_some());
+        if is_asked || office.written.contains_key(&txn) || self.server.store.prepared.contains_key(&txn) {
+            return true;
+        }
+        if let Some(why) = self.obstacle(txn, commit.again) {
+            if is_coordinator {
+                // The client is answered when that is in the log.
+                self.give_up(txn, why);
+                return false;
+            }
+            self.send_to_leader(commit.coordinator, txn, Question::Vote(mine, Err(why)));
+            return true;
+        }
+        let keys = commit.writes.keys().cloned().map(Items::One).collect_vec();
+        if !self.lock(txn, commit.age, &keys, true) {
+            return false;
+        }
+        if is_coordinator {
+            self.deciding(txn).commit = Some((*call, commit.clone()));
+            self.decide(txn);
+        } else {
+            self.prepare(txn, commit);
+        }
+        true
+    }
+
+    /// A participant promises to commit, if the coordinator wants it. Its timestamp is above all that this leader has given, so that
+    /// timestamps ascend in the log (§4.2.1).
+    fn prepare(&mut self, txn: Txn, commit: &Commit) {
+        let at = self.server.office.next_timestamp();
+        let reads = self.server.office.locks.0.get(&txn).map(|held| held.reads.clone());
+        let prepared = Prepared {
+            at,
+            age: commit.age,
+            writes: commit.writes.clone(),
+            reads: reads.unwrap_or_default(),
+            coordinator: commit.coordinator,
+        };
+        self.server.office.written.insert(txn, at);
+        self.write(Entry::Prepare(txn, prepared));
+    }
+
+    fn deciding(&mut self, txn: Txn) -> &mut Deciding {
+        let since = self.ctx.monotonic();
+        let new = Deciding { commit: None, votes: Map::new(), since };
+        self.server.office.deciding.get_or_insert(txn, new)
+    }
+
+    fn vote(&mut self, from: NodeId, txn: Txn, group: u16, vote: &Result<Timestamp, Why>) -> bool {
+        if let Some(fate) = self.server.store.ended.get(&txn).cloned() {
+            self.ctx.send(from, GroupMsg::Ask(Call::about(txn), Question::End(fate)));
+            return true;
+        }
+        match vote {
+            Ok(at) => {
+                self.deciding(txn).votes.insert(group, *at);
+                self.decide(txn);
+            }
+            Err(why) => self.give_up(txn, why.clone()),
+        }
+        true
+    }
+
+    /// Commits, if all are prepared. The timestamp is no less than any at which a participant is prepared, and above TT.now().latest and
+    /// all that this leader has given (§4.2.1).
+    fn decide(&mut self, txn: Txn) {
+        let mine = self.spanner.groups.of(self.ctx.me());
+        let Some(Deciding { commit: Some((_, commit)), votes, .. }) = self.server.office.deciding.get(&txn)
+        else {
+            return;
+        };
+        let is_ready = |group: &u16| *group == mine || votes.contains_key(group);
+        if self.server.office.written.contains_key(&txn) || !commit.groups.iter().all(is_ready) {
+            return;
+        }
+        let prepared = votes.values().copied().max().unwrap_or(Timestamp::MIN);
+        let prepared =
+            if self.spanner.params.variant == Variant::IgnorePrepared { Timestamp::MIN } else { prepared };
+        let (writes, latest) = (commit.writes.clone(), self.latest());
+        self.server.office.last = self.server.office.last.max(latest).max(prepared.saturating_sub(1));
+        let at = self.server.office.next_timestamp();
+        self.ctx.note(|| {
+            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".to_owned()
+        });
+        self.server.office.written.insert(txn, at);
+        self.write(Entry::End(txn, Fate::Committed(at), writes));
+    }
+
+    /// Aborts a transaction that this group coordinates, if it can still do so.
+    fn give_up(&mut self, txn: Txn, why: Why) {
+        if !self.server.office.written.contains_key(&txn) && !self.server.store.ended.contains_key(&txn) {
+            self.deciding(txn);
+            self.server.office.written.insert(txn, Timestamp::MAX);
+            self.write(Entry::End(txn, Fate::Aborted(why), Writes::default()));
+        }
+    }
+
+    /// The coordinator has decided.
+    fn end(&mut self, txn: Txn, fate: &Fate) {
+        if self.server.store.prepared.contains_key(&txn) {
+            if !self.server.office.written.contains_key(&txn) {
+                self.server.office.written.insert(txn, Timestamp::MAX);
+                self.write(Entry::End(txn, fate.clone(), Writes::default()));
+            }
+        } else if !self.server.office.written.contains_key(&txn) {
+            self.server.office.forget(txn);
+        }
+    }
+
+    /// The group has agreed on an entry.
+    pub(super) fn on_entry(&mut self, entry: &Entry) {
+        if self.server.replica.leads().is_none() || self.server.office.ballot.is_none() {
+            return;
+        }
+        match entry {
+            Entry::Prepare(txn, _) => {
+                self.server.office.written.remove(txn);
+                self.send_vote(*txn);
+            }
+            Entry::End(txn, fate, _) => {
+                let office = &mut self.server.office;
+                office.written.remove(txn);
+                office.last = office.last.max(self.server.store.newest);
+                let deciding = office.deciding.remove(txn);
+                office.forget(*txn);
+                if let Some(deciding) = deciding {
+                    self.announce(*txn, fate, &deciding);
+                }
+            }
+            Entry::Safe(_) => {}
+        }
+    }
+
+    /// Tells the client and all participants how a transaction has ended.
+    fn announce(&mut self, txn: Txn, fate: &Fate, deciding: &Deciding) {
+        let mine = self.spanner.groups.of(self.ctx.me());
+        let mut groups = deciding.votes.keys().copied().collect_vec();
+        if let Some((call, commit)) = &deciding.commit {
+            self.ctx.send(call.client, GroupMsg::Answer(*call, Answer::Ended(fate.clone())));
+            groups.clone_from(&commit.groups);
+        }
+        for group in groups.into_iter().filter(|&group| group != mine) {
+            self.send_to_leader(group, txn, Question::End(fate.clone()));
+        }
+    }
+
+    fn send_vote(&mut self, txn: Txn) {
+        let mine = self.spanner.groups.of(self.ctx.me());
+        if let Some(Prepared { coordinator, at, .. }) = self.server.store.prepared.get(&txn) {
+            let (coordinator, at) = (*coordinator, *at);
+            self.send_to_leader(coordinator, txn, Question::Vote(mine, Ok(at)));
+        }
+    }
+
+    /// Sets the timer by which a leader finds what was forgotten, if it holds anything.
+    pub(super) fn plan_to_tidy(&mut self) {
+        let office = &mut self.server.office;
+        let has_any = !office.locks.0.is_empty() || !office.deciding.is_empty();
+        if office.ballot.is_some() && has_any && !office.is_tidying {
+            office.is_tidying = true;
+            let patience = self.spanner.params.patience;
+            self.ctx.set_timer(Timer::Tidy, patience, patience);
+        }
+    }
+
+    /// Asks again how prepared transactions end, and gives up those of which nobody has heard for long.
+    pub(super) fn tidy(&mut self) {
+        self.server.office.is_tidying = false;
+        if self.server.office.ballot.is_none() {
+            return;
+        }
+        let (now, mine) = (self.ctx.monotonic(), self.spanner.groups.of(self.ctx.me()));
+        let (idle, patience, office) =
+            (self.spanner.params.idle, self.spanner.params.patience, &self.server.office);
+        let is_late = |txn: &Txn| office.heard.get(txn).is_none_or(|heard| now >= *heard + patience);
+        let prepared = self.server.store.prepared.iter().filter(|(txn, _)| is_late(txn));
+        let prepared =
+            prepared.map(|(txn, prepared)| (*txn, prepared.coordinator, prepared.at)).collect_vec();
+        for (txn, coordinator, at) in prepared {
+            // Its leader may have changed: ask all servers of the group.
+            for server in self.spanner.groups.members(coordinator) {
+                self.ctx.send(server, GroupMsg::Ask(Call::about(txn), Question::Vote(mine, Ok(at))));
+            }
+        }
+        let office = &self.server.office;
+        let late = |since: Ns| now >= since + idle;
+        let undecided = office.deciding.iter().filter(|(_, deciding)| late(deciding.since));
+        let undecided = undecided.map(|(txn, _)| *txn).collect_vec();
+        let silent = office.heard.iter().filter(|(txn, heard)| {
+            late(**heard) && !office.written.contains_key(txn) && !office.deciding.contains_key(txn)
+        });
+        let silent = silent.map(|(txn, _)| *txn).collect_vec();
+        for txn in undecided {
+            self.give_up(txn, Why::Other("not all groups were prepared in time".to_owned()));
+        }
+        for txn in silent.into_iter().filter(|txn| !self.server.store.prepared.contains_key(txn)) {
+            self.server.office.forget(txn);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Two-phase locking with wound-wait (§4.2.1): an older transaction takes what a younger one has locked, and a younger one waits.
+//! So no two transactions wait for each other.
+
+use itertools::Itertools;
+use lightcone_kit::txn::items::Items;
+use lightcone_kit::txn::outcome::Txn;
+use lightcone_sim::sorted::Map;
+
+use super::messages::Age;
+
+/// What a transaction has locked.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Held {
+    /// How old it is.
+    pub age: Age,
+    /// What it reads.
+    pub reads: Vec<Items>,
+    /// What it writes.
+    pub writes: Vec<Items>,
+}
+
+impl Held {
+    fn meets(&self, items: &Items, to_write: bool) -> bool {
+        let is_met = |held: &[Items]| held.iter().any(|held| held.meet(items));
+        is_met(&self.writes) || (to_write && is_met(&self.reads))
+    }
+}
+
+/// All locks of a group.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Locks(pub Map<Txn, Held>);
+
+/// Whether a lock can be had.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Lock {
+    /// It is held.
+    Held,
+    /// Others have locked it who are older.
+    Wait,
+    /// These are younger, and have to go first.
+    Wound(Vec<Txn>),
+}
+
+impl Locks {
+    /// Locks items for a transaction, if nobody else's lock is in the way.
+    pub fn take(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> Lock {
+        let in_the_way = |held: &Held| items.iter().any(|items| held.meets(items, to_write));
+        let others = self.0.iter().filter(|(other, held)| **other != txn && in_the_way(held));
+        let others = others.map(|(other, held)| (*other, held.age)).collect_vec();
+        if others.is_empty() {
+            let new = Held { age, reads: Vec::new(), writes: Vec::new() };
+            let held = self.0.get_or_insert(txn, new);
+            let list = if to_write { &mut held.writes } else { &mut held.reads };
+            for items in items {
+                if !list.contains(items) {
+                    list.push(items.clone());
+                }
+            }
+            return Lock::Held;
+        }
+        let younger = others.iter().filter(|(_, other)| *other > age).map(|(txn, _)| *txn).collect_vec();
+        if younger.is_empty() { Lock::Wait } else { Lock::Wound(younger) }
+    }
+}

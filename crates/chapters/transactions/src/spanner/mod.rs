@@ -1,0 +1,255 @@
+//! Spanner: two-phase commit between groups of servers, each with a replicated log, and timestamps that are in the order of real
+//! time (Corbett et al., *Spanner: Google's Globally-Distributed Database*, OSDI 2012). Sections are the paper's.
+//!
+//! | layer | what it does | where |
+//! |---|---|---|
+//! | replication | each group of servers keeps one log by Multi-Paxos, with a leader that has a lease (§2.1) | [`crate::groups`] |
+//! | storage | each item has versions, each with the timestamp of its commit | `store.rs` |
+//! | locks | the leader of a group locks items for transactions that write (§4.2.1) | `locks.rs`, `leader.rs` |
+//! | transactions | two-phase commit, in which each participant and the coordinator is a group | `client.rs`, `leader.rs` |
+//! | time | a clock shows an interval, `TT.now()`, that is sure to hold true time (§3) | [`Ctx::interval`] |
+//!
+//! **Commit wait.** A transaction gets a timestamp that has not passed on any clock, and nobody is told of it before the timestamp
+//! has passed on all. So if a transaction begins after another has ended, it has the greater timestamp, wherever both ran (external
+//! consistency, §1).
+//!
+//! **Transactions that only read** lock nothing. They choose a timestamp, and read all items as they were then. With
+//! [`Params::behind`] they read a little in the past, at the replica that is nearest.
+//!
+//! # What is different from the paper
+//!
+//! - A leader has its lease from the heartbeats of its log, and for four of them. So a replica that wants to read at a recent
+//!   timestamp asks its leader to write into the log that nothing older will be committed; in the paper the leader says so every
+//!   eight seconds (§4.2.4).
+//! - A transaction in which two-phase commit is under way can still be given up for an older one, until its coordinator has decided.
+//!   The paper does not say what happens then.
+//! - Clients do not say in between that they are there: a transaction that thinks for longer than `idle` is given up.
+//! - A transaction that only reads takes its timestamp from its own clock, also if it reads in one group only. There, that group's
+//!   leader gives an earlier one (§4.2.2).
+//! - There are no directories that move, and no changes of the schema.
+
+use lightcone_consensus::multi;
+use lightcone_kit::txn::language::Op;
+use lightcone_kit::txn::outcome::Ret;
+use lightcone_kit::{hunted, waits};
+use lightcone_sim::ids::Nodes;
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::{Hazard, Promises};
+use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+use crate::groups::{self, Disk, Grouped, Groups};
+use crate::runner;
+use client::Client;
+use messages::Msg;
+use server::Server;
+
+pub mod client;
+mod describe;
+mod explored;
+pub mod leader;
+pub mod locks;
+pub mod messages;
+mod monitors;
+mod scenarios;
+pub mod server;
+pub mod store;
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct Spanner {
+    params: Params,
+    groups: Groups,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// How many servers keep each group of items.
+    pub replicas: u16,
+    /// How far in the past transactions read that write nothing.
+    pub behind: Ns,
+    /// Whether a commit counts only when its timestamp has passed on all clocks.
+    pub commit_wait: bool,
+    /// How often a group's leader shows that it is there.
+    pub heartbeat: Ns,
+    /// After how long somebody who hears nothing asks again.
+    pub patience: Ns,
+    /// After how long a transaction is given up of which nothing is heard.
+    pub idle: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params {
+            replicas: 3,
+            behind: Ns::ZERO,
+            commit_wait: true,
+            heartbeat: Ns::ms(50),
+            patience: Ns::ms(300),
+            idle: Ns::s(2),
+            variant: Variant::Correct,
+        }
+    }
+}
+
+/// The rule that is left out.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// None.
+    #[default]
+    Correct,
+    /// The coordinator does not look at the timestamps at which participants are prepared.
+    IgnorePrepared,
+    /// Reads in the past do not wait for transactions that are prepared.
+    ReadPastPrepared,
+}
+
+/// What timers are for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// Something of a log.
+    Log(multi::Timer),
+    /// A timestamp will have passed.
+    CommitWait,
+    /// A leader looks for what was forgotten.
+    Tidy,
+    /// Something of a client.
+    Client(runner::Timer),
+}
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum State {
+    /// Of a server.
+    Server(Box<Server>),
+    /// Of a client.
+    Client(Box<Client>),
+}
+
+impl Grouped for Spanner {
+    fn groups(&self) -> &Groups {
+        &self.groups
+    }
+
+    fn patience(&self) -> Ns {
+        self.params.patience
+    }
+
+    fn log_timer(timer: multi::Timer) -> Timer {
+        Timer::Log(timer)
+    }
+}
+
+impl Protocol for Spanner {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Op;
+    type Ret = Ret;
+
+    const NAME: &'static str = "spanner";
+    const TITLE: &'static str = "Spanner";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str =
+        "Two-phase commit between replicated groups, with timestamps in the order of real time";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("replicas", "how many servers keep each group of items"),
+        ("behind", "how far in the past read-only transactions read, in ns; 0: they read the latest data"),
+        ("commit_wait", "whether a commit counts only when its timestamp has passed on all clocks"),
+        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
+        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
+        ("idle", "time until a silent transaction is aborted, in ns of local time"),
+        ("variant", "the rule that is left out: correct (none), ignore-prepared, read-past-prepared"),
+    ];
+    const OPS: &'static [&'static str] = groups::OPS;
+
+    fn new(params: Params, nodes: Nodes) -> Result<Spanner, String> {
+        let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
+        waits::check(&[("patience", params.patience), ("idle", params.idle)])?;
+        if params.behind > Ns::s(3_600) {
+            return Err(format!("behind is {}; it must be at most an hour", params.behind));
+        }
+        Ok(Spanner { params, groups })
+    }
+
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        scenarios::usual(nodes.unwrap_or(6))
+    }
+
+    fn examples() -> Vec<(&'static str, Scenario)> {
+        scenarios::examples()
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, Spanner>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Box::new(Client::new(ctx.me(), &self.groups)));
+        }
+        State::Server(Box::new(Server::start(self, ctx)))
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, Spanner>, ctx: &mut Ctx<'_, Spanner>) {
+        match state {
+            State::Server(server) => server::Step { spanner: self, server, ctx }.on(event),
+            State::Client(client) => client::Step { spanner: self, client, ctx }.on(event),
+        }
+    }
+
+    fn status(&self, state: &State, _: &Disk) -> Status {
+        describe::status(state)
+    }
+
+    /// Each transaction has the colour of its client.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
+        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        msg.describe(&self.groups, describe::question, describe::answer)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Log(multi::Timer::Leader) => "no leader heard",
+            Timer::Log(_) => "heartbeat",
+            Timer::CommitWait => "commit wait",
+            Timer::Tidy => "look for forgotten transactions",
+            Timer::Client(timer) => timer.name(),
+        }
+        .to_owned()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Spanner>>> {
+        let mut all = lightcone_sim::explored::monitors();
+        all.push(Box::<monitors::ExternalConsistency>::default());
+        all
+    }
+
+    fn promises(&self) -> Promises {
+        let true_time = hunted::LEASES.without(&[Hazard::Skew, Hazard::Jump]);
+        let is_strict = self.params.behind == Ns::ZERO;
+        Promises::invariants(true_time)
+            .model("serializable", true_time)
+            .model("strict-serializable", is_strict.then_some(true_time))
+            .service(true_time)
+            .sizes(&[3, 6, 6])
+            .option(&["behind=200ms", "idle=500ms", "idle=500ms"])
+            .workload(hunted::TRANSACTIONS)
+    }
+}

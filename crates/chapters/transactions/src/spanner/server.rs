@@ -1,0 +1,254 @@
+//! A replica of a group: applies the agreed log, and answers requests as soon as it can.
+
+use std::fmt;
+
+use lightcone_kit::replicated::Record;
+use lightcone_kit::synod::Ballot;
+use lightcone_kit::txn::items::Items;
+use lightcone_kit::txn::outcome::Txn;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::time::{LocalNs, Ns};
+
+use super::leader::Office;
+use super::messages::{Answer, Entry, Fate, Question, Timestamp};
+use super::store::Store;
+use super::{Spanner, Timer, Variant};
+use crate::groups::Replica;
+use crate::groups::asking::{Call, GroupMsg, Leaders, colour};
+
+/// A clock that has not come as far as it should have is looked at again after this, at the soonest.
+const LOOK_AGAIN: Ns = Ns::us(100);
+
+/// A server's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Server {
+    /// Its part in the log.
+    pub replica: Replica,
+    /// What the log says.
+    pub store: Store,
+    /// What only a leader knows.
+    pub office: Office,
+    /// Who leads the other groups.
+    pub leaders: Leaders,
+    /// The next entry of the log, if its timestamp may not have passed.
+    held: Option<Record>,
+    /// Whether the timer for that runs.
+    waits: bool,
+    /// Questions that cannot be answered yet, oldest first.
+    pub waiting: Vec<Waiting>,
+}
+
+/// A question that waits.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Waiting {
+    /// Who asks.
+    pub from: NodeId,
+    /// Which question it is.
+    pub call: Call,
+    /// What.
+    pub question: Question,
+}
+
+/// An entry with the ballot of the leader that wrote it. A group's first leader writes plain entries.
+#[derive(Hash)]
+struct Signed(Ballot, Entry);
+
+impl fmt::Display for Signed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.1.fmt(f)
+    }
+}
+
+/// One activation of a server.
+pub(super) struct Step<'a, 'c> {
+    pub spanner: &'a Spanner,
+    pub server: &'a mut Server,
+    pub ctx: &'a mut Ctx<'c, Spanner>,
+}
+
+impl Server {
+    pub(super) fn start(spanner: &Spanner, ctx: &mut Ctx<'_, Spanner>) -> Server {
+        let mut server = Server {
+            replica: Replica::start(spanner, ctx),
+            store: Store::default(),
+            office: Office::default(),
+            leaders: Leaders::default(),
+            held: None,
+            waits: false,
+            waiting: Vec::new(),
+        };
+        Step { spanner, server: &mut server, ctx }.settle();
+        server
+    }
+}
+
+impl Step<'_, '_> {
+    pub(super) fn on(&mut self, event: Event<'_, Spanner>) {
+        match event {
+            Event::Message { from, msg: GroupMsg::Log(msg) } => {
+                self.server.replica.on_message(self.spanner, from, msg, self.ctx);
+            }
+            Event::Message { from, msg: GroupMsg::Ask(call, question) } => {
+                let question = Waiting { from, call: *call, question: question.clone() };
+                if self.server.waiting.contains(&question) {
+                    // Whatever this waits for may have been lost.
+                    self.server.office.asked = Timestamp::MIN;
+                } else {
+                    self.server.waiting.push(question);
+                }
+            }
+            Event::Message { msg: GroupMsg::NotLeader(_, Some(leader)), .. } if !leader.is_client() => {
+                self.server.leaders.learn(*leader, &self.spanner.groups);
+            }
+            Event::Timer(Timer::Log(timer)) => self.server.replica.on_timer(self.spanner, timer, self.ctx),
+            Event::Timer(Timer::Tidy) => self.tidy(),
+            Event::Timer(Timer::CommitWait) => self.server.waits = false,
+            // Clients are asked nothing, and answer nothing.
+            Event::Message { .. } | Event::Timer(_) | Event::Op { .. } => return,
+        }
+        self.settle();
+    }
+
+    /// Does all that can be done.
+    fn settle(&mut self) {
+        loop {
+            self.take_log();
+            self.take_office();
+            for waiting in std::mem::take(&mut self.server.waiting) {
+                if !self.answer(&waiting) {
+                    self.server.waiting.push(waiting);
+                }
+            }
+            if self.server.held.is_some() || !self.server.replica.has_next(&self.ctx.stable().log) {
+                break;
+            }
+        }
+        self.plan_to_tidy();
+    }
+
+    /// Takes what the group has agreed on. A commit counts once its timestamp has passed: until then, nobody must see it (§4.2.1).
+    fn take_log(&mut self) {
+        loop {
+            let next = self.server.held.take();
+            let next = next.or_else(|| Some(self.server.replica.next(&self.ctx.stable().log)?.1));
+            let Some(record) = next else { return };
+            let Some(entry) = self.current_entry(&record) else { continue };
+            if let Entry::End(_, Fate::Committed(at), _) = entry
+                && self.wait_for(*at)
+            {
+                self.server.held = Some(record);
+                return;
+            }
+            self.server.store.take(entry);
+            self.on_entry(entry);
+        }
+    }
+
+    /// A record's entry, unless another leader has taken office since it was proposed. Paxos can choose such a record late. By
+    /// then its locks are gone, and others may have read above its timestamp.
+    fn current_entry<'r>(&self, record: &'r Record) -> Option<&'r Entry> {
+        match self.server.replica.successor(&self.ctx.stable().log) {
+            None => record.get::<Entry>(),
+            Some(ballot) => {
+                record.get::<Signed>().filter(|signed| signed.0 == ballot).map(|signed| &signed.1)
+            }
+        }
+    }
+
+    /// Whether a timestamp may not have passed. If so, a timer is set.
+    fn wait_for(&mut self, at: Timestamp) -> bool {
+        let (earliest, _) = self.ctx.interval();
+        if !self.spanner.params.commit_wait || earliest > at {
+            return false;
+        }
+        if !std::mem::replace(&mut self.server.waits, true) {
+            let left = (Ns(at.saturating_sub(earliest) as u64) + Ns(1)).max(LOOK_AGAIN);
+            self.ctx.set_timer(Timer::CommitWait, left, left);
+        }
+        true
+    }
+
+    /// Answers a question, or says that it cannot be answered yet.
+    fn answer(&mut self, Waiting { from, call, question }: &Waiting) -> bool {
+        if self.server.replica.is_taking_office() {
+            return false;
+        }
+        if let Question::ReadAt(items, at) = question {
+            return self.read_at(*from, call, items, *at);
+        }
+        if self.server.replica.leads().is_none() {
+            self.redirect(*from, call);
+            return true;
+        }
+        self.answer_as_leader(*from, call, question)
+    }
+
+    fn redirect(&mut self, from: NodeId, call: &Call) {
+        let me = self.ctx.me();
+        let leader = self.server.replica.leader(me).filter(|&leader| leader != me);
+        self.ctx.send(from, GroupMsg::NotLeader(*call, leader));
+    }
+
+    /// A read in the past needs no lock, and any replica that knows enough can answer it (§4.1.3).
+    fn read_at(&mut self, from: NodeId, call: &Call, items: &Items, at: Timestamp) -> bool {
+        let is_hasty = self.spanner.params.variant == Variant::ReadPastPrepared;
+        if self.server.replica.leads().is_some() {
+            // Nothing that it gives a timestamp to later comes before this one. That is worth as much as its lease.
+            let (earliest, _) = self.ctx.interval();
+            let span = Ns(at.saturating_sub(earliest).max(0) as u64);
+            if !self.server.replica.leads_alone(self.spanner, span, self.ctx) {
+                return false;
+            }
+            self.server.office.last = self.server.office.last.max(at);
+            if !is_hasty && self.server.office.may_write(items, at) {
+                return false;
+            }
+        } else if self.spanner.params.behind == Ns::ZERO {
+            self.redirect(from, call);
+            return true;
+        } else if self.server.store.safe < at {
+            self.ask_to_advance(at);
+            return false;
+        }
+        if !is_hasty && self.server.store.may_change(items, at) {
+            return false;
+        }
+        let seen = self.server.store.versions.as_of(items, at);
+        self.ctx.send(from, GroupMsg::Answer(*call, Answer::Values(seen)));
+        true
+    }
+
+    /// A replica does not know whether there will be more up to that timestamp. Its leader can promise that there will not.
+    fn ask_to_advance(&mut self, at: Timestamp) {
+        let me = self.ctx.me();
+        if let Some(leader) = self.server.replica.leader(me).filter(|_| self.server.office.asked < at) {
+            self.server.office.asked = at;
+            let call = Call::about(Txn { client: me, number: 0 });
+            self.ctx.send(leader, GroupMsg::Ask(call, Question::Advance(at)));
+        }
+    }
+
+    /// Writes into the group's log.
+    pub(super) fn write(&mut self, entry: Entry) {
+        let epoch = match &entry {
+            Entry::Prepare(txn, _) | Entry::End(txn, ..) => Some(colour(txn.client)),
+            Entry::Safe(_) => None,
+        };
+        let record = match self.server.replica.successor(&self.ctx.stable().log) {
+            None => Record::new(entry, epoch),
+            Some(ballot) => Record::new(Signed(ballot, entry), epoch),
+        };
+        self.server.replica.write(self.spanner, record, self.ctx);
+    }
+
+    /// Says something about a transaction to another group's leader.
+    pub(super) fn send_to_leader(&mut self, group: u16, txn: Txn, question: Question) {
+        let leader = self.server.leaders.of(group, &self.spanner.groups);
+        self.ctx.send(leader, GroupMsg::Ask(Call::about(txn), question));
+    }
+
+    pub(super) fn latest(&self) -> LocalNs {
+        self.ctx.interval().1
+    }
+}

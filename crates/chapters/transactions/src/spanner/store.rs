@@ -1,0 +1,79 @@
+//! A group's replicated state: all versions of its items, prepared transactions, and outcomes.
+
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::Items;
+use lightcone_kit::txn::outcome::Txn;
+use lightcone_sim::sorted::Map;
+
+use super::messages::{Entry, Fate, Prepared, Timestamp};
+use crate::versions::Versions;
+
+/// A replica's data. All of it comes from the log.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Store {
+    /// Each version of each item, by its timestamp.
+    pub versions: Versions<Timestamp>,
+    /// Who is prepared here.
+    pub prepared: Map<Txn, Prepared>,
+    /// How transactions have ended.
+    pub ended: TreeMap<Txn, Fate>,
+    /// Up to this timestamp nothing will be committed, but for what is prepared.
+    pub safe: Timestamp,
+    /// The latest commit.
+    pub newest: Timestamp,
+    /// The last transaction that has ended here.
+    pub last: Option<(Txn, Fate)>,
+}
+
+impl Default for Store {
+    fn default() -> Store {
+        Store {
+            versions: Versions::default(),
+            prepared: Map::new(),
+            ended: TreeMap::default(),
+            safe: Timestamp::MIN,
+            newest: Timestamp::MIN,
+            last: None,
+        }
+    }
+}
+
+impl Store {
+    /// Takes the next entry of the log. What was written twice counts once.
+    pub fn take(&mut self, entry: &Entry) {
+        match entry {
+            Entry::Safe(at) => self.safe = self.safe.max(*at),
+            Entry::Prepare(txn, prepared) => {
+                if self.ended.get(txn).is_none() && !self.prepared.contains_key(txn) {
+                    self.safe = self.safe.max(prepared.at);
+                    self.prepared.insert(*txn, prepared.clone());
+                }
+            }
+            Entry::End(txn, fate, writes) => {
+                if self.ended.get(txn).is_some() {
+                    return;
+                }
+                self.ended.insert(*txn, fate.clone());
+                self.last = Some((*txn, fate.clone()));
+                let prepared = self.prepared.remove(txn);
+                let Fate::Committed(at) = fate else { return };
+                self.newest = self.newest.max(*at);
+                if prepared.is_none() {
+                    self.safe = self.safe.max(*at);
+                }
+                let prepared = prepared.map(|prepared| prepared.writes).unwrap_or_default();
+                for (key, value) in prepared.iter().chain(writes.iter()) {
+                    if let Some(value) = value {
+                        self.versions.insert(key.clone(), *at, value.clone());
+                    }
+                }
+            }
+        }
+    }
+
+    /// Whether a transaction that is prepared may still write one of these items at that timestamp or before it.
+    pub fn may_change(&self, items: &Items, at: Timestamp) -> bool {
+        let writes = |prepared: &Prepared| prepared.writes.keys().any(|key| items.has(key));
+        self.prepared.values().any(|prepared| prepared.at <= at && writes(prepared))
+    }
+}

@@ -1,0 +1,380 @@
+//! Three-phase commit: nobody has to wait for a server that is down (Skeen, *Nonblocking Commit Protocols*, SIGMOD 1981), as in
+//! Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.5. Section numbers are
+//! that book's.
+//!
+//! In two-phase commit a participant that has voted yes cannot know whether another one has already committed. Here nobody
+//! commits before all know that all have voted yes:
+//!
+//! | coordinator | participant | its state then |
+//! |---|---|---|
+//! | `vote-request` → | ← `yes` | uncertain |
+//! | `pre-commit` → | ← `ack` | committable |
+//! | `commit` → | | committed |
+//!
+//! So if one server that is up is uncertain, no server has committed (§7.5.1). When the coordinator falls silent, the others elect
+//! the lowest of them that is up (§7.5.4). It asks all for their states, and follows the termination rules (§7.5.3).
+//!
+//! This holds while servers only crash, and messages arrive in time. A cut looks like crashes to both of its sides. Each then
+//! decides for itself, and they may decide differently.
+//!
+//! Any server coordinates the transactions that clients bring to it. A server that comes back takes no part in decisions on what
+//! it had voted for: it asks the others.
+
+mod describe;
+mod explored;
+mod messages;
+mod termination;
+
+use itertools::Itertools;
+use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::hunted;
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
+use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use serde::{Deserialize, Serialize};
+
+pub use messages::{Disk, Msg, Open, Outcome, Phase, Run, State, Timer, Txn, Waits};
+
+/// How long a client waits for the outcome.
+const PATIENCE: Ns = Ns::s(1);
+
+/// The protocol.
+#[derive(Clone, Debug)]
+pub struct ThreePhaseCommit {
+    params: Params,
+}
+
+/// Parameters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Params {
+    /// After how long a server that has not answered is down. It must be longer than a message and its answer take.
+    pub answer_within: Ns,
+    /// The rule that is left out.
+    pub variant: Variant,
+}
+
+impl Default for Params {
+    fn default() -> Params {
+        Params { answer_within: Ns::ms(100), variant: Variant::Correct }
+    }
+}
+
+/// The protocol, or the protocol without one of its rules.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// As in the book.
+    #[default]
+    Correct,
+    /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
+    DecideAlone,
+    /// The coordinator leaves out the second phase, as in two-phase commit.
+    NoPreCommit,
+}
+
+type Transactions = Map<Txn, Open>;
+
+/// Without failures (§7.5.1).
+impl ThreePhaseCommit {
+    fn wait(&self, open: &mut Open, txn: Txn, waits: Waits, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        // Who waits for a coordinator gives it the time to wait for others.
+        let times = if matches!(waits, Waits::Coordinator(_)) { 2 } else { 1 };
+        open.waits = waits;
+        let span = Ns(self.params.answer_within.0 * times);
+        ctx.set_timer(Timer::Silence(txn), span, span);
+    }
+
+    fn enter(txn: Txn, phase: Phase, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        ctx.persist(|disk| {
+            disk.phases.insert(txn, phase);
+        });
+    }
+
+    /// A client brings a transaction: this server coordinates it.
+    fn begin(
+        &self,
+        all: &mut Transactions,
+        client: (NodeId, OpId),
+        no: &Set<NodeId>,
+        ctx: &mut Ctx<'_, ThreePhaseCommit>,
+    ) {
+        if ctx.stable().calls.contains(&client.1) {
+            return ctx.note(|| "This call has come before.".to_owned());
+        }
+        let me = ctx.me();
+        let txn = Txn { by: me, number: ctx.stable().begun + 1 };
+        let phase = if no.contains(&me) { Phase::Aborted } else { Phase::Uncertain };
+        ctx.persist(|disk| {
+            disk.begun = txn.number;
+            disk.calls.insert(client.1);
+            disk.phases.insert(txn, phase);
+        });
+        if phase == Phase::Aborted {
+            return ctx.send(client.0, Msg::Outcome(client.1, Outcome::Decided(false)));
+        }
+        let mut open = Open { waits: Waits::Others, down: Set::new(), client: Some(client) };
+        for peer in ctx.peers() {
+            ctx.send(peer, Msg::VoteRequest(txn, no.clone()));
+        }
+        self.wait(&mut open, txn, Waits::Votes(Set::from([me])), ctx);
+        all.insert(txn, open);
+        self.count_votes(all, txn, ctx);
+    }
+
+    fn on_vote_request(
+        &self,
+        all: &mut Transactions,
+        from: NodeId,
+        txn: Txn,
+        no: &Set<NodeId>,
+        ctx: &mut Ctx<'_, ThreePhaseCommit>,
+    ) {
+        if ctx.stable().phases.contains_key(&txn) {
+            return; // It has voted, or it was told that the others have given up.
+        }
+        let says_yes = !no.contains(&ctx.me());
+        Self::enter(txn, if says_yes { Phase::Uncertain } else { Phase::Aborted }, ctx);
+        ctx.send(from, Msg::Vote(txn, says_yes));
+        if says_yes {
+            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
+            self.wait(&mut open, txn, Waits::Coordinator(from), ctx);
+            all.insert(txn, open);
+        }
+    }
+
+    /// All have voted yes: before anybody commits, all are to know that.
+    fn count_votes(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        let is_complete =
+            |open: &Open| matches!(&open.waits, Waits::Votes(yes) if yes.len() == ctx.server_count());
+        if !all.get(&txn).is_some_and(is_complete) {
+            return;
+        }
+        if self.params.variant == Variant::NoPreCommit {
+            return self.decide(all, txn, true, ctx);
+        }
+        self.pre_commit(all, txn, ctx.peers().collect(), ctx);
+    }
+
+    /// Tells these that all have voted yes.
+    fn pre_commit(
+        &self,
+        all: &mut Transactions,
+        txn: Txn,
+        unaware: Set<NodeId>,
+        ctx: &mut Ctx<'_, ThreePhaseCommit>,
+    ) {
+        let Some(open) = all.get_mut(&txn) else { return };
+        Self::enter(txn, Phase::Committable, ctx);
+        for &peer in &unaware {
+            ctx.send(peer, Msg::PreCommit(txn));
+        }
+        if unaware.is_empty() {
+            return self.decide(all, txn, true, ctx);
+        }
+        self.wait(open, txn, Waits::Acks(unaware), ctx);
+    }
+
+    /// The coordinator decides, and tells everybody.
+    fn decide(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        self.end(all, txn, commits, ctx);
+        for peer in ctx.peers() {
+            ctx.send(peer, Msg::Decide(txn, commits));
+        }
+    }
+
+    /// A decision is here.
+    fn end(&self, all: &mut Transactions, txn: Txn, commits: bool, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        if ctx.stable().phases.get(&txn).is_some_and(|phase| phase.is_final()) {
+            return;
+        }
+        Self::enter(txn, if commits { Phase::Committed } else { Phase::Aborted }, ctx);
+        ctx.cancel(Timer::Silence(txn));
+        if let Some((client, op)) = all.remove(&txn).and_then(|open| open.client) {
+            ctx.send(client, Msg::Outcome(op, Outcome::Decided(commits)));
+        }
+    }
+
+    fn on_server(
+        &self,
+        all: &mut Transactions,
+        event: Event<'_, ThreePhaseCommit>,
+        ctx: &mut Ctx<'_, ThreePhaseCommit>,
+    ) {
+        let (from, msg) = match event {
+            Event::Message { from, msg } => (from, msg),
+            Event::Timer(Timer::Silence(txn)) => return self.on_silence(all, txn, ctx),
+            Event::Timer(Timer::Patience) | Event::Op { .. } => return,
+        };
+        match msg {
+            Msg::Run(op, no) => self.begin(all, (from, *op), no, ctx),
+            Msg::VoteRequest(txn, no) => self.on_vote_request(all, from, *txn, no, ctx),
+            Msg::Vote(txn, true) => {
+                if let Some(Open { waits: Waits::Votes(yes), .. }) = all.get_mut(txn) {
+                    yes.insert(from);
+                    self.count_votes(all, *txn, ctx);
+                }
+            }
+            Msg::Vote(txn, false) => {
+                if matches!(all.get(txn), Some(Open { waits: Waits::Votes(_), .. })) {
+                    ctx.note(|| format!("{from} has said no, so all abort."));
+                    self.decide(all, *txn, false, ctx);
+                }
+            }
+            Msg::PreCommit(txn) => {
+                let Some(open) = all.get_mut(txn) else { return };
+                if open.waits == Waits::Coordinator(from) {
+                    Self::enter(*txn, Phase::Committable, ctx);
+                    ctx.send(from, Msg::Ack(*txn));
+                    self.wait(open, *txn, Waits::Coordinator(from), ctx);
+                }
+            }
+            Msg::Ack(txn) => {
+                let Some(Open { waits: Waits::Acks(unaware), .. }) = all.get_mut(txn) else { return };
+                unaware.remove(&from);
+                if unaware.is_empty() {
+                    self.decide(all, *txn, true, ctx);
+                }
+            }
+            Msg::Decide(txn, commits) => self.end(all, *txn, *commits, ctx),
+            Msg::Elected(txn) => self.on_elected(all, from, *txn, ctx),
+            Msg::StateRequest(txn) => self.on_state_request(all, from, *txn, ctx),
+            Msg::State(txn, phase) => self.on_state(all, from, *txn, *phase, ctx),
+            Msg::HowDidItEnd(txn) => Self::send_decision(from, *txn, ctx),
+            Msg::Outcome(..) => {}
+        }
+    }
+}
+
+/// Clients.
+impl ThreePhaseCommit {
+    fn on_client(
+        &self,
+        calls: &mut Calls<Run>,
+        event: Event<'_, ThreePhaseCommit>,
+        ctx: &mut Ctx<'_, ThreePhaseCommit>,
+    ) {
+        let pending_id = calls.current().map(|call| call.id);
+        match event {
+            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Message { msg: Msg::Outcome(id, outcome), .. } if pending_id == Some(*id) => {
+                calls.finish();
+                ctx.cancel(Timer::Patience);
+                ctx.reply(*id, *outcome);
+            }
+            Event::Timer(_) => {
+                if let Some(call) = calls.finish() {
+                    calls.try_next_server(ctx.server_count());
+                    ctx.reply(call.id, Outcome::Unknown);
+                }
+            }
+            Event::Message { .. } => {}
+        }
+        if let Some(call) = calls.start_next().cloned() {
+            ctx.send(calls.server(), Msg::Run(call.id, call.op.0));
+            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+        }
+    }
+}
+
+impl Protocol for ThreePhaseCommit {
+    type Params = Params;
+    type State = State;
+    type Stable = Disk;
+    type Msg = Msg;
+    type Timer = Timer;
+    type Op = Run;
+    type Ret = Outcome;
+    const NAME: &'static str = "3pc";
+    const TITLE: &'static str = "Three-phase commit";
+    const CHAPTER: &'static str = "Transactions";
+    const SUMMARY: &'static str =
+        "Nobody waits for a server that is down, but in a partition some may commit while others abort";
+    const PARAMS: &'static [(&'static str, &'static str)] = &[
+        ("answer_within", "time until a silent server counts as down, in ns"),
+        ("variant", "the rule that is left out: correct (none), decide-alone, no-pre-commit"),
+    ];
+    const OPS: &'static [&'static str] = &["run", "run no=B"];
+
+    fn new(params: Params, nodes: Nodes) -> Result<ThreePhaseCommit, String> {
+        match () {
+            () if nodes.servers < 2 => Err("it takes two servers to agree: 2 nodes".to_owned()),
+            () if params.answer_within == Ns::ZERO => Err("`answer_within` must be more than 0".to_owned()),
+            () => Ok(ThreePhaseCommit { params }),
+        }
+    }
+
+    /// Two transactions. During the second one the coordinator crashes.
+    fn scenario(nodes: Option<u16>) -> Scenario {
+        let mut scenario = Scenario { until: Ns::ms(1_500), ..Scenario::new(Self::NAME, nodes.unwrap_or(4)) };
+        scenario.network.latency = Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) };
+        scenario.workload.clients = 1;
+        let run =
+            || Action::Op { client: NodeId::client(0), op: "run".to_owned(), node: Some(NodeId::server(0)) };
+        scenario.push(Ns::ms(100), run());
+        scenario.push(Ns::ms(500), run());
+        scenario.push(Ns::ms(570), Action::Crash { node: NodeId::server(0) });
+        scenario
+    }
+
+    fn boot(&self, ctx: &mut Ctx<'_, ThreePhaseCommit>) -> State {
+        if ctx.me().is_client() {
+            return State::Client(Calls::new(NodeId::server(0)));
+        }
+        let mut all = Map::new();
+        let undecided = ctx.stable().phases.iter().filter(|(_, phase)| !phase.is_final());
+        for txn in undecided.map(|(txn, _)| *txn).collect_vec() {
+            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
+            self.ask_how_it_ended(&mut open, txn, ctx);
+            all.insert(txn, open);
+        }
+        State::Server(all)
+    }
+
+    fn on(&self, state: &mut State, event: Event<'_, ThreePhaseCommit>, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+        match state {
+            State::Server(all) => self.on_server(all, event, ctx),
+            State::Client(calls) => self.on_client(calls, event, ctx),
+        }
+    }
+
+    fn status(&self, state: &State, disk: &Disk) -> Status {
+        describe::status(state, disk)
+    }
+
+    /// The role says it all.
+    fn epoch_name(&self, _: u64) -> String {
+        String::new()
+    }
+
+    fn view(&self, state: &State, disk: &Disk) -> View {
+        describe::view(state, disk)
+    }
+
+    fn describe(&self, msg: &Msg) -> MsgView {
+        describe::message(msg)
+    }
+
+    fn describe_timer(&self, timer: &Timer) -> String {
+        match timer {
+            Timer::Silence(txn) => format!("no answer about {txn}"),
+            Timer::Patience => "the client's patience".to_owned(),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
+        lightcone_sim::explored::monitors()
+    }
+
+    fn promises(&self) -> Promises {
+        // A server takes another for down if its answer is late.
+        Promises::invariants(hunted::FAIL_STOP)
+            .latency(Ns(self.params.answer_within.0 / 20 * 9))
+            .sizes(&[3, 4, 5])
+            .workload(hunted::COMMITS)
+    }
+}

@@ -1,0 +1,32 @@
+//! The small system that `lightcone explore` searches.
+
+use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+
+use super::{Params, TwoPhaseCommit, Variant};
+
+/// The variants of two-phase commit, by number.
+const VARIANTS: [Variant; 4] =
+    [Variant::Correct, Variant::DecideAlone, Variant::VoteNotPersisted, Variant::DecisionNotForced];
+
+impl Searched for TwoPhaseCommit {
+    const MODEL: Model = Model {
+        settings: &[
+            ("nodes", "a coordinator and participants", 3),
+            (
+                "variant",
+                "the rule that is left out: 0 none, 1 decide-alone, 2 vote-not-persisted, 3 decision-not-forced",
+                0,
+            ),
+        ],
+        of_runs: Some(OfRuns { timers: Some(1), calls: 1, ..OfRuns::usual::<TwoPhaseCommit>() }),
+        ..Model::new::<TwoPhaseCommit>(ask)
+    };
+}
+
+/// The small system that a question's settings describe.
+fn ask(context: Context<'_>) -> Result<Query, String> {
+    let variant = context.variant(&VARIANTS)?;
+    let params = Params { variant, ..Params::default() };
+    let ops = [vec!["run".to_owned()]];
+    context.with_clients::<TwoPhaseCommit>(params, context.number("nodes")?, &ops)
+}

@@ -1,0 +1,93 @@
+//! Cerberus tests: actions on one store and then another are observed in that order.
+
+use lightcone_check::{Data, Model};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::time::Ns;
+use lightcone_transactions::cerberus::Cerberus;
+
+use crate::story::clients::answers;
+use crate::story::clients::holds;
+use crate::story::*;
+
+const POSTS: &str = "Ann blocks somebody who is just looking, and then posts";
+const LOOKS: &str = "Ann looks, and whoever she has blocked wants to write";
+
+fn last(story: &Story) -> String {
+    answers(story).pop().unwrap()
+}
+
+/// Transactions about one entity, in trouble of all kinds. Every element is appended once.
+fn troubled(seed: u64, variant: &str) -> Scenario {
+    let mut usual = with(Cerberus::scenario(None), "variant", variant);
+    usual.workload.clients = 4;
+    usual.workload.every = Ns::ms(120);
+    let ops = [
+        "txn r a1, append a2 {c}{n}",
+        "txn r a2, append a1 {c}{n}",
+        "txn append a1 {c}{n}",
+        "txn r a1, r a2",
+    ];
+    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+    let mut scenario = with_late_recoveries(trouble(seed, usual, Ns::s(8)));
+    scenario.push(Ns::ms(1_000), Action::Crash { node: NodeId::client(3) });
+    scenario
+}
+
+#[test]
+fn who_is_blocked_sees_the_post_only_with_the_block() {
+    let story = play::<Cerberus>(example::<Cerberus>(POSTS));
+    assert_eq!(last(&story), "r ann1 1, r ann2 7", "{:?}", answers(&story));
+    assert!(story.broken().is_empty(), "{:?}", story.findings());
+    assert_eq!(story.labels_of("newer").len(), 1);
+    let unchecked = play::<Cerberus>(with(example::<Cerberus>(POSTS), "variant", "unchecked"));
+    assert_eq!(last(&unchecked), "r ann1 nil, r ann2 7");
+    assert_eq!(unchecked.broken(), ["no effect without its cause"]);
+}
+
+#[test]
+fn nobody_writes_behind_a_readers_back() {
+    let story = play::<Cerberus>(example::<Cerberus>(LOOKS));
+    assert_eq!(last(&story), "aborted: not ann1 <= 0", "{:?}", answers(&story));
+    assert!(story.broken().is_empty(), "{:?}", story.findings());
+    let forgetful = play::<Cerberus>(with(example::<Cerberus>(LOOKS), "variant", "forget-readers"));
+    assert_eq!(last(&forgetful), "r ann1 nil, w ann2 7");
+    assert_eq!(forgetful.broken(), ["no write behind a reader's back"]);
+}
+
+#[test]
+fn a_client_that_crashes_after_its_write_is_in_nobodys_way() {
+    let story = play::<Cerberus>(example::<Cerberus>("The client crashes before the keeper has heard"));
+    assert_eq!(last(&story), "r ann1 1, r ann2 nil", "{:?}", answers(&story));
+    assert!(story.broken().is_empty(), "{:?}", story.findings());
+}
+
+#[test]
+fn a_transaction_is_about_one_entity_and_writes_one_item() {
+    for (op, why) in [
+        ("txn r a1, r b1", "aborted: it may be about one entity only"),
+        ("txn w a1 1, w a2 1", "aborted: it may write one item only"),
+    ] {
+        let op = Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
+        let story = play::<Cerberus>(with_script(quiet::<Cerberus>(), [(Ns::ms(200), op)]));
+        assert_eq!(answers(&story), [why]);
+    }
+}
+
+#[test]
+fn whatever_happens_causes_come_first_and_that_is_not_serializable() {
+    let mut skewed = 0;
+    for seed in 0..seeds(100) {
+        let story = play::<Cerberus>(troubled(seed, "correct"));
+        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
+        if seed % 4 == 0 {
+            assert_eq!(holds(&story, Data::ListAppend, Model::TransactionalCausal), Some(true), "{seed}");
+            skewed += u32::from(holds(&story, Data::ListAppend, Model::Serializable) == Some(false));
+        }
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        assert!(last > 0, "{seed}: nobody reads any more");
+    }
+    println!("{skewed} runs are not serializable");
+    assert!(skewed > 0);
+}

@@ -1,0 +1,16 @@
+//! All stories of this chapter, in one program.
+
+#![allow(clippy::unwrap_used)]
+
+mod calvin;
+mod cerberus;
+mod cockroach;
+mod percolator;
+mod saga;
+mod shards;
+mod single_writer;
+mod spanner;
+mod three_phase_commit;
+mod two_phase_commit;
+
+use lightcone_story as story;

@@ -1,0 +1,109 @@
+//! Tests of independent shards: each is a log of its own, and nobody holds a transaction on two of them together.
+
+use lightcone_check::{Data, Model};
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::time::Ns;
+use lightcone_transactions::shards::Shards;
+
+use crate::story::clients::answers;
+use crate::story::clients::holds;
+use crate::story::*;
+
+/// These transactions, in trouble of all kinds. Every element is appended once.
+fn troubled(seed: u64, variant: &str, ops: &[&str]) -> Scenario {
+    let mut usual = with(Shards::scenario(None), "variant", variant);
+    usual.workload.clients = 4;
+    usual.workload.every = Ns::ms(120);
+    usual.workload.ops = ops.iter().map(|&op| WeightedOp { op: op.to_owned(), weight: 1 }).collect();
+    with_late_recoveries(trouble(seed, usual, Ns::s(8)))
+}
+
+const ALONE: &[&str] = &["txn r x, append x {c}{n}", "txn r y, append y {c}{n}", "txn r x", "txn r y"];
+const ACROSS: &[&str] = &["txn append x {c}{n}, append y {c}{n}", "txn r x, r y"];
+
+#[test]
+fn a_transfer_between_two_shards_is_torn() {
+    let seen = play::<Shards>(example::<Shards>("Somebody sees half of a transfer"));
+    assert_eq!(answers(&seen).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", answers(&seen));
+    let crash = play::<Shards>(example::<Shards>("The client crashes between two shards"));
+    assert_eq!(answers(&crash).last().map(String::as_str), Some("r x 3, r y 2"), "{:?}", answers(&crash));
+    assert!(seen.broken().is_empty() && crash.broken().is_empty());
+}
+
+#[test]
+fn a_shard_goes_on_when_its_leader_crashes_and_the_other_shard_does_not_notice() {
+    let op =
+        |client: u16, op: &str| Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None };
+    let mut scenario = quiet::<Shards>();
+    scenario.workload.clients = 2;
+    let script = [
+        (Ns::ms(200), op(0, "txn w x 1")),
+        (Ns::ms(300), Action::Crash { node: NodeId::server(0) }),
+        (Ns::ms(310), op(0, "txn r x, w x +1")),
+        (Ns::ms(310), op(1, "txn w y 5")),
+    ];
+    let story = play::<Shards>(with_script(scenario, script));
+    assert_eq!(answers(&story), ["w x 1", "r x 1, w x 2", "w y 5"]);
+    let trace = story.session().trace();
+    let took: Vec<Ns> = trace
+        .ops()
+        .filter_map(|op| {
+            let at = |index| {
+                let id = lightcone_sim::ids::EventId { node: op.id.client, index };
+                trace.event(id).map(|event| event.at())
+            };
+            Some(at(op.returned?)?.since(at(op.invoked)?))
+        })
+        .collect();
+    // There and back to the leader, and from it to the others and back.
+    assert_eq!((took[0], took[2]), (Ns::ms(40), Ns::ms(40)));
+    assert!(took[1] > Ns::ms(200), "{took:?}");
+}
+
+#[test]
+fn what_stays_on_one_shard_is_strictly_serializable_whatever_happens_and_the_rest_is_not() {
+    let mut torn = 0;
+    for seed in 0..seeds(40) {
+        let story = play::<Shards>(troubled(seed, "correct", ALONE));
+        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
+        if seed % 5 == 0 {
+            assert_eq!(holds(&story, Data::ListAppend, Model::StrictSerializable), Some(true), "{seed}");
+            let across = play::<Shards>(troubled(seed, "correct", ACROSS));
+            torn += u32::from(holds(&across, Data::ListAppend, Model::Serializable) == Some(false));
+        }
+        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
+        assert!(last > 0, "{seed}: nobody reads any more");
+    }
+    println!("{torn} are torn");
+    assert!(torn > 0);
+}
+
+/// A leads x, and is cut off from B and C. A client that still reaches it reads, after another one has written elsewhere.
+fn read_from_the_old_leader(variant: &str) -> Vec<String> {
+    let mut scenario = with(quiet::<Shards>(), "variant", variant);
+    scenario.workload.clients = 2;
+    let op =
+        |client: u16, op: &str| Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None };
+    let cut = |from: NodeId, to: NodeId| Action::Cut { from, to, until: None };
+    let (a, c2) = (NodeId::server(0), NodeId::client(1));
+    let mut script = vec![(Ns::ms(100), op(0, "txn w x 1"))];
+    for other in [NodeId::server(1), NodeId::server(2), c2] {
+        script.extend([(Ns::ms(300), cut(a, other)), (Ns::ms(300), cut(other, a))]);
+    }
+    script.extend([(Ns::ms(900), op(1, "txn w x 2")), (Ns::ms(2_500), op(0, "txn r x"))]);
+    let story = play::<Shards>(with_script(scenario, script));
+    assert!(story.broken().is_empty());
+    answers(&story)
+}
+
+#[test]
+fn each_rule_is_needed() {
+    let twice = (0..200)
+        .find(|&seed| play::<Shards>(troubled(seed, "run-twice", ALONE)).broken().contains(&"run once"));
+    println!("run-twice: {twice:?}");
+    assert!(twice.is_some());
+    assert_eq!(read_from_the_old_leader("correct"), ["w x 1", "r x 2", "w x 2"]);
+    assert_eq!(read_from_the_old_leader("read-at-once"), ["w x 1", "r x 1", "w x 2"]);
+}

@@ -1,0 +1,210 @@
+//! Spanner tests: two-phase commit between groups, and timestamps in the order of real time.
+
+use lightcone_check::{Data, Model};
+use lightcone_kit::chapter::Registered;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
+use lightcone_sim::time::Ns;
+use lightcone_transactions::spanner::Spanner;
+
+use crate::story::clients::answers;
+use crate::story::clients::holds;
+use crate::story::*;
+
+const EXTERNAL: &str = "external consistency";
+
+/// Transactions in trouble of all kinds, but with clocks that run at one speed, and are wrong by at most so much more than they
+/// believe. Every element is appended once.
+fn troubled(seed: u64, lie: u64) -> Scenario {
+    let mut usual = Spanner::scenario(None);
+    usual.workload.clients = 4;
+    usual.workload.every = Ns::ms(120);
+    let ops = [
+        "txn r x, append y {c}{n}",
+        "txn r y, append x {c}{n}",
+        "txn append x {c}{n}, append y {c}{n}",
+        "txn r x, r y",
+    ];
+    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
+    let mut scenario = with_good_clocks(with_late_recoveries(trouble(seed, usual, Ns::s(8))));
+    let mut dice = Dice::new(seed ^ 0xc1);
+    let all = (0..scenario.nodes).map(NodeId::server).chain((0..4).map(NodeId::client));
+    for node in all {
+        let bound = dice.roll(20_000_000);
+        let offset = dice.around_zero(bound + lie);
+        scenario.clocks.insert(node, ClockSpec { offset, uncertainty: Ns(bound), ..ClockSpec::default() });
+    }
+    scenario.push(Ns::ms(300 + dice.roll(2_000)), Action::Crash { node: NodeId::client(3) });
+    scenario
+}
+
+#[test]
+fn a_transfer_is_seen_as_a_whole() {
+    let story = play::<Spanner>(example::<Spanner>("A transfer between two groups"));
+    assert_eq!(answers(&story), ["w x 10, w y 2", "r x 10, r y 2, w x 3, w y 9"]);
+    let crash = play::<Spanner>(example::<Spanner>("The coordinator's leader crashes"));
+    let seen = answers(&crash).pop().unwrap();
+    assert!(["r x 10, r y 2", "r x 3, r y 9"].contains(&seen.as_str()), "{:?}", answers(&crash));
+    let behind = play::<Spanner>(example::<Spanner>("Reads in the past, at the nearest replica"));
+    assert_eq!(answers(&behind)[2..], ["r x 10, r y 2", "r x 3, r y 9"]);
+    for story in [story, crash, behind] {
+        assert!(story.broken().is_empty(), "{:?}", story.findings());
+    }
+}
+
+/// How long a client waits for one transaction on one group, where clocks are wrong by up to so much.
+fn takes(bound: u64, commit_wait: bool) -> Ns {
+    let mut scenario = with(quiet::<Spanner>(), "commit_wait", commit_wait);
+    for node in (0..6).map(NodeId::server).chain([NodeId::client(0)]) {
+        scenario.clocks.insert(node, ClockSpec { uncertainty: Ns::ms(bound), ..ClockSpec::default() });
+    }
+    let op = Action::Op { client: NodeId::client(0), op: "txn w x 1".to_owned(), node: None };
+    let story = play::<Spanner>(with_script(scenario, [(Ns::ms(500), op)]));
+    let op = *story.session().trace().ops().next().unwrap();
+    let at = |index| story.session().trace().event(EventId { node: NodeId::client(0), index }).unwrap().at();
+    at(op.returned.unwrap()).since(at(op.invoked))
+}
+
+/// §4.2.1: the expected wait is at least twice the average error, and "is typically overlapped with Paxos communication".
+#[test]
+fn commit_wait_is_hidden_behind_replication_unless_clocks_are_bad() {
+    // To the leader, to a quorum and back, and to the client: 40 ms. Within the 20 ms in the middle, 2 × 4 ms pass unnoticed.
+    assert_eq!(takes(4, true), Ns::ms(40));
+    assert_eq!(takes(4, false), Ns::ms(40));
+    assert!(takes(25, true) > Ns::ms(70) && takes(25, true) < Ns::ms(72), "{}", takes(25, true));
+    assert_eq!(takes(25, false), Ns::ms(40));
+}
+
+/// How long a client waits on average for a transaction that writes in so many groups, in ms.
+fn mean_with(participants: u16) -> f64 {
+    let mut scenario = quiet::<Spanner>();
+    scenario.nodes = 30;
+    scenario.until = Ns::s(42);
+    scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(9) };
+    let writes: Vec<String> =
+        ('a'..='j').take(usize::from(participants)).map(|key| format!("w {key} 1")).collect();
+    let op = |n: u64| {
+        let op = format!("txn {}", writes.join(", "));
+        (Ns::ms(1_000 + 200 * n), Action::Op { client: NodeId::client(0), op, node: None })
+    };
+    let story = play::<Spanner>(with_script(scenario, (0..200).map(op)));
+    let trace = story.session().trace();
+    let at = |index| trace.event(EventId { node: NodeId::client(0), index }).unwrap().at();
+    let waits: Vec<Ns> = trace.ops().map(|op| at(op.returned.unwrap()).since(at(op.invoked))).collect();
+    assert_eq!(waits.len(), 200);
+    waits.iter().map(|wait| wait.0 as f64 / 1e6).sum::<f64>() / waits.len() as f64
+}
+
+/// Table 4: two groups take longer than one, since they have to agree. Each one more adds less and less.
+#[test]
+fn many_participants_take_little_longer_than_two() {
+    let Some(table) = crate::story::published::table("spanner") else { return };
+    let published = table["table4_2pc"]["rows"].as_array().unwrap();
+    let published = |participants: u16| {
+        let row = published.iter().find(|row| row[0].as_u64() == Some(u64::from(participants))).unwrap();
+        row[1].as_f64().unwrap()
+    };
+    let one = mean_with(1);
+    for participants in [2, 5, 10] {
+        let (ours, theirs) = (mean_with(participants) / one, published(participants) / published(1));
+        println!("{participants} participants: {ours:.2} times as long as one, published {theirs:.2}");
+        assert!((ours / theirs - 1.0).abs() < 0.2, "{participants}: {ours:.2} and {theirs:.2}");
+    }
+}
+
+#[test]
+fn reads_in_the_past_are_serializable_and_can_be_old() {
+    let mut old = 0;
+    for seed in 0..seeds(24) {
+        let story = play::<Spanner>(with(troubled(seed, 0), "behind", 200_000_000));
+        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
+        assert_eq!(holds(&story, Data::ListAppend, Model::Serializable), Some(true), "{seed}");
+        old += u32::from(holds(&story, Data::ListAppend, Model::StrictSerializable) == Some(false));
+    }
+    println!("{old} runs have old reads");
+    assert!(old > 0);
+}
+
+/// Two transactions, one after the other, by the leaders of two groups: one clock is 80 ms fast, the other as much slow.
+fn one_after_the_other(bound: u64, commit_wait: bool) -> bool {
+    let mut scenario = with(quiet::<Spanner>(), "commit_wait", commit_wait);
+    for (leader, offset) in [(0, 80_000_000), (4, -80_000_000)] {
+        let spec = ClockSpec { offset, uncertainty: Ns::ms(bound), ..ClockSpec::default() };
+        scenario.clocks.insert(NodeId::server(leader), spec);
+    }
+    let op = |op: &str| Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
+    let script = [(Ns::ms(500), op("txn w x 1")), (Ns::ms(600), op("txn w y 1"))];
+    let story = play::<Spanner>(with_script(scenario, script));
+    assert_eq!(answers(&story), ["w x 1", "w y 1"]);
+    !story.broken().contains(&EXTERNAL)
+}
+
+#[test]
+fn without_its_clocks_external_consistency_is_lost() {
+    assert!(one_after_the_other(80, true));
+    assert!(!one_after_the_other(80, false), "nobody waits");
+    assert!(!one_after_the_other(10, true), "the clocks are wrong by more than they believe");
+}
+
+#[test]
+fn a_transaction_goes_on_after_a_commit_in_its_middle() {
+    let op = |op: &str| Action::Op { client: NodeId::client(0), op: op.to_owned(), node: None };
+    let script = [(Ns::ms(100), op("txn r x, r y, commit, wait 500ms, w x 3, w y 4"))];
+    let story = play::<Spanner>(with_script(quiet::<Spanner>(), script));
+    assert_eq!(answers(&story), ["r x nil, r y nil, w x 3, w y 4"]);
+}
+
+fn call(ms: u64, client: u16, op: &str) -> (Ns, Action) {
+    (Ns::ms(ms), Action::Op { client: NodeId::client(client), op: op.to_owned(), node: None })
+}
+
+/// Cuts these nodes off from the rest of six servers and so many clients.
+pub fn cut_off(ms: u64, nodes: Vec<NodeId>, clients: u16, until: Option<Ns>) -> (Ns, Action) {
+    let all = (0..6).map(NodeId::server).chain((0..clients).map(NodeId::client));
+    let rest = all.filter(|node| !nodes.contains(node)).collect();
+    (Ns::ms(ms), Action::Partition { groups: vec![nodes, rest], until, one_way: false })
+}
+
+/// A is cut off with seven writers, and proposes their writes to nobody. Its successor fills the first of these slots, serves a
+/// read of z, and crashes. The third leader finds A's proposals for the other slots, and has Paxos choose them.
+pub fn chosen_late<P: Registered>() -> Scenario {
+    let mut scenario = Scenario { until: Ns::s(7), ..quiet::<P>() };
+    scenario.workload.clients = 8;
+    let side = (0..7).map(NodeId::client).chain([A]).collect();
+    let writes = (0..).zip("xvtrpnz".chars());
+    let writes = writes.map(|(client, key)| call(210 + u64::from(client), client, &format!("txn w {key} 1")));
+    let script = [
+        cut_off(200, side, 8, Some(Ns::ms(1_400))),
+        call(400, 7, "txn r z, wait 3500ms, r z"),
+        call(6_000, 7, "txn r z"),
+    ];
+    let scenario = with_script(with_script(scenario, writes), script);
+    let (calm, at) = (play::<P>(scenario.clone()), Ns::ms(1_390));
+    let node = [B, C].into_iter().find(|&node| calm.role(node, at) == Some("leader")).expect("B or C leads");
+    with_script(scenario, [(at, Action::Crash { node })])
+}
+
+#[test]
+fn an_old_leaders_commit_that_paxos_chooses_late_changes_no_snapshot() {
+    let story = play::<Spanner>(chosen_late::<Spanner>());
+    assert_eq!(answers(&story)[6..], ["w z 1", "r z nil, r z nil", "r z 1"]);
+    assert!(story.broken().is_empty(), "{:?}", story.findings());
+}
+
+#[test]
+fn a_deposed_leader_raises_no_false_alarm() {
+    // A still has x = 1 when c2's commit makes it give a timestamp above c1's read.
+    let script = [
+        call(100, 0, "txn w x 1"),
+        cut_off(200, vec![A, NodeId::client(1)], 2, None),
+        call(1_000, 0, "txn w x 2"),
+        call(2_500, 0, "txn r x"),
+        call(2_800, 1, "txn w z 1"),
+    ];
+    let mut scenario = Scenario { until: Ns::s(3), ..quiet::<Spanner>() };
+    scenario.workload.clients = 2;
+    let story = play::<Spanner>(with_script(scenario, script));
+    assert_eq!(answers(&story), ["w x 1", "w x 2", "r x 2", "nothing yet"]);
+    assert!(story.broken().is_empty(), "{:?}", story.findings());
+}

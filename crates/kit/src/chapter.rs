@@ -1,0 +1,180 @@
+//! A chapter's list of protocols, and where the code of each is.
+//!
+//! The code is part of the program. With the feature `split` it is in a chunk of WebAssembly instead, which the page fetches
+//! before the first run of that protocol. The names of a protocol are always there.
+
+use std::fmt;
+use std::future::Future;
+use std::pin::Pin;
+
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::run::Run;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
+use lightcone_sim::validate::BadScenario;
+
+use crate::model::{Model, Searched};
+
+/// Lists a chapter's protocols, one a line:
+///
+/// ```text
+/// run_gossip: gossip::Gossip,
+/// run_paxos + connections: paxos::Paxos => explored,
+/// ```
+///
+/// A line begins with the name of the protocol's chunk, which is `run_` and the protocol's name. With `+ connections`, a
+/// scenario may carry its messages over connections. With `=> explored`, `lightcone explore` knows its small system
+/// ([`Searched`]).
+///
+/// The crate gets two functions, `protocols` and `models`. They are not generic, so each protocol is compiled once, here.
+#[macro_export]
+macro_rules! chapter {
+    ($($chunk:ident $(+ $connections:ident)?: $protocol:ty $(=> $explored:ident)?,)*) => {
+        /// The protocols of this chapter, in the order in which they are offered.
+        pub fn protocols() -> Vec<$crate::chapter::Listed> {
+            const { &[$($crate::listed!($chunk, $protocol $(, $connections)?)),*] }.to_vec()
+        }
+
+        /// Their small systems for the explorer.
+        pub fn models() -> Vec<$crate::model::Model> {
+            vec![$($($crate::chapter::$explored::<$protocol>(),)?)*]
+        }
+    };
+}
+
+/// Starts and configures a protocol by its type.
+pub trait Registered: Protocol {
+    /// [`Run::start`].
+    fn start_run(scenario: Scenario) -> Result<Run<Self>, BadScenario> {
+        Run::start(scenario)
+    }
+
+    /// The protocol with the parameters of a scenario.
+    fn configured(scenario: &Scenario) -> Result<Self, BadScenario> {
+        lightcone_sim::validate::protocol(scenario)
+    }
+
+    /// [`lightcone_sim::registry::start`].
+    fn start_session(scenario: Scenario) -> Result<Box<dyn Session>, BadScenario> {
+        lightcone_sim::registry::start::<Self>(scenario)
+    }
+
+    /// Parameters as a scenario has them.
+    fn params_json(params: &Self::Params) -> serde_json::Result<serde_json::Value> {
+        serde_json::to_value(params)
+    }
+}
+
+impl<P: Protocol> Registered for P {}
+
+/// A line of a chapter's list.
+#[derive(Clone, Copy, Debug)]
+pub struct Listed {
+    /// The protocol; only its names, if its code is in a chunk.
+    pub entry: ProtocolEntry,
+    /// The name of its chunk.
+    pub chunk: &'static str,
+    /// Fetches the chunk, and gives the whole entry; `None`: the code is part of the program.
+    pub fetch: Option<fn() -> Fetching<&'static ProtocolEntry>>,
+}
+
+/// What `=> explored` stands for.
+pub const fn explored<P: Searched>() -> Model {
+    P::MODEL
+}
+
+/// A chunk on its way.
+pub type Fetching<T> = Pin<Box<dyn Future<Output = Result<T, NotFetched>>>>;
+
+/// A chunk did not come. Why stands in the browser's console; the next attempt begins anew.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NotFetched;
+
+impl fmt::Display for NotFetched {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a part of the page did not come")
+    }
+}
+
+impl std::error::Error for NotFetched {}
+
+#[cfg(feature = "split")]
+pub use wasm_split_helpers;
+
+#[cfg(feature = "split")]
+impl From<wasm_split_helpers::SplitLoaderError> for NotFetched {
+    fn from(_: wasm_split_helpers::SplitLoaderError) -> NotFetched {
+        NotFetched
+    }
+}
+
+/// The [`Listed`] of one line.
+#[cfg(not(feature = "split"))]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! listed {
+    ($chunk:ident, $($protocol:tt)*) => {
+        $crate::chapter::Listed { entry: $crate::entry!($($protocol)*), chunk: stringify!($chunk), fetch: None }
+    };
+}
+
+/// The [`Listed`] of one line. What is reached only through the function with the chunk's name lies in that chunk.
+#[cfg(feature = "split")]
+#[doc(hidden)]
+#[macro_export]
+macro_rules! listed {
+    ($chunk:ident, $protocol:ty $(, $connections:ident)?) => {{
+        use lightcone_sim::protocol::Protocol;
+        use lightcone_sim::registry::ProtocolEntry;
+        use $crate::chapter::{Listed, NotFetched, wasm_split_helpers};
+
+        #[wasm_split_helpers::wasm_split($chunk, fallible, wasm_split_path = wasm_split_helpers)]
+        fn $chunk() -> Result<&'static ProtocolEntry, NotFetched> {
+            Ok(Box::leak(Box::new($crate::entry!($protocol $(, $connections)?))))
+        }
+
+        let names = ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::CHAPTER);
+        Listed {
+            entry: ProtocolEntry { summary: <$protocol>::SUMMARY, ..names },
+            chunk: stringify!($chunk),
+            fetch: Some(|| Box::pin($chunk())),
+        }
+    }};
+}
+
+/// The entry of a protocol. If connections can carry it, a scenario's parameters choose between two entries.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! entry {
+    ($protocol:ty) => {
+        lightcone_sim::registry::ProtocolEntry::of::<$protocol>()
+    };
+    ($protocol:ty, connections) => {
+        $crate::or_connected!(ProtocolEntry::of::<$protocol>(), || {
+            use $crate::connection::{Connected, OnRequest};
+            static CONNECTED: std::sync::OnceLock<ProtocolEntry> = std::sync::OnceLock::new();
+            CONNECTED.get_or_init(ProtocolEntry::of::<Connected<$protocol, OnRequest>>)
+        })
+    };
+}
+
+/// An entry that hands scenarios over connections on to another one.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! or_connected {
+    ($plain:expr, $connected:expr) => {{
+        use lightcone_sim::registry::ProtocolEntry;
+
+        const BOTH: ProtocolEntry = ProtocolEntry { connected: Some($connected), ..$plain };
+        ProtocolEntry {
+            start: |scenario| (BOTH.carried(&scenario.params).start)(scenario),
+            resume: |run, scenario| (BOTH.carried(&scenario.params).resume)(run, scenario),
+            check_params: |params, nodes| {
+                let carried = params.as_object().map(|params| BOTH.carried(params).check_params);
+                carried.unwrap_or(BOTH.check_params)(params, nodes)
+            },
+            ..BOTH
+        }
+    }};
+}

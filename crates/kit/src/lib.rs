@@ -1,0 +1,24 @@
+//! What the protocols of several chapters share, and how a chapter lists its protocols ([`chapter!`]).
+
+pub mod chapter;
+pub mod client;
+pub mod commit;
+pub mod connection;
+pub mod digest;
+pub mod fifo;
+pub mod hunted;
+pub mod hybrid;
+pub mod list;
+pub mod model;
+pub mod one_log;
+pub mod quorum;
+pub mod readings;
+pub mod register;
+pub mod replicated;
+pub mod stack;
+pub mod switch;
+pub mod synod;
+pub mod tree;
+pub mod txn;
+pub mod waits;
+pub mod words;

@@ -1,0 +1,261 @@
+//! A protocol's small system for the explorer, and how a question about it becomes a search.
+
+mod query;
+mod settings;
+
+use lightcone_explore::{AnyModel, NEVER_STUCK, Narrowed, Network, Runs, Watched};
+use lightcone_sim::explored::{Explored, LINEARIZABLE, Modelled, System};
+use lightcone_sim::ids::Nodes;
+use lightcone_sim::registry;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::validate::{self, BadScenario};
+use serde_json::Value;
+
+pub use query::{Exploring, Query, Setup};
+pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
+
+/// A protocol whose schedules can be searched. Most are so by being [`Modelled`]. The others need more: another network, or a
+/// search that leaves out schedules.
+pub trait Searched {
+    /// Its small system.
+    const MODEL: Model;
+}
+
+impl<P: Modelled> Searched for P {
+    const MODEL: Model = Model::of::<P>();
+}
+
+/// A system that can be explored by name.
+#[derive(Clone, Copy, Debug)]
+pub struct Model {
+    /// The name of its protocol.
+    pub name: &'static str,
+    /// One sentence on what it is.
+    pub summary: &'static str,
+    /// The network that it is made for.
+    pub network: Network,
+    /// Its own settings.
+    pub settings: &'static [Setting],
+    /// Settings that break a property, and the property, where the model says so.
+    pub broken_by: &'static [(&'static [(&'static str, u64)], &'static str)],
+    /// Makes the search of a question.
+    pub ask: fn(Context<'_>) -> Result<Query, String>,
+    /// How a scenario of its protocol is searched; `None`: only the small system can be.
+    pub of_runs: Option<OfRuns>,
+}
+
+/// How a scenario that somebody looks at is searched.
+#[derive(Clone, Copy, Debug)]
+pub struct OfRuns {
+    /// The properties that are watched.
+    pub properties: &'static [&'static str],
+    /// Whether clients' calls can be held to an object.
+    pub has_object: bool,
+    /// How many timers fire unless the question says it; `None`: as in the small system.
+    pub timers: Option<u8>,
+    /// How many operations each client calls unless the question says it.
+    pub calls: u16,
+    /// Whether there are so many schedules that a first question is better about a few nodes.
+    pub grows: bool,
+    /// Makes the parameters of a scenario suit those few nodes.
+    pub few: fn(&mut Scenario),
+    /// Why a question about a scenario would get a misleading answer, if it would.
+    pub refusal: fn(&Scenario, &Watched) -> Option<&'static str>,
+    /// The protocol with a scenario's parameters and nodes.
+    pub make: fn(&Scenario) -> Result<AnyModel, BadScenario>,
+}
+
+impl OfRuns {
+    /// What suits most protocols.
+    pub const fn usual<P: Explored>() -> OfRuns {
+        OfRuns {
+            properties: P::PROPERTIES,
+            has_object: P::OBJECT.is_some(),
+            timers: None,
+            calls: 0,
+            grows: false,
+            few: |_| {},
+            refusal: |_, _| None,
+            make: |scenario| Ok(any_model::<P>(validate::protocol(scenario)?, scenario.node_set(), None)),
+        }
+    }
+}
+
+fn any_model<P: Explored>(protocol: P, nodes: Nodes, narrowed: Option<Narrowed<P>>) -> AnyModel {
+    AnyModel::new(protocol, nodes, narrowed, Runs::of::<P>(registry::start::<P>))
+}
+
+impl Model {
+    /// The small system that a protocol brings, whether or not a chapter lists it.
+    pub const fn of<P: Modelled>() -> Model {
+        Model {
+            settings: P::SETTINGS,
+            broken_by: P::BROKEN_BY,
+            ..Model::new::<P>(|context| context.own_system::<P>())
+        }
+    }
+
+    /// A system without settings, on a network that may reorder anything.
+    pub const fn new<P: Explored>(ask: fn(Context<'_>) -> Result<Query, String>) -> Model {
+        Model {
+            name: P::NAME,
+            summary: P::SUMMARY,
+            network: Network::Multiset,
+            settings: &[],
+            broken_by: &[],
+            ask,
+            of_runs: Some(OfRuns::usual::<P>()),
+        }
+    }
+
+    /// The usual value of a setting.
+    pub fn usual(&self, setting: &str) -> u64 {
+        let settings = self.settings.iter().chain(FAULTS);
+        settings.into_iter().find(|(name, ..)| *name == setting).map_or(0, |(_, _, usual)| *usual)
+    }
+
+    /// Puts a question to it, or says in a sentence what is wrong with the question.
+    pub fn ask(&self, question: &Question) -> Result<Query, String> {
+        let settings = Settings::new(&question.set, self.settings)?;
+        (self.ask)(Context { settings, network: question.network.unwrap_or(self.network), question })
+    }
+}
+
+/// What a protocol says once and for all about what can be watched.
+struct Watchable {
+    protocol: &'static str,
+    properties: &'static [&'static str],
+    sometimes: &'static [&'static str],
+    has_object: bool,
+}
+
+fn server_count(servers: u64) -> Result<u16, String> {
+    u16::try_from(servers).map_err(|_| format!("there cannot be {servers} servers"))
+}
+
+/// A question with its settings read.
+pub struct Context<'a> {
+    settings: Settings<'a>,
+    network: Network,
+    question: &'a Question,
+}
+
+impl Context<'_> {
+    /// The setting of this name.
+    pub fn number<T: TryFrom<u64> + std::fmt::Display>(&self, name: &str) -> Result<T, String> {
+        self.settings.number(name)
+    }
+
+    /// Gives the setting of a name, and 0 where there is none.
+    fn reader(&self) -> impl Fn(&str) -> u64 {
+        |name| self.number(name).unwrap_or_default()
+    }
+
+    /// The variant whose number is set.
+    pub fn variant<T: Copy>(&self, variants: &[T]) -> Result<T, String> {
+        let number: usize = self.number("variant")?;
+        variants.get(number).copied().ok_or_else(|| format!("there are variants 0 to {}", variants.len() - 1))
+    }
+
+    /// The search, for so many servers and no clients.
+    pub fn search<P: Explored>(&self, params: P::Params, servers: u16) -> Result<Query, String> {
+        self.with_clients::<P>(params, servers, &[])
+    }
+
+    /// The search, for so many servers and a client for each of these lists of operations.
+    pub fn with_clients<P: Explored>(
+        &self,
+        params: P::Params,
+        servers: u16,
+        ops: &[Vec<String>],
+    ) -> Result<Query, String> {
+        self.narrowed::<P>(params, servers, ops, None)
+    }
+
+    /// The search through the small system that a protocol brings.
+    fn own_system<P: Modelled>(&self) -> Result<Query, String> {
+        let System { params, servers, calls } = P::system(&self.reader())?;
+        self.narrowed::<P>(params, server_count(servers)?, &calls, None)
+    }
+
+    /// A search that may leave out some schedules.
+    pub fn narrowed<P: Explored>(
+        &self,
+        params: P::Params,
+        servers: u16,
+        ops: &[Vec<String>],
+        narrowed: Option<Narrowed<P>>,
+    ) -> Result<Query, String> {
+        let watchable = &const {
+            let (protocol, properties, sometimes) = (P::NAME, P::PROPERTIES, P::SOMETIMES);
+            Watchable { protocol, properties, sometimes, has_object: P::OBJECT.is_some() }
+        };
+        let json = serde_json::to_value(&params);
+        let make = &|nodes| Ok(any_model(P::new(params.clone(), nodes)?, nodes, narrowed));
+        self.query(watchable, (servers, ops), json, make, narrowed.map(|narrowed| narrowed.words))
+    }
+
+    /// The part of [`Context::narrowed`] that is compiled once.
+    fn query(
+        &self,
+        watchable: &Watchable,
+        (servers, calls): (u16, &[Vec<String>]),
+        params: serde_json::Result<Value>,
+        make: &dyn Fn(Nodes) -> Result<AnyModel, String>,
+        narrowed: Option<&str>,
+    ) -> Result<Query, String> {
+        let Watchable { protocol, properties, sometimes, has_object } = *watchable;
+        let watched = watched(self.question, properties, sometimes, has_object)?;
+        let setup = self.setup(base(protocol, servers, params), calls, watched, properties)?;
+        let model = make(setup.nodes)?;
+        setup.query(model, None, narrowed)
+    }
+
+    fn setup(
+        &self,
+        base: Scenario,
+        calls: &[Vec<String>],
+        watched: Watched,
+        properties: &'static [&'static str],
+    ) -> Result<Setup, String> {
+        Ok(Setup {
+            nodes: Nodes { servers: base.nodes, clients: calls.len() as u16 },
+            base,
+            network: self.network,
+            budgets: self.settings.budgets()?,
+            calls: calls.to_vec(),
+            watched,
+            properties,
+            idle_waits: self.number::<u64>("idle")? == 0,
+            ticks: self.settings.ticks(false)?,
+            is_synchronous: self.number::<u64>("synchronous")? != 0,
+            limits: self.question.limits,
+            strategy: self.question.strategy,
+        })
+    }
+}
+
+fn base(protocol: &str, servers: u16, params: serde_json::Result<Value>) -> Scenario {
+    let mut base = Scenario::new(protocol, servers);
+    if let Ok(Value::Object(params)) = params {
+        base.params = params;
+    }
+    base
+}
+
+/// What a question watches among all that a protocol can break or show, or a sentence on what there is.
+fn watched(
+    question: &Question,
+    properties: &[&str],
+    sometimes: &[&str],
+    has_object: bool,
+) -> Result<Watched, String> {
+    let Some(name) = &question.property else { return Ok(Watched::All) };
+    let linearizable = has_object.then_some(LINEARIZABLE);
+    let all = properties.iter().chain(sometimes).copied().chain(linearizable).chain([NEVER_STUCK]);
+    let all: Vec<&str> = all.collect();
+    if all.contains(&name.as_str()) {
+        return Ok(Watched::Only(name.clone()));
+    }
+    Err(format!("`{name}` is not checked here. The properties are {}", all.join(", ")))
+}

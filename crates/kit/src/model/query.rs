@@ -1,0 +1,172 @@
+//! A question on its way to an answer.
+
+use lightcone_explore::story::ReplayError;
+use lightcone_explore::{
+    ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Found, Growing,
+    Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
+};
+use lightcone_sim::explored::LINEARIZABLE;
+use lightcone_sim::ids::Nodes;
+use lightcone_sim::scenario::Scenario;
+
+/// A search, its protocol forgotten.
+pub trait Exploring {
+    /// Goes on from at most so many states.
+    fn run(&mut self, states: u64) -> Result<Progress, TooBig>;
+
+    /// What has been found out so far.
+    fn report(&self) -> Report;
+
+    /// Which parts of a state keep growing, the worst first.
+    fn growing(&self) -> Vec<Growing> {
+        Vec::new()
+    }
+
+    /// What happens on the way to what was found, a line each.
+    fn story(&self, found: &Found) -> Vec<String>;
+
+    /// The scenario in which what was found happens.
+    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError>;
+
+    /// The properties that are watched and must never break.
+    fn properties(&self) -> Vec<&'static str>;
+}
+
+/// A search, and the scenario whose protocol it goes through.
+struct Held {
+    search: AnySearch,
+    base: Scenario,
+    properties: Vec<&'static str>,
+}
+
+impl Exploring for Held {
+    fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
+        self.search.run(states)
+    }
+
+    fn report(&self) -> Report {
+        self.search.report()
+    }
+
+    fn growing(&self) -> Vec<Growing> {
+        self.search.growing()
+    }
+
+    fn story(&self, found: &Found) -> Vec<String> {
+        lines(&found.path, &|step| self.search.words(step))
+    }
+
+    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError> {
+        self.search.scenario(&self.base, found)
+    }
+
+    fn properties(&self) -> Vec<&'static str> {
+        self.properties.clone()
+    }
+}
+
+/// What happens, a line each.
+fn lines(path: &[Choice], words: &dyn Fn(Intervention) -> String) -> Vec<String> {
+    let line = |choice: &Choice| match choice.crash_after {
+        Some(after) => format!("{}; a crash inside, after {after} effects", words(choice.deed)),
+        None => words(choice.deed),
+    };
+    path.iter().map(line).collect()
+}
+
+/// Those of a protocol's properties that are watched and must never break.
+fn watched_among(properties: &[&'static str], watched: &Watched) -> Vec<&'static str> {
+    let all = properties.iter().copied().chain([LINEARIZABLE, NEVER_STUCK]);
+    match watched {
+        Watched::All => properties.to_vec(),
+        Watched::Only(name) => all.filter(|property| property == name).collect(),
+        Watched::Shown(_) => vec![ASKED_FOR],
+        Watched::Nothing => Vec::new(),
+    }
+}
+
+/// A question, put to a model.
+pub struct Query {
+    /// The search.
+    pub search: Box<dyn Exploring>,
+    /// What is assumed, in words.
+    pub assumed: Vec<String>,
+}
+
+/// All of a question that needs none of the protocol's types.
+pub struct Setup {
+    /// The scenario from which a path that was found is played.
+    pub base: Scenario,
+    /// Its servers and clients.
+    pub nodes: Nodes,
+    /// What the network does.
+    pub network: Network,
+    /// What may go wrong.
+    pub budgets: Budgets,
+    /// The operations of each client.
+    pub calls: Vec<Vec<String>>,
+    /// What is watched.
+    pub watched: Watched,
+    /// All properties of the protocol.
+    pub properties: &'static [&'static str],
+    /// Whether messages that would change nothing stay under way.
+    pub idle_waits: bool,
+    /// How clocks advance, if they do.
+    pub ticks: Option<Ticks>,
+    /// Whether messages arrive before timers that were set after they were sent.
+    pub is_synchronous: bool,
+    /// When to give up.
+    pub limits: Limits,
+    /// How the search goes about it.
+    pub strategy: Strategy,
+}
+
+impl Setup {
+    /// The search through a model's states, from a moment of a run if there is one. `narrowed` says which schedules are left out.
+    pub fn query(
+        self,
+        mut model: AnyModel,
+        start: Option<AnyStart>,
+        narrowed: Option<&str>,
+    ) -> Result<Query, String> {
+        self.calls.iter().try_for_each(|calls| model.add_client(calls))?;
+        let Setup { network, budgets, idle_waits, ticks, .. } = self;
+        let assumptions =
+            AnyAssumptions { network, budgets, watched: self.watched.clone(), idle_waits, ticks };
+        let mut space = AnySpace::new(model, assumptions).map_err(|error| error.to_string())?;
+        if let Some(start) = start {
+            space.begin_at(start);
+        }
+        let mut assumed = in_words(&self, narrowed);
+        if self.is_synchronous {
+            space.assume_synchrony().map_err(|error| error.to_string())?;
+            assumed
+                .push("messages arrive before any timer fires that was set after they were sent".to_owned());
+        }
+        let search = AnySearch::new(space, self.limits, self.strategy).map_err(|error| error.to_string())?;
+        let properties = watched_among(self.properties, &self.watched);
+        Ok(Query { search: Box::new(Held { search, base: self.base, properties }), assumed })
+    }
+}
+
+fn in_words(setup: &Setup, narrowed: Option<&str>) -> Vec<String> {
+    let Setup { nodes, network, budgets, ticks, .. } = *setup;
+    let mut assumed = vec![
+        format!("{}, {}", counted(nodes.servers, "server"), counted(nodes.clients, "client")),
+        format!("the network is {}", network.words()),
+        budgets.words(),
+    ];
+    if let Some(ticks) = ticks {
+        let apart = match ticks.apart {
+            0 => "all together".to_owned(),
+            apart => format!("at most {apart} units apart"),
+        };
+        assumed.push(format!("each clock advances at most {} times, {apart}", ticks.most));
+    }
+    assumed.extend(narrowed.map(str::to_owned));
+    assumed
+}
+
+fn counted(number: u16, what: &str) -> String {
+    format!("{number} {what}{}", if number == 1 { "" } else { "s" })
+}

@@ -1,0 +1,235 @@
+//! Shared invariants of leader-based protocols in which all servers execute one log in order.
+//!
+//! A protocol says what a server shows of its log ([`OneLog`]). From that follow monitors for its runs, and properties for the
+//! search through all schedules.
+
+use itertools::Itertools;
+use lightcone_sim::explored::{Broken, Milestone, World};
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::protocol::{LogItem, LogView, Protocol, SharedUpTo};
+use lightcone_sim::single_step::Local;
+use lightcone_sim::sorted::{Map, Set};
+
+use crate::digest::Digest;
+use crate::replicated::{Index, Log, Machine, command_text};
+use crate::stack::Stack;
+use crate::words::JoinOr;
+
+/// All servers execute the same operations in the same order.
+pub const ONE_ORDER: &str = "one order";
+/// What a leader has executed is in the log of every later leader.
+pub const NOTHING_LOST: &str = "nothing executed is lost";
+
+/// What a server shows of the log.
+#[derive(Clone, Copy, Debug)]
+pub struct Shown<'a> {
+    /// All that it has, executed or not.
+    pub log: &'a Log,
+    /// How far it has executed the log.
+    pub executed: Index,
+    /// The epoch that it leads, if it leads.
+    pub leads: Option<u64>,
+}
+
+/// A protocol whose servers share one log.
+pub trait OneLog: Protocol {
+    /// What a server shows; `None`: it is down, or a client.
+    fn shown<'a>(state: Option<&'a Self::State>, stable: &'a Self::Stable) -> Option<Shown<'a>>;
+}
+
+/// Both monitors.
+pub fn monitors<P: OneLog>() -> Vec<Box<dyn Monitor<P>>> {
+    vec![Box::<OneOrder>::default(), Box::<NothingLost>::default()]
+}
+
+/// Remembers what was executed first.
+#[derive(Clone, Debug, Default)]
+struct OneOrder {
+    first: Stack<(Digest, String, NodeId, EventId)>,
+    /// How far each server had come.
+    executed: Map<NodeId, Index>,
+    told: Set<NodeId>,
+}
+
+impl<P: OneLog> Monitor<P> for OneOrder {
+    fn name(&self) -> &'static str {
+        ONE_ORDER
+    }
+
+    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
+        let node = seen.event.node;
+        let Some(shown) = P::shown(seen.state, seen.stable) else { return };
+        // A server that has lost its memory executes all of it again.
+        let before = self.executed.insert(node, shown.executed).unwrap_or_default().min(shown.executed);
+        for index in before.0 + 1..=shown.executed.0 {
+            let (Some(entry), Some(digest)) =
+                (shown.log.get(Index(index)), shown.log.digest_at(Index(index)))
+            else {
+                continue;
+            };
+            let command = command_text(&entry.command);
+            let Some((first, other, who, event)) = self.first.get(index as usize - 1) else {
+                self.first.push((digest, command, node, seen.event));
+                continue;
+            };
+            // Digests cover all that was executed before, too: the first that differs is told.
+            if *first != digest && self.told.insert(node) {
+                let text =
+                    format!("{node} executes {command} as number {index}, where {who} has executed {other}.");
+                report.violated(text, [*event]);
+            }
+        }
+    }
+}
+
+/// Remembers how far each epoch's leader has executed the log.
+#[derive(Clone, Debug, Default)]
+struct NothingLost {
+    executed: Map<u64, (Index, Digest, EventId)>,
+    told: Set<u64>,
+}
+
+impl<P: OneLog> Monitor<P> for NothingLost {
+    fn name(&self) -> &'static str {
+        NOTHING_LOST
+    }
+
+    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
+        let Some(Shown { log, executed, leads: Some(epoch) }) = P::shown(seen.state, seen.stable) else {
+            return;
+        };
+        let mut earlier = self.executed.iter().take_while(|(other, _)| **other < epoch);
+        let lost = earlier.find(|(_, (index, digest, _))| log.digest_at(*index) != Some(*digest));
+        if let Some((_, (index, _, event))) = lost
+            && self.told.insert(epoch)
+        {
+            let node = seen.event.node;
+            let text = format!(
+                "{node} leads, and its log lacks what {} has executed, up to number {index}.",
+                event.node
+            );
+            report.violated(text, [*event]);
+        }
+        if let Some(digest) = log.digest_at(executed) {
+            self.executed.insert(epoch, (executed, digest, seen.event));
+        }
+    }
+}
+
+/// What a server's log makes true for ever.
+pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
+    let Some(shown) = P::shown(local.state.as_ref(), &local.stable) else { return Vec::new() };
+    let executed = |index: u64| {
+        let (entry, digest) = (shown.log.get(Index(index))?, shown.log.digest_at(Index(index))?);
+        let text = format!("{me} has executed {} as number {index}", command_text(&entry.command));
+        Some(Milestone { property: ONE_ORDER, about: index, is: digest.0, text })
+    };
+    let mut milestones: Vec<Milestone> = (1..=shown.executed.0).filter_map(executed).collect_vec();
+    if let Some(epoch) = shown.leads
+        && let Some(last) = milestones.last()
+    {
+        let (about, text) = (epoch << 32 | last.about, last.text.clone());
+        milestones.push(Milestone { property: NOTHING_LOST, about, is: last.is, text });
+    }
+    milestones
+}
+
+/// Whether each leader has in its log what leaders before it have executed.
+pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
+    let executed = || world.milestones.iter().filter(|milestone| milestone.property == NOTHING_LOST);
+    for (leader, local) in &world.nodes {
+        let Some(Shown { log, leads: Some(epoch), .. }) = P::shown(local.state.as_ref(), &local.stable)
+        else {
+            continue;
+        };
+        let lacks = executed().find(|milestone| {
+            let (of, index) = (milestone.about >> 32, Index(milestone.about & 0xffff_ffff));
+            of < epoch && log.digest_at(index) != Some(Digest(milestone.is))
+        });
+        if let Some(milestone) = lacks {
+            let text = format!("{leader} leads without it: {}.", milestone.text);
+            return Err(Broken { property: NOTHING_LOST, text });
+        }
+    }
+    Ok(())
+}
+
+/// Entries of a log for a reader, each in the colour of its epoch.
+pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem> {
+    let last = log.last_index().0.min(before.saturating_add(count));
+    let item = |index| {
+        let entry = log.get(Index(index))?;
+        let (epoch, text) = (Some(entry.term.0), command_text(&entry.command));
+        Some(LogItem { index, epoch, text, committed: index <= executed.0 })
+    };
+    (before + 1..=last).filter_map(item).collect_vec()
+}
+
+/// A stretch of a server's log.
+pub fn view(shown: Option<Shown<'_>>, before: u64, count: u64) -> LogView {
+    let Some(Shown { log, executed, .. }) = shown else {
+        return LogView { shared: Some(SharedUpTo::default()), ..LogView::default() };
+    };
+    let shared = Some(SharedUpTo { committed: executed.0, applied: executed.0 });
+    LogView { items: items(log, executed, before, count), length: log.last_index().0, shared }
+}
+
+/// The first keys and values of a state machine; a dash if there are none.
+pub fn values(machine: &Machine) -> String {
+    machine.values().take(20).map(|(key, value)| format!("{key}={value}")).join_or(" ", "–")
+}
+
+/// What a node has learned, slot by slot, if it learns anything.
+pub type Learned<P> =
+    for<'a> fn(Option<&'a <P as Protocol>::State>, &'a <P as Protocol>::Stable) -> Option<&'a Log>;
+
+/// *Only a single value is chosen* (§2.1), in each slot: all learners of a slot learn the same value.
+#[derive(Clone, Debug)]
+pub struct OneCommandASlot<P: Protocol> {
+    /// Where a node keeps what it has learned.
+    log: Learned<P>,
+    /// What was learned first, slot 1 first.
+    first: Stack<(Digest, String, NodeId, EventId)>,
+    /// How far each server had come.
+    known: Map<NodeId, Index>,
+    told: Set<NodeId>,
+}
+
+impl<P: Protocol> OneCommandASlot<P> {
+    /// It watches the logs that this function finds.
+    pub fn new(log: Learned<P>) -> OneCommandASlot<P> {
+        OneCommandASlot { log, first: Stack::default(), known: Map::new(), told: Set::default() }
+    }
+}
+
+impl<P: Protocol + Clone> Monitor<P> for OneCommandASlot<P> {
+    fn name(&self) -> &'static str {
+        "one command a slot"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
+        let Some(log) = (self.log)(seen.state, seen.stable) else { return };
+        let node = seen.event.node;
+        let last = log.last_index();
+        // A server that has lost its disk begins again.
+        let known = self.known.insert(node, last).unwrap_or_default().min(last);
+        for index in known.0 + 1..=last.0 {
+            let (Some(entry), Some(digest)) = (log.get(Index(index)), log.digest_at(Index(index))) else {
+                return;
+            };
+            let command = command_text(&entry.command);
+            let Some((first, other, who, event)) = self.first.get(index as usize - 1) else {
+                self.first.push((digest, command, node, seen.event));
+                continue;
+            };
+            // Digests cover all slots before, too: the first that differs is told.
+            if *first != digest && self.told.insert(node) {
+                report.violated(
+                    format!("{node} learns that {command} was chosen in slot {index}, where {who} has learned {other}."),
+                    [*event],
+                );
+            }
+        }
+    }
+}

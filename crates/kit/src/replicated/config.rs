@@ -1,0 +1,277 @@
+//! Configurations: which servers count, and what may follow on what (Ongaro, *Consensus: Bridging Theory and Practice*, 2014, §4).
+//!
+//! Pure functions: what a leader does with them is in `membership.rs`. Names and cases are those of etcd's Raft.
+//!
+//! | change | why it is safe |
+//! |---|---|
+//! | [`Config::simple`]: at most one voter comes or goes (§4.1) | every old majority and every new one have a member in common |
+//! | [`Config::enter_joint`], then [`Config::leave_joint`]: any change (§4.3) | in between, both majorities have to agree |
+
+use std::fmt;
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Set;
+
+use crate::quorum::{self, Vote, majority};
+
+/// Which servers belong to the cluster, and which of them count.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Config {
+    /// Those whose majority decides: C<sub>new</sub>, while there are two.
+    pub voters: Set<NodeId>,
+    /// In a joint configuration those whose majority has to agree, too: C<sub>old</sub>. Otherwise empty.
+    pub outgoing: Set<NodeId>,
+    /// Those that get the log and do not count (§4.2.1).
+    pub learners: Set<NodeId>,
+    /// Voters of C<sub>old</sub> that are to be learners when the joint configuration ends.
+    pub learners_next: Set<NodeId>,
+    /// Whether a leader ends the joint configuration by itself as soon as it may.
+    pub auto_leave: bool,
+}
+
+/// One change of a configuration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Change {
+    /// The server counts from now on.
+    AddServer(NodeId),
+    /// The server gets the log, and does not count.
+    AddLearner(NodeId),
+    /// The server belongs to the cluster no more.
+    RemoveServer(NodeId),
+}
+
+/// Why a configuration cannot follow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refused {
+    /// Nobody would be left to vote.
+    NoVoters,
+    /// More than one voter would come or go, without a joint configuration.
+    SeveralVoters,
+    /// It is joint, and has to be left first.
+    Joint,
+    /// It is not joint, so that nothing is to be left.
+    NotJoint,
+}
+
+impl Config {
+    /// These servers, all of which vote.
+    pub fn of(voters: impl IntoIterator<Item = NodeId>) -> Config {
+        Config { voters: voters.into_iter().collect(), ..Config::default() }
+    }
+
+    /// Whether two majorities have to agree (§4.3).
+    pub fn is_joint(&self) -> bool {
+        !self.outgoing.is_empty()
+    }
+
+    /// Whether this server's vote counts.
+    pub fn is_voter(&self, server: NodeId) -> bool {
+        self.voters.contains(&server) || self.outgoing.contains(&server)
+    }
+
+    /// All that get the log.
+    pub fn members(&self) -> Set<NodeId> {
+        [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().copied().collect()
+    }
+
+    /// How a vote stands: it has to be won in both halves of a joint configuration.
+    pub fn vote(&self, answer: impl Fn(NodeId) -> Option<bool>) -> Vote {
+        quorum::vote(&self.voters, &answer).min(quorum::vote(&self.outgoing, &answer))
+    }
+
+    /// The most that a quorum has reached; `None`: nobody votes.
+    pub fn reached<T: Ord>(&self, value: impl Fn(NodeId) -> T) -> Option<T> {
+        let incoming = quorum::reached(&self.voters, &value);
+        match quorum::reached(&self.outgoing, &value) {
+            Some(outgoing) => incoming.map(|incoming| incoming.min(outgoing)),
+            None => incoming,
+        }
+    }
+
+    /// Whether quorums of the two have a member in common, whichever they are.
+    pub fn always_meets(&self, other: &Config) -> bool {
+        let halves = |config: &Config| {
+            [&config.voters, &config.outgoing].map(|half| (half.clone(), majority(half.len())))
+        };
+        let (mine, others) = (halves(self), halves(other));
+        // A quorum of a joint configuration holds one of each half: it is enough if one of them always meets.
+        let all = mine.iter().flat_map(|one| others.iter().map(move |other| (one, other)));
+        all.filter(|(one, other)| !one.0.is_empty() && !other.0.is_empty())
+            .any(|(one, other)| quorum::always_meet((&one.0, one.1), (&other.0, other.1)))
+    }
+
+    /// The configuration after these changes, of which one at most is about a voter (§4.1).
+    pub fn simple(&self, changes: &[Change]) -> Result<Config, Refused> {
+        if self.is_joint() {
+            return Err(Refused::Joint);
+        }
+        let next = self.changed(changes)?;
+        let (old, new) = (&self.voters, &next.voters);
+        let gone = old.iter().filter(|server| !new.contains(*server)).count();
+        let come = new.iter().filter(|server| !old.contains(*server)).count();
+        if gone + come > 1 { Err(Refused::SeveralVoters) } else { Ok(next) }
+    }
+
+    /// C<sub>old,new</sub>: the joint configuration on the way to these changes (§4.3).
+    pub fn enter_joint(&self, changes: &[Change], auto_leave: bool) -> Result<Config, Refused> {
+        match () {
+            () if self.is_joint() => Err(Refused::Joint),
+            () if self.voters.is_empty() => Err(Refused::NoVoters),
+            () => Config { outgoing: self.voters.clone(), auto_leave, ..self.clone() }.changed(changes),
+        }
+    }
+
+    /// C<sub>new</sub>: the configuration after a joint one (§4.3).
+    pub fn leave_joint(&self) -> Result<Config, Refused> {
+        if !self.is_joint() {
+            return Err(Refused::NotJoint);
+        }
+        let learners = self.learners.iter().chain(&self.learners_next).copied().collect();
+        Ok(Config { voters: self.voters.clone(), learners, ..Config::default() })
+    }
+
+    fn changed(&self, changes: &[Change]) -> Result<Config, Refused> {
+        let mut next = self.clone();
+        for &change in changes {
+            match change {
+                Change::AddServer(server) => {
+                    next.remove(server);
+                    next.voters.insert(server);
+                }
+                Change::AddLearner(server) => {
+                    next.remove(server);
+                    // Who still votes in the old half cannot be a learner yet.
+                    let is_voter = next.outgoing.contains(&server);
+                    let learners = if is_voter { &mut next.learners_next } else { &mut next.learners };
+                    learners.insert(server);
+                }
+                Change::RemoveServer(server) => next.remove(server),
+            }
+        }
+        if next.voters.is_empty() { Err(Refused::NoVoters) } else { Ok(next) }
+    }
+
+    fn remove(&mut self, server: NodeId) {
+        for group in [&mut self.voters, &mut self.learners, &mut self.learners_next] {
+            group.remove(&server);
+        }
+    }
+}
+
+impl fmt::Display for Config {
+    /// `A B C`; joint, `A B C → B C D`; with learners, `A B C (D learns)`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let list = |group: &Set<NodeId>| group.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
+        if self.is_joint() {
+            write!(f, "{} → ", list(&self.outgoing))?;
+        }
+        f.write_str(&list(&self.voters))?;
+        let learners: Set<NodeId> = self.learners.iter().chain(&self.learners_next).copied().collect();
+        match learners.len() {
+            0 => Ok(()),
+            1 => write!(f, " ({} learns)", list(&learners)),
+            _ => write!(f, " ({} learn)", list(&learners)),
+        }
+    }
+}
+
+/// What an operator asks for at once.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Changes {
+    /// In the order in which they are made.
+    pub changes: Vec<Change>,
+    /// Whether the cluster goes into a joint configuration, and stays there until somebody asks it to leave.
+    pub stays_joint: bool,
+}
+
+impl Changes {
+    /// `add-server D`, `add-learner D`, `remove-server A`, or several of them; with `joint` before them, until `leave-joint`.
+    pub fn of_words(words: &[&str]) -> Option<Changes> {
+        let (stays_joint, words) = match words {
+            ["joint", words @ ..] => (true, words),
+            words => (false, words),
+        };
+        let changes = words.chunks(2).map(|pair| {
+            let [what, who] = pair else { return None };
+            let server = who.parse().ok().filter(|server: &NodeId| !server.is_client())?;
+            match *what {
+                "add-server" => Some(Change::AddServer(server)),
+                "add-learner" => Some(Change::AddLearner(server)),
+                "remove-server" => Some(Change::RemoveServer(server)),
+                _ => None,
+            }
+        });
+        let changes: Vec<Change> = changes.collect::<Option<_>>()?;
+        (!changes.is_empty()).then_some(Changes { changes, stays_joint })
+    }
+
+    /// The configuration that follows: a joint one if more than one voter changes, or if that is asked for.
+    pub fn after(&self, config: &Config) -> Result<Config, Refused> {
+        if self.stays_joint {
+            return config.enter_joint(&self.changes, false);
+        }
+        match config.simple(&self.changes) {
+            Err(Refused::SeveralVoters) => config.enter_joint(&self.changes, true),
+            next => next,
+        }
+    }
+
+    /// As an entry shows it: `+D −A`.
+    pub fn short(&self) -> String {
+        let short = |change: &Change| match change {
+            Change::AddServer(server) => format!("+{server}"),
+            Change::AddLearner(server) => format!("+({server})"),
+            Change::RemoveServer(server) => format!("−{server}"),
+        };
+        self.changes.iter().map(short).collect::<Vec<_>>().join(" ")
+    }
+
+    /// The servers that it is about.
+    pub fn servers(&self) -> impl Iterator<Item = NodeId> {
+        self.changes.iter().map(|change| match *change {
+            Change::AddServer(server) | Change::AddLearner(server) | Change::RemoveServer(server) => server,
+        })
+    }
+}
+
+impl fmt::Display for Changes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let joint = self.stays_joint.then(|| "joint".to_owned());
+        let words = self.changes.iter().map(|change| match change {
+            Change::AddServer(server) => format!("add-server {server}"),
+            Change::AddLearner(server) => format!("add-learner {server}"),
+            Change::RemoveServer(server) => format!("remove-server {server}"),
+        });
+        f.write_str(&joint.into_iter().chain(words).collect::<Vec<_>>().join(" "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn changes_are_written_as_they_read() {
+        let read = |text: &str| Changes::of_words(&text.split(' ').collect::<Vec<_>>());
+        for text in ["add-server D", "add-learner D", "remove-server A add-server D", "joint add-server D"] {
+            assert_eq!(read(text).unwrap().to_string(), text);
+        }
+        for text in ["", "add-server", "joint", "add-server c1", "add-server D remove-server", "drop A"] {
+            assert_eq!(read(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn one_voter_changes_at_once_and_several_by_a_joint_configuration() {
+        let config = Config::of([0, 1, 2].map(NodeId::server));
+        let after = |text: &str| {
+            let changes = Changes::of_words(&text.split(' ').collect::<Vec<_>>()).unwrap();
+            changes.after(&config).map(|config| config.to_string())
+        };
+        assert_eq!(after("add-server D").unwrap(), "A B C D");
+        assert_eq!(after("add-learner D").unwrap(), "A B C (D learns)");
+        assert_eq!(after("remove-server A add-server D").unwrap(), "A B C → B C D");
+        assert_eq!(after("joint remove-server A").unwrap(), "A B C → B C");
+        assert_eq!(after("remove-server A remove-server B remove-server C"), Err(Refused::NoVoters));
+    }
+}

@@ -1,0 +1,116 @@
+//! How far a transaction is. Every store that runs transactions of the [`language`](super::language) takes their steps from here.
+
+use lightcone_sim::protocol::{Ctx, Protocol};
+use lightcone_sim::time::Ns;
+
+use super::items::{Items, Key, Seen, Value};
+use super::language::{Amount, Op, Step};
+use crate::txn::outcome::{Did, Outcome, Request, Ret, Why};
+
+/// A transaction under way.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Progress {
+    /// How many of its steps are done or being done.
+    steps: usize,
+    /// The last value that it has read or written of each item.
+    pub known: Seen,
+    /// Its reads and writes so far.
+    did: Vec<Did>,
+    /// Why it gives up, if it does so by itself.
+    gives_up: Option<Why>,
+}
+
+/// The next thing to do for a transaction.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Next {
+    /// Send this to the store.
+    Ask(Request),
+    /// Wait for this long.
+    Wait(Ns),
+}
+
+impl Progress {
+    /// Takes the next step. Behind the last one the transaction commits.
+    pub fn next<P: Protocol>(&mut self, op: &Op, ctx: &mut Ctx<'_, P>) -> Next {
+        while let Some(step) = op.steps.get(self.steps) {
+            self.steps += 1;
+            return Next::Ask(match step {
+                Step::Read(how, items) => Request::Read(*how, items.clone()),
+                Step::Write(key, Amount::To(to)) => Request::Write(key.clone(), *to),
+                Step::Write(key, Amount::By(by)) => {
+                    let seen = self.known.get(key).map_or(0, Value::number);
+                    Request::Write(key.clone(), seen.saturating_add(*by))
+                }
+                Step::Append(key, element) => Request::Append(key.clone(), *element),
+                Step::If(constraint) if constraint.holds(self.known.iter()) => {
+                    ctx.note(|| format!("So far as I have seen, {constraint}: I go on."));
+                    continue;
+                }
+                Step::If(constraint) => {
+                    ctx.note(|| format!("What I have seen is not {constraint}: I give up."));
+                    self.gives_up = Some(Why::Unless(constraint.to_string()));
+                    Request::Abort
+                }
+                Step::Commit => Request::Commit,
+                Step::Wait(span) => return Next::Wait(*span),
+                Step::Abort => {
+                    self.gives_up = Some(Why::Wanted);
+                    Request::Abort
+                }
+            });
+        }
+        Next::Ask(Request::Commit)
+    }
+
+    /// The steps that it has not begun.
+    pub fn steps_left<'a>(&self, op: &'a Op) -> impl Iterator<Item = &'a Step> {
+        op.steps.iter().skip(self.steps)
+    }
+
+    /// Whether no step is left.
+    pub fn is_over(&self, op: &Op) -> bool {
+        self.steps >= op.steps.len()
+    }
+
+    /// The item that its next steps need first, unless it thinks or commits before that.
+    pub fn next_key<'a>(&self, op: &'a Op) -> Option<&'a Key> {
+        let steps = op.steps.iter().skip(self.steps);
+        let mut steps = steps.take_while(|step| !matches!(step, Step::Wait(_) | Step::Commit));
+        steps.find_map(|step| match step {
+            Step::Read(_, Items::One(key)) | Step::Write(key, _) | Step::Append(key, _) => Some(key),
+            _ => None,
+        })
+    }
+
+    /// Whether all that is left belongs to the last transaction of an operation with `commit` in it.
+    pub fn is_in_last(&self, op: &Op) -> bool {
+        !op.steps.iter().skip(self.steps).any(|step| *step == Step::Commit)
+    }
+
+    /// The store has done what the transaction asked for.
+    pub fn record(&mut self, request: Request, seen: &Seen) {
+        match request {
+            Request::Read(_, items) => self.sees(items, seen),
+            Request::Write(key, value) => {
+                self.known.insert(key.clone(), Value::Number(value));
+                self.did.push(Did::Write(key, value));
+            }
+            Request::Append(key, element) => self.did.push(Did::Append(key, element)),
+            Request::Commit | Request::Abort => {}
+        }
+    }
+
+    fn sees(&mut self, items: Items, seen: &Seen) {
+        let before = self.known.iter().filter(|(key, _)| !items.has(key));
+        self.known = before.chain(seen).map(|(key, value)| (key.clone(), value.clone())).collect();
+        self.did.push(Did::Read(items, seen.clone()));
+    }
+
+    /// The result for its client when it ends.
+    pub fn end(self, outcome: &Outcome) -> Ret {
+        match outcome {
+            Outcome::Committed => Ret::Committed(self.did),
+            Outcome::Aborted(why) => Ret::Aborted(self.gives_up.unwrap_or_else(|| why.clone())),
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! Client requests: one item, or a transaction of several steps in the words of [`transactions`](lightcone_transactions).
+
+use std::fmt;
+use std::str::FromStr;
+
+use ecow::EcoString;
+use itertools::Itertools;
+use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
+
+use crate::txn::items::{Items, Key};
+use crate::txn::language::{self, Amount, How};
+use crate::words::TextOr;
+
+/// How long a value is at most.
+const VALUE_LENGTH: usize = 16;
+
+/// What a client is asked for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Op {
+    /// Its steps.
+    pub steps: Vec<Step>,
+    /// Whether it is written as `get x` or `put x 1`.
+    pub is_single: bool,
+}
+
+/// One step.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Step {
+    /// Reads.
+    Read(Items),
+    /// Writes.
+    Write(Key, EcoString),
+    /// Thinks for so long.
+    Wait(Ns),
+}
+
+impl FromStr for Op {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Op, String> {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let single = |step| Ok(Op { steps: vec![step], is_single: true });
+        match words[..] {
+            ["get", key] => single(Step::Read(Items::One(key.parse()?))),
+            ["put", key, value] if value.len() <= VALUE_LENGTH && value != "nil" => {
+                single(Step::Write(key.parse()?, value.into()))
+            }
+            ["txn", ..] => {
+                let steps = text.parse::<language::Op>()?.steps.into_iter().map(Step::of);
+                Ok(Op { steps: steps.collect::<Result<_, String>>()?, is_single: false })
+            }
+            _ => Err("write `get x`, `put x 1`, or a transaction such as `txn r x, w y 2`".to_owned()),
+        }
+    }
+}
+
+impl Step {
+    /// The step of a transaction that no server has to agree to.
+    fn of(step: language::Step) -> Result<Step, String> {
+        match step {
+            language::Step::Read(How::Plainly, items) => Ok(Step::Read(items)),
+            language::Step::Write(key, Amount::To(value)) => Ok(Step::Write(key, value.to_string().into())),
+            language::Step::Wait(span) => Ok(Step::Wait(span)),
+            step => Err(format!(
+                "`{step}` is not to be had here: there are `r x`, `r t*`, `w x 5` and `wait 50ms`"
+            )),
+        }
+    }
+}
+
+impl fmt::Display for Op {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.steps[..] {
+            [Step::Read(items)] if self.is_single => write!(f, "get {items}"),
+            [Step::Write(key, value)] if self.is_single => write!(f, "put {key} {value}"),
+            steps => {
+                write!(f, "txn {}", steps.iter().join(", "))
+            }
+        }
+    }
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Step::Read(items) => write!(f, "r {items}"),
+            Step::Write(key, value) => write!(f, "w {key} {value}"),
+            Step::Wait(span) => language::Step::Wait(*span).fmt(f),
+        }
+    }
+}
+
+/// The response to a client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Ret {
+    /// It is done, and this was read and written.
+    Done(Vec<(Items, Did)>, bool),
+    /// No server has answered.
+    NoAnswer,
+}
+
+/// What was done to items.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Did {
+    /// They were read: what there is of them, by key.
+    Read(Map<Key, EcoString>),
+    /// This was written.
+    Write(EcoString),
+}
+
+impl fmt::Display for Ret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let read = |items: &Items, seen: &Map<Key, EcoString>| match items {
+            Items::One(key) => seen.get(key).text_or("nil"),
+            Items::All(_) => {
+                format!("[{}]", seen.iter().map(|(key, value)| format!("{key}={value}")).join(" "))
+            }
+        };
+        match self {
+            Ret::NoAnswer => f.write_str("no answer"),
+            Ret::Done(did, true) => match did.first() {
+                Some((items, Did::Read(seen))) => f.write_str(&read(items, seen)),
+                _ => f.write_str("ok"),
+            },
+            Ret::Done(did, false) if did.is_empty() => f.write_str("ok"),
+            Ret::Done(did, false) => {
+                let mut words = did.iter().map(|(items, did)| match did {
+                    Did::Read(seen) => format!("r {items} {}", read(items, seen)),
+                    Did::Write(value) => format!("w {items} {value}"),
+                });
+                f.write_str(&words.join(", "))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn operations_read_as_they_are_written() {
+        for text in ["get x", "put x c1.2", "txn r x, w x 2, wait 5ms, r t*"] {
+            assert_eq!(text.parse::<Op>().map(|op| op.to_string()), Ok(text.to_owned()));
+        }
+        for text in ["get", "get x y", "put x nil", "txn lock x", "txn r x, w x +1", "txn abort", "take x"] {
+            assert!(text.parse::<Op>().is_err(), "{text}");
+        }
+    }
+}

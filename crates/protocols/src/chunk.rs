@@ -1,0 +1,105 @@
+//! The chunks of WebAssembly in which the page has the protocols' code, with the feature `split`.
+//!
+//! A chunk shares the memory of the page's main module. A protocol whose chunk has not been fetched says so when it is started.
+//! The page begins with Raft, so plain runs of Raft need no chunk. Its chunk has the rest: connections, and resuming a run.
+
+use std::sync::{LazyLock, OnceLock};
+
+use lightcone_kit::chapter::Listed;
+pub use lightcone_kit::chapter::{Fetching, NotFetched};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::recorded;
+use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
+use lightcone_sim::scenario::Scenario;
+
+use crate::consensus::raft::Raft;
+
+struct Chunk {
+    protocol: &'static str,
+    fetch: fn() -> Fetching<&'static ProtocolEntry>,
+    /// The whole entry, once it has been fetched.
+    here: OnceLock<&'static ProtocolEntry>,
+}
+
+/// The chunk of a protocol; `None`: its code is part of the program.
+fn chunk(protocol: &str) -> Option<&'static Chunk> {
+    static CHUNKS: LazyLock<Vec<Chunk>> = LazyLock::new(|| {
+        let chunk = |line: Listed| {
+            Some(Chunk { protocol: line.entry.name, fetch: line.fetch?, here: OnceLock::new() })
+        };
+        crate::listed().into_iter().chain([RECORDED]).filter_map(chunk).collect()
+    });
+    CHUNKS.iter().find(|chunk| chunk.protocol == protocol)
+}
+
+/// What was fetched of a protocol, if it is in a chunk and that is here.
+pub(crate) fn fetched(protocol: &str) -> Option<&'static ProtocolEntry> {
+    chunk(protocol)?.here.get().copied()
+}
+
+/// The chunk without which a scenario cannot run, if that is not here.
+fn missing(scenario: &Scenario) -> Option<&'static Chunk> {
+    let is_first = scenario.protocol == Raft::NAME && !scenario.params.contains_key(TRANSPORT);
+    chunk(&scenario.protocol).filter(|chunk| !is_first && chunk.here.get().is_none())
+}
+
+/// Whether a scenario can be started at once.
+pub fn is_here(scenario: &Scenario) -> bool {
+    missing(scenario).is_none()
+}
+
+/// Fetches the code that runs a scenario, unless it is here.
+pub async fn fetch(scenario: &Scenario) -> Result<(), NotFetched> {
+    load(missing(scenario)).await
+}
+
+/// Fetches what lets a run of Raft be resumed after an edit, unless it is here. Until then each is computed from its
+/// beginning: short runs never want it.
+pub async fn fetch_resuming() -> Result<(), NotFetched> {
+    load(chunk(Raft::NAME)).await
+}
+
+async fn load(chunk: Option<&'static Chunk>) -> Result<(), NotFetched> {
+    if let Some(chunk) = chunk.filter(|chunk| chunk.here.get().is_none()) {
+        let entry = (chunk.fetch)().await?;
+        chunk.here.get_or_init(|| entry);
+    }
+    Ok(())
+}
+
+/// What there is of a protocol before any chunk is fetched.
+pub(crate) fn first_view(line: Listed) -> ProtocolEntry {
+    #[cfg(feature = "split")]
+    if line.entry.name == Raft::NAME {
+        const MISSING: &ProtocolEntry = &ProtocolEntry::elsewhere("", "", "");
+        fn whole() -> &'static ProtocolEntry {
+            fetched(Raft::NAME).unwrap_or(MISSING)
+        }
+        return lightcone_kit::or_connected!(
+            ProtocolEntry {
+                resume: |run, scenario| (whole().resume)(run, scenario),
+                ..ProtocolEntry::of::<Raft>()
+            },
+            || whole().connected.map_or(MISSING, |connected| connected())
+        );
+    }
+    line.entry
+}
+
+/// What runs recordings. It is found by its name as protocols are, but nobody chooses it.
+#[cfg(not(feature = "split"))]
+pub(crate) const RECORDED: Listed = Listed { entry: recorded::ENTRY, chunk: "run_log", fetch: None };
+
+/// The same, in a chunk.
+#[cfg(feature = "split")]
+pub(crate) const RECORDED: Listed = Listed {
+    entry: ProtocolEntry::elsewhere(recorded::NAME, "Recorded run", ""),
+    chunk: "run_log",
+    fetch: Some(|| Box::pin(run_log())),
+};
+
+#[cfg(feature = "split")]
+#[wasm_split_helpers::wasm_split(run_log, fallible)]
+fn run_log() -> Result<&'static ProtocolEntry, NotFetched> {
+    Ok(Box::leak(Box::new(recorded::ENTRY)))
+}

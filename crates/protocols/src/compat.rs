@@ -1,0 +1,46 @@
+//! Released paths and names. Our own code names a protocol with its chapter.
+
+pub use lightcone_kit::{client, connection, fifo, hybrid, list, register, switch, tree};
+
+pub use crate::avoiding_consensus::gossip;
+pub use crate::clocks::{
+    bank, berkeley, chat, cristian, itc, last_write_wins, lease, mutex, stopwatch, truetime, versions,
+};
+pub use crate::consensus::{
+    ben_or, bully, chain, commit, corfu, fast, generalized, humming, multi, paxos, pbft, raft, vote, vr, zab,
+};
+pub use crate::consistency::{abd, backup, causal, dynamo, hat, search, session, single};
+pub use crate::nodes::{counter, floodmin, metrics, oral, ping, stream, transfer, two_generals};
+pub use crate::transactions::two_phase_commit;
+
+/// What several protocols share: see [`kit`](crate::kit).
+pub mod common {
+    pub use super::{client, connection, fifo, hybrid, list, register, switch, tree};
+    pub use crate::chunk;
+}
+
+pub(crate) mod of_consensus {
+    pub use lightcone_kit::{one_log, quorum, synod};
+    pub use lightcone_transactions::groups;
+
+    /// Records that a protocol above a log writes to it.
+    pub mod record {
+        pub use lightcone_kit::replicated::Record;
+    }
+}
+
+pub(crate) mod of_transactions {
+    pub use lightcone_consistency::isolation::*;
+}
+
+/// The one name of a protocol, for any of its spellings: `multi-paxos` is `multi_paxos`.
+pub fn one_name(spelling: &str) -> String {
+    match spelling {
+        "majority-vote" => "vote",
+        "ben-or" => "benor",
+        "two-generals" => "generals",
+        "gift-card" => "txn_store",
+        other => other,
+    }
+    .replace('-', "_")
+}
