@@ -6,9 +6,9 @@ mod fit;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_diagram::view::PRESENTER_TEXT_PX;
 use lightcone_diagram::{
-    Caption, Flow, Frame, Layout, Scene, Sheet, Theme, View, lit, overview, svg_on, svg_with_caption,
+    Caption, Flow, Frame, Layout, PRESENTER_TEXT_PX, Scene, Sheet, Theme, View, lit, overview, svg_on,
+    svg_with_caption,
 };
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;

@@ -1,7 +1,6 @@
 //! Recordings of which some things lasted: calls of clients, and faults.
 
-use lightcone_diagram::scene::{Geometry, Shape};
-use lightcone_diagram::{Frame, Layout, Space, View};
+use lightcone_diagram::{Frame, Geometry, Layout, Shape, Space, View};
 use lightcone_formats::import::{self, Kind};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;

@@ -1,0 +1,7 @@
+//! The values that every stage uses: view settings, places, text widths, colours, and the scene as plain data.
+
+pub mod palette;
+pub(crate) mod place;
+pub mod scene;
+pub mod text;
+pub mod view;

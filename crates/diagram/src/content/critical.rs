@@ -1,0 +1,282 @@
+//! The critical path of a request: what its duration consisted of, part by part without a gap.
+//!
+//! Of a span of a trace it is found as Jaeger's page and Uber's CRISP find it (Zhang et al., *CRISP: Critical Path Analysis of
+//! Large-Scale Microservice Architectures*, 2022): from the end of the span back, the part that finished last is what it waited
+//! for; before that part began, it waited for the one that had finished last by then; and the rest is the span's own time. Parts
+//! that reach beyond what called them count as far as they lie within it.
+//!
+//! Of a client's call in a run it is the chain of causes from the answer back to the call: messages on their way, and waits.
+
+use lightcone_sim::ids::{EventId, MsgId, TimerId};
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{Cause, OpRecord};
+
+use crate::content::names::name_of;
+
+/// What the duration of a request consisted of.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CriticalPath {
+    /// The event at which the request begins: a span, or a client's call.
+    pub request: EventId,
+    /// When it began.
+    pub from: Ns,
+    /// When it was over.
+    pub to: Ns,
+    /// Its sections in order of time, each from where the one before it ended.
+    pub sections: Vec<Section>,
+}
+
+/// A stretch of time in which a request waited for one thing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Section {
+    /// The span that worked, or the event that was waited for.
+    pub event: EventId,
+    /// The message that was on its way.
+    pub message: Option<MsgId>,
+    /// When it began.
+    pub from: Ns,
+    /// When it ended.
+    pub to: Ns,
+    /// What was waited for, in a few words without the node's name.
+    pub what: String,
+}
+
+/// What one span, or one kind of wait, took of a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Share {
+    /// The span, or the event that was waited for.
+    pub event: EventId,
+    /// The message that was on its way.
+    pub message: Option<MsgId>,
+    /// What it was.
+    pub what: String,
+    /// How long it was waited for in all.
+    pub took: Ns,
+    /// When, from and to.
+    pub times: Vec<(Ns, Ns)>,
+}
+
+impl CriticalPath {
+    /// What each span took in all, in the order in which they came onto the path.
+    pub fn shares(&self) -> Vec<Share> {
+        let mut shares: Vec<Share> = Vec::new();
+        for section in &self.sections {
+            let took = section.to.since(section.from);
+            let is_same = |share: &&mut Share| {
+                share.event == section.event && share.message == section.message && share.what == section.what
+            };
+            match shares.iter_mut().find(is_same) {
+                Some(share) => {
+                    share.took = share.took + took;
+                    share.times.push((section.from, section.to));
+                }
+                None => shares.push(Share {
+                    event: section.event,
+                    message: section.message,
+                    what: section.what.clone(),
+                    took,
+                    times: vec![(section.from, section.to)],
+                }),
+            }
+        }
+        shares
+    }
+
+    /// How long the request took.
+    pub fn lasted(&self) -> Ns {
+        self.to.since(self.from)
+    }
+}
+
+/// The critical path of what begins at an event: a span of a trace, or a client's call that was answered. `None`: it is neither.
+pub fn critical_path(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
+    match session.lasted(event) {
+        Some(lasted) => of_span(session, event, lasted),
+        None => of_call(session, event),
+    }
+}
+
+/// The request to which an event belongs: the span at the root of its trace, or the client's call that was under way.
+pub fn request_of(session: &dyn Session, event: EventId) -> Option<EventId> {
+    if session.lasted(event).is_some() {
+        // A damaged trace may go round in a circle.
+        let mut root = event;
+        for _ in 0..session.trace().order().len() {
+            match session.span(root).and_then(|span| span.parent) {
+                Some(parent) if parent != event => root = parent,
+                _ => break,
+            }
+        }
+        return Some(root);
+    }
+    let call = call_at(session, event)?;
+    Some(EventId { index: call.invoked, ..event })
+}
+
+/// All requests with what they took, in order: spans that are parts of no other, and clients' calls that were answered.
+pub fn requests(session: &dyn Session) -> Vec<(EventId, Ns)> {
+    let trace = session.trace();
+    let request = |&id: &EventId| {
+        if let Some(span) = session.span(id) {
+            return span.lasted.filter(|_| span.parent.is_none()).map(|lasted| (id, lasted));
+        }
+        let call = call_at(session, id).filter(|call| call.invoked == id.index)?;
+        let end = trace.event(EventId { index: call.returned?, ..id })?.at();
+        Some((id, end.since(trace.event(id)?.at())))
+    };
+    trace.order().iter().filter_map(request).collect()
+}
+
+/// The request that took longest; of several the first.
+pub fn slowest(session: &dyn Session) -> Option<EventId> {
+    let requests = requests(session);
+    let longest = requests.iter().map(|&(_, lasted)| lasted).max()?;
+    requests.into_iter().find(|&(_, lasted)| lasted == longest).map(|(event, _)| event)
+}
+
+/// The call of a client that is under way at an event of that client.
+fn call_at(session: &dyn Session, event: EventId) -> Option<OpRecord> {
+    let calls = &session.trace().lane(event.node)?.ops;
+    let place = calls.partition_point(|call| call.invoked <= event.index).checked_sub(1)?;
+    let is_open = |call: &&OpRecord| call.returned.is_none_or(|returned| event.index <= returned);
+    calls.get(place).filter(is_open).copied()
+}
+
+/// A span that is looked into, from its end back.
+struct Open {
+    event: EventId,
+    from: Ns,
+    /// What comes after this is explained.
+    until: Ns,
+    /// Parts as far as they lie within it, the last to finish at the end.
+    parts: Vec<(Ns, Ns, EventId)>,
+}
+
+impl Open {
+    fn new(session: &dyn Session, event: EventId, (from, to): (Ns, Ns)) -> Open {
+        let within = |part: EventId| {
+            let begin = session.trace().event(part)?.at();
+            let end = begin + session.lasted(part)?;
+            let (begin, end) = (begin.max(from), end.min(to));
+            (begin < end).then_some((end, begin, part))
+        };
+        let mut parts: Vec<_> = session.parts(event).into_iter().filter_map(within).collect();
+        parts.sort_unstable();
+        Open { event, from, until: to, parts }
+    }
+}
+
+fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<CriticalPath> {
+    let from = session.trace().event(event)?.at();
+    let to = from + lasted;
+    let mut sections = Vec::new();
+    let mut add = |event: EventId, from: Ns, to: Ns| {
+        if from < to {
+            let what = session.words(event).unwrap_or_default().to_owned();
+            sections.push(Section { event, message: None, from, to, what });
+        }
+    };
+    let mut open = vec![Open::new(session, event, (from, to))];
+    while let Some(last) = open.len().checked_sub(1) {
+        let part = open[last].parts.pop();
+        // No span is a part of itself, whatever a damaged trace says.
+        if part.is_some_and(|(.., part)| open.iter().any(|outer| outer.event == part)) {
+            continue;
+        }
+        let span = &mut open[last];
+        match part {
+            // It went on while a later part was waited for, so nobody waited for it.
+            Some((end, ..)) if end > span.until => {}
+            Some((end, begin, part)) => {
+                add(span.event, end, span.until);
+                span.until = begin;
+                open.push(Open::new(session, part, (begin, end)));
+            }
+            None => {
+                add(span.event, span.from, span.until);
+                open.pop();
+            }
+        }
+    }
+    sections.reverse();
+    Some(CriticalPath { request: event, from, to, sections })
+}
+
+/// More causes than this are not followed back.
+const LONGEST: usize = 10_000;
+
+fn of_call(session: &dyn Session, event: EventId) -> Option<CriticalPath> {
+    if is_recorded(session.scenario()) {
+        return None;
+    }
+    let trace = session.trace();
+    let call = call_at(session, event)?;
+    let at = |index| trace.event(EventId { index, ..event }).map(|event| event.at());
+    let (from, to) = (at(call.invoked)?, at(call.returned?)?);
+    let mut chain = Chain { session, from, until: to, sections: Vec::new() };
+    let mut last = EventId { index: call.returned?, ..event };
+    for _ in 0..LONGEST {
+        if chain.until <= from {
+            break;
+        }
+        match chain.back(last) {
+            Some(cause) => last = cause,
+            None => break,
+        }
+    }
+    // What led to the answer may have begun later than the call, with what somebody else did.
+    chain.add(last, None, from, || "waits for somebody else".to_owned());
+    chain.sections.reverse();
+    let request = EventId { index: call.invoked, ..event };
+    Some(CriticalPath { request, from, to, sections: chain.sections })
+}
+
+/// A chain of causes that is followed back to where a call began.
+struct Chain<'a> {
+    session: &'a dyn Session,
+    from: Ns,
+    /// What comes after this is explained.
+    until: Ns,
+    sections: Vec<Section>,
+}
+
+impl Chain<'_> {
+    /// What came before the call counts from where that began.
+    fn add(&mut self, event: EventId, message: Option<MsgId>, begin: Ns, what: impl FnOnce() -> String) {
+        let from = begin.max(self.from);
+        if from < self.until {
+            self.sections.push(Section { event, message, from, to: self.until, what: what() });
+            self.until = from;
+        }
+    }
+
+    /// Explains what an event waited for, and tells the event that caused it.
+    fn back(&mut self, id: EventId) -> Option<EventId> {
+        let (session, trace) = (self.session, self.session.trace());
+        let cause = trace.cause(id)?;
+        let begun = trace.event(cause)?.at();
+        match trace.event(id)?.cause {
+            Cause::Message(message) => {
+                let record = trace.message(message)?;
+                if record.arrived < self.until {
+                    self.add(id, None, record.arrived, || "waits until the node is free".to_owned());
+                }
+                self.add(id, Some(message), record.sent.0, || {
+                    let label = session.message(message).map(|view| view.label).unwrap_or_default();
+                    let name = |node| name_of(session.scenario(), node);
+                    format!("{label} from {} to {}", name(message.node), name(id.node))
+                });
+                self.add(cause, None, begun, || "works".to_owned());
+            }
+            Cause::Timer(seq) => self.add(id, None, begun, || {
+                let timer = session.timer(TimerId { node: id.node, seq }).unwrap_or_default();
+                format!("waits for its timer: {timer}")
+            }),
+            Cause::Write(_) => self.add(id, None, begun, || "writes to its disk".to_owned()),
+            _ => self.add(id, None, begun, || "waits".to_owned()),
+        }
+        Some(cause)
+    }
+}

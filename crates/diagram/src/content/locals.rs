@@ -1,0 +1,63 @@
+//! Events of a log that lie between two messages of their host fold into one mark with their count.
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::{EventKind, Lane};
+
+use crate::base::view::View;
+use crate::content::table::is_error;
+
+/// Fewer than this take no more room than their count.
+const LEAST: u32 = 3;
+
+/// Events that fold into one mark, which stands where the first of them does.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Bunch {
+    pub first: u32,
+    pub last: u32,
+}
+
+impl Bunch {
+    pub fn count(self) -> u32 {
+        self.last - self.first + 1
+    }
+}
+
+/// The bunches of a lane. What is marked by a note or a violation, an error, and what lasted, stays by itself.
+pub(crate) fn bunches(
+    session: &dyn Session,
+    view: &View,
+    (node, lane): (NodeId, &Lane),
+    pinned: &[EventId],
+) -> Vec<Bunch> {
+    if !view.fold_local || !is_recorded(session.scenario()) {
+        return Vec::new();
+    }
+    let mut bunches: Vec<Bunch> = Vec::new();
+    let mut open: Option<Bunch> = None;
+    let mut sent = 0;
+    let ops: Vec<u32> = lane.ops.iter().flat_map(|op| [Some(op.invoked), op.returned]).flatten().collect();
+    for (event, index) in lane.events.iter().zip(1u32..) {
+        let id = EventId { node, index };
+        let speaks = event.sent > sent;
+        sent = event.sent;
+        let folds = event.kind == EventKind::Local
+            && !speaks
+            && pinned.binary_search(&id).is_err()
+            && !ops.contains(&index)
+            && session.lasted(id).is_none()
+            && !is_error(session, id);
+        match &mut open {
+            Some(bunch) if folds => bunch.last = index,
+            _ => {
+                bunches.extend(open.take());
+                open = folds.then_some(Bunch { first: index, last: index });
+            }
+        }
+    }
+    bunches.extend(open);
+    let is_open = |first| view.unfolded.contains(&EventId { node, index: first });
+    bunches.retain(|bunch| bunch.count() >= LEAST && !is_open(bunch.first));
+    bunches
+}

@@ -1,0 +1,20 @@
+//! Stage 1, what to show: facts and words that follow from a run and a view. Nothing here has a position.
+
+pub mod critical;
+pub mod differences;
+pub(crate) mod flights;
+pub(crate) mod fold;
+pub mod groups;
+pub(crate) mod index;
+pub(crate) mod locals;
+pub(crate) mod logs;
+pub(crate) mod names;
+pub(crate) mod related;
+pub mod search;
+pub mod slower;
+pub(crate) mod stale;
+pub(crate) mod stamps;
+pub(crate) mod status;
+pub mod table;
+pub(crate) mod titles;
+pub(crate) mod two;

@@ -1,0 +1,36 @@
+//! The names of nodes, cuts and roles, as a picture shows them.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::scenario::{Action, Scenario};
+
+use crate::base::text::mark_of_cut;
+
+/// A word of many letters as a few and a full stop: `foll.`
+pub(crate) fn abbreviation(word: &str) -> String {
+    if word.chars().count() <= 6 {
+        return word.to_owned();
+    }
+    let few: String = word.chars().take(4).collect();
+    [few.trim_end_matches(['a', 'e', 'i', 'o', 'u', ' ']), mark_of_cut(word)].concat()
+}
+
+/// What a cut is called: `partition A B | C D E`; nothing for what cuts nothing.
+pub(crate) fn name_of_cut(scenario: &Scenario, action: &Action) -> Option<String> {
+    let name = |node: NodeId| name_of(scenario, node);
+    Some(match action {
+        Action::Partition { groups, one_way, .. } => {
+            let sides: Vec<String> = groups
+                .iter()
+                .map(|group| group.iter().copied().map(name).collect::<Vec<_>>().join(" "))
+                .collect();
+            format!("partition {}", sides.join(if *one_way { " → " } else { " | " }))
+        }
+        Action::Cut { from, to, .. } => format!("cut {} → {}", name(*from), name(*to)),
+        _ => return None,
+    })
+}
+
+/// What a node is called on the screen.
+pub(crate) fn name_of(scenario: &Scenario, node: NodeId) -> String {
+    scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
+}

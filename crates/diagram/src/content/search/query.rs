@@ -1,0 +1,314 @@
+//! Search queries.
+
+use std::fmt::Write;
+use std::ops::Range;
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+use crate::content::names::name_of;
+use crate::content::search::motif::Motif;
+use crate::content::table::SORTS;
+
+/// What events are to be: one, or several in a chain.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Query {
+    pub(super) steps: Vec<Step>,
+    /// A drawn pattern. With one there is a single step, which some event of each occurrence must match.
+    pub(super) motif: Option<Motif>,
+}
+
+/// What stands before a drawn pattern in a query.
+pub const PATTERN_KEY: &str = "pattern:";
+
+/// One event of a chain: it is all of this at once.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Step {
+    pub terms: Vec<Term>,
+    /// What joins it to the step before.
+    pub link: Link,
+}
+
+/// What joins two events.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Link {
+    /// The first happened before the second.
+    #[default]
+    Before,
+    /// The second heard a message of the first.
+    Message,
+}
+
+/// A part of a query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Term {
+    /// Whether events must not be like this.
+    pub not: bool,
+    pub what: Criterion,
+}
+
+/// A condition on an event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Criterion {
+    /// This is in its text; in lower case.
+    Text(String),
+    /// It belongs to one of these.
+    Host(Vec<NodeId>),
+    /// It is of one of these sorts: places in [`SORTS`].
+    Kind(Vec<usize>),
+    /// It happened then or later.
+    After(Ns),
+    /// It happened earlier.
+    Before(Ns),
+    /// It took longer.
+    Longer(Ns),
+    /// It took less.
+    Shorter(Ns),
+    /// It has this trait.
+    Is(Trait),
+}
+
+/// The event properties allowed after `is:`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trait {
+    /// It failed, or something that must always hold is violated there.
+    Error,
+    /// A message that it sent did not arrive.
+    Lost,
+    /// A request begins: a span that no other called, or a client's call.
+    Request,
+    /// The request that took longest begins.
+    Slowest,
+}
+
+const TRAITS: [(&str, Trait); 4] = [
+    ("error", Trait::Error),
+    ("lost", Trait::Lost),
+    ("request", Trait::Request),
+    ("slowest", Trait::Slowest),
+];
+
+/// What can stand before a colon, and other names for it.
+const KEYS: [(&str, &[&str]); 7] = [
+    ("host", &["node", "service"]),
+    ("kind", &[]),
+    ("after", &["since"]),
+    ("before", &["until"]),
+    ("longer", &[]),
+    ("shorter", &[]),
+    ("is", &[]),
+];
+
+/// What is wrong with a query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BadQuery {
+    /// Where, in bytes of the text.
+    pub at: Range<usize>,
+    /// What is wrong, and what would be right.
+    pub text: String,
+}
+
+/// So many names are offered where one is unknown.
+const OFFERED: usize = 8;
+
+impl Query {
+    /// Reads a query about a run.
+    pub fn read(text: &str, session: &dyn Session) -> Result<Query, BadQuery> {
+        let mut steps = vec![Step::default()];
+        // The arrow before which something is still to come.
+        let mut arrow = 0..0;
+        let mut at = 0;
+        let mut motif = None;
+        let lacks = |arrow: &Range<usize>| {
+            let text = "an arrow joins two events: describe one on each side".to_owned();
+            BadQuery { at: arrow.clone(), text }
+        };
+        while let Some(skipped) = text[at..].find(|c: char| !c.is_whitespace()) {
+            at += skipped;
+            let end = end_of(text, at)?;
+            if let Some(drawn) = text[at..end].strip_prefix(PATTERN_KEY) {
+                let read = read_motif(drawn, motif.is_some()).map_err(|text| BadQuery { at: at..end, text });
+                (motif, at) = (Some(read?), end);
+                continue;
+            }
+            let link = match &text[at..end] {
+                "->" | "→" => Some(Link::Message),
+                "=>" | "⇒" => Some(Link::Before),
+                _ => None,
+            };
+            let is_empty = steps.last().is_none_or(|step| step.terms.is_empty());
+            match (link, steps.last_mut()) {
+                (Some(_), _) if is_empty => return Err(lacks(&(at..end))),
+                (Some(link), _) => {
+                    steps.push(Step { terms: Vec::new(), link });
+                    arrow = at..end;
+                }
+                (None, Some(step)) => step.terms.push(read_term(text, at..end, session)?),
+                (None, None) => {}
+            }
+            at = end;
+        }
+        if steps.len() > 1 && steps.last().is_some_and(|step| step.terms.is_empty()) {
+            return Err(lacks(&arrow));
+        }
+        if steps.len() > 1 && motif.is_some() {
+            return Err(BadQuery { at: arrow, text: "a search has either a pattern or arrows".to_owned() });
+        }
+        Ok(Query { steps, motif })
+    }
+
+    /// Whether nothing is asked for.
+    pub fn is_empty(&self) -> bool {
+        self.motif.is_none() && self.steps.iter().all(|step| step.terms.is_empty())
+    }
+}
+
+fn read_motif(text: &str, is_second: bool) -> Result<Motif, String> {
+    let motif: Motif = text.parse()?;
+    match (is_second, motif.is_connected()) {
+        (true, _) => Err("a search has only one pattern".to_owned()),
+        (_, false) => Err("join all lanes of the pattern by messages".to_owned()),
+        _ => Ok(motif),
+    }
+}
+
+/// Where a term ends: at a space outside of quotes.
+fn end_of(text: &str, from: usize) -> Result<usize, BadQuery> {
+    let mut quote = None;
+    for (place, c) in text[from..].char_indices().map(|(place, c)| (from + place, c)) {
+        match (c, quote) {
+            ('"', None) => quote = Some(place),
+            ('"', Some(_)) => quote = None,
+            (c, None) if c.is_whitespace() => return Ok(place),
+            _ => {}
+        }
+    }
+    match quote {
+        Some(place) => Err(BadQuery { at: place..text.len(), text: "this quote is not closed".to_owned() }),
+        None => Ok(text.len()),
+    }
+}
+
+fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term, BadQuery> {
+    let term = &text[at.clone()];
+    let positive = term.strip_prefix('-').filter(|rest| !rest.is_empty());
+    let (not, from) = (positive.is_some(), at.end - positive.unwrap_or(term).len());
+    let term = positive.unwrap_or(term);
+    // `http://a`, `12:30` and `a.b:c` are text.
+    let keyed = term.split_once(':').filter(|(key, value)| {
+        !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_alphabetic()) && !value.starts_with("//")
+    });
+    let what = match keyed {
+        Some((key, value)) => {
+            let value_at = at.end - value.len()..at.end;
+            read_keyed(&key.to_ascii_lowercase(), &value.replace('"', ""), session).map_err(
+                |bad| match bad {
+                    Bad::Key(text) => BadQuery { at: from..from + key.len(), text },
+                    Bad::Value(text) if value.is_empty() => BadQuery { at: from..at.end, text },
+                    Bad::Value(text) => BadQuery { at: value_at, text },
+                },
+            )?
+        }
+        None => Criterion::Text(term.replace('"', "").to_lowercase()),
+    };
+    Ok(Term { not, what })
+}
+
+/// Which half of `key:value` is wrong, and why.
+enum Bad {
+    Key(String),
+    Value(String),
+}
+
+fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion, Bad> {
+    let known = KEYS.iter().find(|(name, others)| *name == key || others.contains(&key));
+    let time = || time(value, session).map_err(Bad::Value);
+    let length = || match value.parse() {
+        Ok(length) if value.ends_with('s') => Ok(length),
+        _ => Err(Bad::Value("this needs a length of time: 200ms or 1.5s".to_owned())),
+    };
+    Ok(match known.map_or("", |(name, _)| *name) {
+        "host" => Criterion::Host(hosts(value, session)?),
+        "kind" => Criterion::Kind(each(value, |name| {
+            let place = SORTS.iter().position(|(sort, _)| *sort == name);
+            place
+                .map(|place| vec![place])
+                .ok_or_else(|| unknown("kind", name, SORTS.iter().map(|(sort, _)| *sort)))
+        })?),
+        "after" => Criterion::After(time()?),
+        "before" => Criterion::Before(time()?),
+        "longer" => Criterion::Longer(length()?),
+        "shorter" => Criterion::Shorter(length()?),
+        "is" => {
+            let found = TRAITS.iter().find(|(name, _)| *name == value.to_ascii_lowercase());
+            let (_, found) =
+                found.ok_or_else(|| unknown("`is:`", value, TRAITS.iter().map(|(name, _)| *name)))?;
+            Criterion::Is(*found)
+        }
+        _ => {
+            let keys = KEYS.map(|(name, _)| [name, ":"].concat()).join(", ");
+            let text = format!(
+                "there is no `{key}:`. The keys are {keys}, {PATTERN_KEY}. To find it as text, put it in quotes"
+            );
+            return Err(Bad::Key(text));
+        }
+    })
+}
+
+/// What each name of a list stands for.
+fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, Bad>) -> Result<Vec<T>, Bad> {
+    let mut all = Vec::new();
+    for name in list.to_lowercase().split(',') {
+        all.append(&mut read(name.trim())?);
+    }
+    Ok(all)
+}
+
+/// Hosts of this name, or else all with it in their names.
+fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, Bad> {
+    let names: Vec<(NodeId, String)> =
+        session.trace().nodes().iter().map(|node| (node, name_of(session.scenario(), node))).collect();
+    each(value, |given| {
+        let is_called = |(node, name): &&(NodeId, String)| {
+            name.to_lowercase() == given || node.to_string().to_lowercase() == given
+        };
+        let exact: Vec<NodeId> = names.iter().filter(is_called).map(|&(node, _)| node).collect();
+        let similar =
+            names.iter().filter(|(_, name)| !given.is_empty() && name.to_lowercase().contains(given));
+        let similar: Vec<NodeId> = similar.map(|&(node, _)| node).collect();
+        match (exact.is_empty(), similar.is_empty()) {
+            (false, _) => Ok(exact),
+            (true, false) => Ok(similar),
+            (true, true) => Err(unknown("host", given, names.iter().map(|(_, name)| name.as_str()))),
+        }
+    })
+}
+
+/// Nothing is called so, but something else is.
+fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> Bad {
+    let more = names.len().saturating_sub(OFFERED);
+    let mut text = match given {
+        "" => format!("which {what}?"),
+        _ => format!("no {what} is called `{}`:", given.chars().take(40).collect::<String>()),
+    };
+    text.push_str(" there are ");
+    text.push_str(&names.take(OFFERED).collect::<Vec<_>>().join(", "));
+    if more > 0 {
+        // Memory takes all that is written to it.
+        let _ = write!(text, " and {more} more");
+    }
+    Bad::Value(text)
+}
+
+/// A time of the run, or the number of an event where only their order is known.
+fn time(value: &str, session: &dyn Session) -> Result<Ns, String> {
+    if !session.trace().is_timed() {
+        let number: Option<u64> = value.parse().ok();
+        let at = number.and_then(|number| number.checked_mul(lightcone_sim::recorded::STEP.0));
+        return at.map(Ns).ok_or_else(|| "this log has no times: give the number of an event".to_owned());
+    }
+    // A bare number would be nanoseconds, which nobody means.
+    let time = value.parse().ok().filter(|_| value.ends_with('s'));
+    time.ok_or_else(|| "this needs a time of the run: 12s, 1.5s or 300ms".to_owned())
+}

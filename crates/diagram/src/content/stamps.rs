@@ -1,0 +1,79 @@
+//! The values of logical clocks at events, as text.
+
+use std::sync::OnceLock;
+
+use lightcone_sim::causality::logical::Ghosts;
+use lightcone_sim::ids::EventId;
+use lightcone_sim::session::Session;
+
+use crate::base::view::{Stamps, View};
+
+/// Formats dotted version vectors and interval tree clocks.
+pub type ClockFormatter = fn(&dyn Session, &mut Ghosts, EventId, Stamps) -> Option<String>;
+
+/// The formatter is large and rarely needed, so the page loads it on demand.
+static FORMATTER: OnceLock<ClockFormatter> = OnceLock::new();
+
+/// Installs the formatter for dotted version vectors and interval tree clocks, usually [`format_logical_clock`].
+pub fn with_ghosts(formatter: ClockFormatter) {
+    FORMATTER.get_or_init(|| formatter);
+}
+
+/// Whether these stamps can be formatted: some need [`with_ghosts`] first.
+pub fn can_format(stamps: Stamps) -> bool {
+    !matches!(stamps, Stamps::Dotted | Stamps::Tree) || FORMATTER.get().is_some()
+}
+
+/// Formats the dotted version vector or interval tree clock of an event.
+pub fn format_logical_clock(
+    session: &dyn Session,
+    ghosts: &mut Ghosts,
+    event: EventId,
+    stamps: Stamps,
+) -> Option<String> {
+    match stamps {
+        Stamps::Dotted => Some(ghosts.of(session.trace(), event)?.dotted.to_string()),
+        Stamps::Tree => Some(ghosts.tree(session.trace(), event)?.to_string()),
+        _ => None,
+    }
+}
+
+/// The logical clocks that have been computed for a run.
+pub(crate) type ClockCache = Option<Box<Ghosts>>;
+
+/// What a logical clock shows at an event, as its paper writes it; `None` for what ticks no clock.
+pub(crate) fn stamp(
+    session: &dyn Session,
+    ghosts: &mut ClockCache,
+    event: EventId,
+    stamps: Stamps,
+) -> Option<String> {
+    let trace = session.trace();
+    let record = trace.event(event).filter(|record| record.kind.is_activation())?;
+    match stamps {
+        Stamps::None => None,
+        Stamps::Lamport => Some(record.lamport.to_string()),
+        Stamps::Vector => {
+            let entries: Vec<String> = trace.vector(event).iter().map(u32::to_string).collect();
+            Some(format!("[{}]", entries.join(" ")))
+        }
+        Stamps::Dotted | Stamps::Tree => {
+            FORMATTER.get()?(session, ghosts.get_or_insert_with(Box::default), event, stamps)
+        }
+    }
+}
+
+/// How long stamps are at most, in heights of text: so far apart events stand, so that each has room for its own.
+pub(crate) fn width(session: &dyn Session, view: &View) -> f64 {
+    let nodes = session.trace().nodes().len() as f64;
+    match view.stamps {
+        Stamps::None => 0.0,
+        Stamps::Lamport => 2.0,
+        // More than a screen shows at once is cut to what finds room.
+        Stamps::Vector => (nodes * 1.05 + 1.0).min(12.0),
+        Stamps::Dotted | Stamps::Tree => 12.0,
+    }
+}
+
+/// How much of what a log says of an event finds room at the natural zoom, in heights of text.
+pub(crate) const LOG_WORDS: f64 = 9.0;

@@ -1,0 +1,98 @@
+//! A node's status in words: whether it runs, whether it lies, and what its clock does.
+
+use lightcone_sim::clock::Segment;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{EventKind, EventRecord, Lane, Trace};
+
+use crate::base::text::brief;
+
+/// What to say of a node's clock at a moment; empty for one that runs true. Where the node sets its clock for itself, that
+/// clock is told, and not its machine's.
+pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
+    let Some(clock) = trace.lane(node).map(|lane| &lane.clock) else { return String::new() };
+    let corrected = trace.correction(node, now).map(|by| {
+        let beyond = clock.wall(now.at, now.rank).saturating_add(by).saturating_sub(now.at.0 as i64);
+        // As exactly as can be read while it changes.
+        let step = if beyond.abs() < 1_000_000 { 1_000 } else { 100_000 };
+        (beyond + beyond.signum() * step / 2) / step * step
+    });
+    words_of(clock.segment(now.at, now.rank), now.at, corrected)
+}
+
+/// A time with more signs is told in short: nobody wrote it.
+const EXACT: usize = 10;
+
+pub(crate) fn words_of(segment: &Segment, now: Ns, corrected: Option<i64>) -> String {
+    // How far it had drifted when it was last set counts, too: a clock that is set to true time is not ahead.
+    let drifted = (segment.monotonic as i64).saturating_sub(segment.from.0 as i64);
+    let offset = corrected.unwrap_or_else(|| segment.offset_at(now).saturating_add(drifted));
+    let drift_ppm = segment.drift_ppm;
+    let mut parts = Vec::new();
+    match segment.rate_ppm {
+        _ if segment.stands => parts.push("stopped".to_owned()),
+        -1_000_000 => parts.push("stopped".to_owned()),
+        ..-1_000_000 => parts.push("backward".to_owned()),
+        _ => {}
+    }
+    if drift_ppm != 0 {
+        let sign = if drift_ppm < 0 { '−' } else { '+' };
+        let percent = drift_ppm.unsigned_abs() as f64 / 1e4;
+        let amount = if percent >= 0.1 {
+            let text = format!("{percent:.1}");
+            format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+        } else {
+            format!("{} ppm", drift_ppm.unsigned_abs())
+        };
+        parts.push(format!("{sign}{amount}"));
+    }
+    if offset != 0 {
+        let sign = if offset < 0 { '−' } else { '+' };
+        let exact = Ns(offset.unsigned_abs());
+        let is_short = exact.to_string().len() <= EXACT;
+        parts.push(format!("{sign}{}", if is_short { exact.to_string() } else { brief(exact) }));
+    }
+    if segment.uncertainty != 0 {
+        parts.push(format!("±{}", Ns(segment.uncertainty)));
+    }
+    if corrected.is_some() {
+        parts.push("set".to_owned());
+    }
+    if parts.is_empty() { String::new() } else { format!("clock {}", parts.join(", ")) }
+}
+
+/// Whether a node runs, in a word; empty if it does.
+pub(crate) fn condition(trace: &Trace, node: NodeId, now: Key) -> &'static str {
+    let count = trace.node_count_until(node, now) as usize;
+    let events = trace.lane(node).map_or(&[][..], |lane| &lane.events[..count.min(lane.events.len())]);
+    let last = events.iter().rev().find(|event| {
+        matches!(
+            event.kind,
+            EventKind::Crash | EventKind::Amnesia | EventKind::Recover | EventKind::Pause | EventKind::Resume
+        ) || event.kind == EventKind::Boot
+    });
+    match last.map(|event| event.kind) {
+        Some(EventKind::Crash) => "down",
+        Some(EventKind::Amnesia) => "down, disk lost",
+        Some(EventKind::Pause) => "paused",
+        _ if lies(events) => "byzantine",
+        _ => "",
+    }
+}
+
+/// Whether what leaves a node after these events may differ from what it says.
+fn lies(events: &[EventRecord]) -> bool {
+    let turns = |event: &&EventRecord| matches!(event.kind, EventKind::Byzantine | EventKind::Honest);
+    events.iter().rev().find(turns).is_some_and(|event| event.kind == EventKind::Byzantine)
+}
+
+/// What a lane says in one of its statuses.
+pub(crate) fn status_text(session: &dyn Session, node: &str, line: &Lane, status: usize) -> String {
+    match line.statuses[status].1 {
+        None => format!("{node} is down"),
+        Some(status) if status.role.is_empty() => node.to_owned(),
+        Some(status) => format!("{node}, {}", session.role_words(status)),
+    }
+}

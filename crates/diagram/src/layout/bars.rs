@@ -1,0 +1,153 @@
+//! Places clients' operations as bars beside their lanes, from call to return.
+
+use lightcone_sim::ids::{EventId, OpId};
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::sort_by;
+use lightcone_sim::trace::{Instant, Trace};
+
+use crate::base::text::{shorten, width};
+use crate::layout::lanes::Lanes;
+use crate::layout::weave::Weave;
+
+/// Where an operation's bar stands in the body, in px.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Extent {
+    /// Where it begins along the time axis.
+    pub from: f64,
+    /// Where it ends.
+    pub to: f64,
+    /// The edge across the lanes that is nearer to its own.
+    pub near: f64,
+    /// The other edge.
+    pub far: f64,
+}
+
+/// An operation with its place.
+#[derive(Clone, Debug)]
+pub(crate) struct Bar {
+    pub id: OpId,
+    /// When it was called.
+    pub called: Instant,
+    /// When it returned, if it did.
+    pub returned: Option<Instant>,
+    pub from: f64,
+    pub to: f64,
+    /// Where the next one begins that stands at the same height.
+    pub free: f64,
+    /// Across: the edges of the bar.
+    pub near: f64,
+    pub far: f64,
+}
+
+/// How far below its lane a bar begins, and how high it is, by the size of text.
+fn room(text: f64) -> (f64, f64) {
+    (text * 0.7, text * 1.5)
+}
+
+/// All operations of a run, by where they begin. Those of one client that overlap stand beside each other.
+pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, text: f64) -> Bars {
+    let (below, height) = room(text);
+    let mut bars = Vec::new();
+    for (lane, (node, line)) in trace.lanes().enumerate() {
+        let Some(across) = lanes.across_at(lane) else { continue };
+        // Below the last lane is the axis.
+        let room = if across + lanes.gap > lanes.to { lanes.to - across } else { lanes.gap };
+        let levels = (((room - below - text * 0.3) / (height + 2.0)) as usize).max(1);
+        let mut ends = vec![f64::NEG_INFINITY; levels];
+        let mut last: Vec<Option<usize>> = vec![None; levels];
+        for op in &line.ops {
+            let at = |index| trace.event(EventId { node, index }).map(|event| event.key.instant());
+            let (Some(from), Some(called)) = (weave.event(lane, op.invoked), at(op.invoked)) else {
+                continue;
+            };
+            let returned = op.returned.and_then(at);
+            let to = op.returned.and_then(|index| weave.event(lane, index)).unwrap_or(weave.end);
+            let level = ends.iter().position(|&end| end <= from).unwrap_or(levels - 1);
+            ends[level] = to;
+            if let Some(before) = last[level].replace(bars.len()) {
+                let before: &mut Bar = &mut bars[before];
+                before.free = from;
+            }
+            let near = across + below + level as f64 * (height + 2.0);
+            let free = f64::INFINITY;
+            bars.push(Bar { id: op.id, called, returned, from, to, free, near, far: near + height });
+        }
+    }
+    Bars::of(bars)
+}
+
+/// All bars of a picture, so kept that those in sight are found without a look at the rest.
+#[derive(Debug, Default)]
+pub(crate) struct Bars {
+    /// By where they begin.
+    list: Vec<Bar>,
+    /// How far any of them reaches, up to each.
+    reach: Vec<f64>,
+}
+
+impl Bars {
+    /// All of these.
+    pub fn of(mut list: Vec<Bar>) -> Bars {
+        sort_by(&mut list, |one, other| one.from < other.from);
+        let reach = list.iter().scan(f64::NEG_INFINITY, |reach, bar| {
+            *reach = bar.to.max(*reach);
+            Some(*reach)
+        });
+        Bars { reach: reach.collect(), list }
+    }
+
+    /// All of them, by where they begin.
+    pub fn all(&self) -> &[Bar] {
+        &self.list
+    }
+
+    /// Some of them, each as it is changed.
+    pub fn filter_map(&self, pick: impl FnMut(&Bar) -> Option<Bar>) -> Bars {
+        Bars::of(self.list.iter().filter_map(pick).collect())
+    }
+
+    /// Those that begin before `to`, without the first of them that all end before `from`. Among the others may be some
+    /// that end before it too.
+    pub fn within(&self, from: f64, to: f64) -> &[Bar] {
+        let behind = self.list.partition_point(|bar| bar.from < to);
+        let first = self.reach.partition_point(|&reach| reach < from).min(behind);
+        &self.list[first..behind]
+    }
+}
+
+/// A long bar says what it is so often that one sees it wherever one looks, in px.
+pub(crate) const AGAIN: f64 = 440.0;
+
+/// A bar's label: the request, and the response once it has arrived.
+pub(crate) fn words(texts: Option<&(String, Option<String>)>, open: bool) -> String {
+    match texts {
+        Some((request, Some(answer))) if !open => format!("{request} → {answer}"),
+        Some((request, _)) => format!("{request} …"),
+        None => String::new(),
+    }
+}
+
+/// The most that fits on a bar, or if all of it does, beside it; and whether it is that.
+pub(crate) fn fitting(
+    texts: Option<&(String, Option<String>)>,
+    open: bool,
+    text: f64,
+    (room, beside): (f64, f64),
+) -> Option<(String, bool)> {
+    let whole = words(texts, open);
+    let wide = width(&whole, text);
+    if wide > room && wide <= beside {
+        return Some((whole, true));
+    }
+    if wide <= room { Some((whole, false)) } else { Some((shorten(&texts?.0, text, room)?, false)) }
+}
+
+/// How far a bar reaches with what stands beside it, where that ends before a place along the axis.
+pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
+    let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
+    let room = (end - bar.from - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
+    match fitting(session.op(bar.id).as_ref(), bar.returned.is_none(), text, room) {
+        Some((words, true)) => end + 2.0 * lead + width(&words, text),
+        _ => end,
+    }
+}

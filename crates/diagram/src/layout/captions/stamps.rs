@@ -1,0 +1,98 @@
+//! Labels beside events: logical clock values and log text.
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+
+use crate::base::place::{Words, at};
+use crate::base::scene::Target;
+use crate::base::text::shorten;
+use crate::base::view::{Flow, Labels, Stamps};
+use crate::content::stamps::stamp;
+use crate::layout::Layout;
+use crate::layout::captions::writer::{CROSSINGS, Writer};
+use crate::layout::labels::{About, Caption};
+use crate::layout::measures::CHUNK;
+use crate::layout::proposals::by;
+use crate::layout::weave::events_in;
+
+impl Writer<'_> {
+    /// What a logical clock shows at each event that has room for it.
+    pub(crate) fn stamps(&mut self) {
+        let (layout, session, stamps) = (self.layout, self.session, self.layout.view.stamps);
+        if stamps == Stamps::None {
+            return;
+        }
+        // No caption is looked up while others are written.
+        let mut cache = layout.cache.borrow_mut();
+        self.at_events("stamp", &mut |event, _| {
+            stamp(session, &mut cache.ghosts, event, stamps).into_iter().collect()
+        });
+    }
+
+    /// What a log says of its events: as much as there is room for up to the one after the next, or to the next.
+    pub(crate) fn log_words(&mut self) {
+        let (layout, session, text) = (self.layout, self.session, self.text);
+        if !is_recorded(session.scenario()) || layout.view.labels == Labels::None {
+            return;
+        }
+        self.at_events("log-word", &mut |event, (lane, x)| {
+            // A fold is labelled by its first event.
+            let has_label = !layout.folds.is_quiet(lane, event.index) && !is_named(layout, session, event);
+            let Some(words) = session.words(event).filter(|_| has_label) else { return Vec::new() };
+            let last = layout.folds.bunch(lane, event.index).map_or(event.index, |bunch| bunch.last);
+            let room = |after: u32| match layout.view.flow {
+                Flow::LeftToRight => layout.weave.event(lane, last + after).map_or(CHUNK, |next| next - x),
+                Flow::TopToBottom => layout.lanes.gap,
+            };
+            let short = |after| shorten(words, text, room(after) - text * 1.3);
+            let mut shorts: Vec<String> = [2, 1].into_iter().filter_map(short).collect();
+            shorts.dedup();
+            shorts
+        });
+    }
+
+    /// Writes beside each event the first of its words that finds room.
+    fn at_events(
+        &mut self,
+        class: &'static str,
+        words: &mut dyn FnMut(EventId, (usize, f64)) -> Vec<String>,
+    ) {
+        let (layout, is_close) = (self.layout, class == "stamp");
+        for (lane, (node, _)) in self.session.trace().lanes().enumerate() {
+            let Some(across) = layout.lanes.across_at(lane) else { continue };
+            for index in events_in(&layout.weave, lane, self.chunk) {
+                let event = EventId { node, index };
+                let Some((_, x)) = self.event_here(event) else { continue };
+                let placed = words(event, (lane, x)).into_iter().find_map(|content| {
+                    let words = Words::unplaced(content, self.text, false);
+                    // Farther away it would be read as another event's.
+                    let (own, _) = self.flow().xy(at(x, across));
+                    let is_near = |words: &Words| !is_close || (words.x - own).abs() < words.size;
+                    let proposals = by(self.flow(), x, across, &words).into_iter().flatten().filter(is_near);
+                    self.ground.place(proposals, CROSSINGS)
+                });
+                let Some(words) = placed else { continue };
+                let from = self.session.trace().event(event).map(|record| record.key.instant());
+                self.add(Caption {
+                    key: format!("{class}-{event}"),
+                    class,
+                    hue: None,
+                    target: Some(Target::Event(event)),
+                    words,
+                    leader: None,
+                    block: None,
+                    from: from.unwrap_or_default(),
+                    about: About::Event(lane, event),
+                });
+            }
+        }
+    }
+}
+
+/// Whether an event's strip shows its name, so that the event needs no label.
+pub(crate) fn is_named(layout: &Layout, session: &dyn Session, event: EventId) -> bool {
+    let found = layout.strips.binary_search_by_key(&event, |strip| strip.event);
+    let (flow, text) = (layout.view.flow, layout.view.text_px);
+    found.is_ok_and(|place| layout.strips[place].name(session, flow, text, f64::INFINITY).is_some())
+}

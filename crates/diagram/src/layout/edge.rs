@@ -1,0 +1,65 @@
+//! The room that the labels of the time axis take, so that a view can begin without cutting one.
+
+use lightcone_sim::time::Ns;
+
+use crate::base::text::width;
+use crate::base::view::{Flow, TimeScale};
+use crate::layout::Layout;
+use crate::layout::measures::LEAD;
+use crate::layout::scale::Break;
+
+/// Where an edge of what is seen cuts no number of the axis, at a place or shortly before it.
+pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
+    let (axis, text) = (&layout.weave.axis, layout.view.text_px);
+    if layout.view.flow == Flow::TopToBottom {
+        return x;
+    }
+    let near = (x - text * 10.0, x + text * 10.0);
+    let mut words = if layout.view.scale == TimeScale::Logical {
+        columns(layout, near.0, near.1)
+    } else {
+        layout.numbers.within(axis, near.0, near.1)
+    };
+    let middle = |gap: &Break| (gap.from + gap.to) / 2.0;
+    let first = axis.breaks.partition_point(|gap| middle(gap) < near.0);
+    let breaks = axis.breaks[first..].iter().take_while(|gap| middle(gap) < near.1);
+    words.extend(breaks.map(|gap| (middle(gap), left_out(gap))));
+    let cut = words.iter().find_map(|(at, words)| {
+        let half = width(words, text) / 2.0 + 2.0;
+        (at - half < x && x < at + half).then_some(at - half)
+    });
+    cut.unwrap_or(x).max(0.0)
+}
+
+/// What stands at a break of the axis.
+pub(crate) fn left_out(gap: &Break) -> String {
+    format!("⋯ {} ⋯", idle(gap.span))
+}
+
+/// Columns of logical time, every fifth.
+pub(crate) fn columns(layout: &Layout, from: f64, to: f64) -> Vec<(f64, String)> {
+    let column = layout.column();
+    let first = ((from - LEAD) / column).ceil().max(0.0) as u64;
+    let last = ((to - LEAD) / column).floor().max(0.0) as u64;
+    (first..=last)
+        .filter(|count| count % 5 == 0 && *count > 0)
+        .map(|count| (LEAD + count as f64 * column, format!("step {count}")))
+        .filter(|(x, _)| *x < to - 20.0 && *x > from + 20.0)
+        .collect()
+}
+
+/// How long nothing happened, as exactly as it matters.
+pub(crate) fn idle(span: Ns) -> String {
+    if span >= Ns::s(1) {
+        format!("{:.2} s", span.as_secs_f64())
+    } else {
+        Ns((span.0 / 1_000_000).max(1) * 1_000_000).to_string()
+    }
+}
+
+impl Layout {
+    /// The nearest place at or before one along the axis at which what is seen can begin without cutting a number of the axis.
+    pub fn clear_edge(&self, x: f64) -> f64 {
+        clear_edge(self, x)
+    }
+}

@@ -1,0 +1,104 @@
+//! Spacing, derived from text size, zoom and typical message latency.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::scenario::Timing;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::sort;
+
+use crate::base::view::{Labels, Space, Stamps, View};
+use crate::content::stamps;
+use crate::layout::scale::Gaps;
+
+/// What keeps marks apart at a zoom, and the width of a column in logical order.
+pub(crate) fn measures(session: &dyn Session, view: &View, space: &Space) -> (Gaps, f64) {
+    let zoom = space.px_per_s / view.stretch / natural_zoom(session);
+    let (gaps, column) = (gaps(view, zoom), column(view, zoom));
+    let mut room: f64 = 0.0;
+    if view.stamps != Stamps::None {
+        room = (stamps::width(session, view) + 1.2) * view.text_px;
+    }
+    if view.labels != Labels::None && is_recorded(session.scenario()) {
+        // The nearer, the more of it is read.
+        room = room.max(stamps::LOG_WORDS * view.text_px * zoom.clamp(0.0, 4.0));
+    }
+    (Gaps { line: gaps.line.max(room), ..gaps }, column.max(room))
+}
+
+/// What keeps marks apart, by the size of text, and more or less of it by the zoom.
+fn gaps(view: &View, zoom: f64) -> Gaps {
+    let unit = view.text_px / 12.0;
+    let wide = unit * zoom.sqrt().clamp(0.35, 4.0);
+    Gaps {
+        neighbours: 6.5 * wide * view.stretch,
+        line: (16.0 * wide).max(7.0 * unit) * view.stretch,
+        slant: 38.0 * wide * view.stretch,
+        idle: 150.0 * wide.max(unit) * view.stretch,
+        broken: 64.0 * unit,
+    }
+}
+
+/// Width of a column in logical order, before zoom.
+pub(crate) const COLUMN: f64 = 44.0;
+
+/// Width of a column in logical order.
+fn column(view: &View, zoom: f64) -> f64 {
+    COLUMN * view.text_px / 12.0 * zoom.sqrt().clamp(0.35, 4.0) * view.stretch
+}
+
+/// What a usual message gets along the axis: px and ns.
+const USUAL: f64 = 48.0 * 1e9;
+
+/// What a usual event of a log gets along the axis, in px.
+const RECORDED: f64 = 24.0;
+
+/// A zoom at which a usual message is seen to slant. It follows from the network and not from what happens in it, so that
+/// no edit moves what was before it.
+pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
+    let trace = session.trace();
+    if is_recorded(session.scenario()) {
+        // A log has no network of ours: it counts how often something happens.
+        let usual = trace.reached().0 as f64 / trace.order().len().max(1) as f64;
+        return RECORDED * 1e9 / usual.max(1.0);
+    }
+    let network = &session.scenario().network;
+    let bounded = match network.timing {
+        Timing::Asynchronous => None,
+        Timing::SemiSynchronous { unit, c, .. } => Some(unit.0 / 2_000 * (1_000 + u64::from(c))),
+        // So far that a round is seen whole, with what everybody sends in it.
+        Timing::Synchronous { round } => Some(round.0 / 2),
+    };
+    if let Some(usual) = bounded {
+        return USUAL / usual.max(1) as f64;
+    }
+    let links = trace.nodes().len().pow(2);
+    let mut spans: Vec<u64> =
+        network.links.iter().filter_map(|link| Some(link.latency.as_ref()?.usual().0)).collect();
+    spans.resize(links.max(spans.len()), network.latency.usual().0);
+    if !network.places.is_empty() {
+        let nodes: Vec<NodeId> = trace.nodes().iter().collect();
+        let pairs = nodes.iter().flat_map(|&one| nodes.iter().map(move |&other| (one, other)));
+        spans.iter_mut().zip(pairs).for_each(|(span, (one, other))| *span += network.apart(one, other).0);
+    }
+    sort(&mut spans);
+    USUAL / spans[spans.len() / 2].max(1) as f64
+}
+
+/// Room for the mark of a stretch of routine.
+pub(crate) fn stretch_room(text: f64) -> f64 {
+    text * 4.2
+}
+
+/// Length of a chunk in px.
+pub(crate) const CHUNK: f64 = 1024.0;
+
+/// Before the first event.
+pub(crate) const LEAD: f64 = 22.0;
+
+/// After the last.
+pub(crate) const TAIL: f64 = 40.0;
+
+/// The room that a bunch needs on its lane.
+pub(crate) fn room(text: f64) -> f64 {
+    text * 1.4
+}

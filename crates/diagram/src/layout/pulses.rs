@@ -1,0 +1,93 @@
+//! Places the marks that stand for folded routine.
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::sorted::sort_by;
+use lightcone_sim::trace::{EventKind, Trace};
+
+use crate::content::fold::{Folds, Stretch};
+use crate::layout::lanes::Lanes;
+use crate::layout::measures::CHUNK;
+use crate::layout::weave::Weave;
+
+/// A part of a stretch of routine that fits in sight, with its mark.
+#[derive(Clone, Debug)]
+pub(crate) struct Pulse {
+    pub stretch: Stretch,
+    pub lane: usize,
+    pub x: f64,
+    /// Whether it began with a message sent again, and not with routine.
+    pub is_retry: bool,
+    /// How far beside its lane it stands; see [`Arrow::lift`](crate::weave::Arrow::lift).
+    pub lift: f64,
+}
+
+/// Longer stretches than this get several marks, so that one is in sight.
+const PULSE: f64 = 280.0;
+
+/// Gives each stretch of routine its marks along the axis.
+pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave) -> Vec<Pulse> {
+    let mut pulses = Vec::new();
+    for stretch in &folds.stretches {
+        let Some(lane) = trace.nodes().index(stretch.node) else { continue };
+        let Some(record) = trace.lane(stretch.node) else { continue };
+        if lanes.across_at(lane).is_none() {
+            continue;
+        }
+        let mut open: Option<(Pulse, f64)> = None;
+        for index in stretch.events.0..=stretch.events.1 {
+            let (Some(x), Some(event)) = (weave.event(lane, index), record.events.get(index as usize - 1))
+            else {
+                continue;
+            };
+            let sends = trace.sends(EventId { node: stretch.node, index });
+            if event.kind != EventKind::Timer || sends.is_empty() {
+                continue;
+            }
+            let id = MsgId::new(stretch.node, sends.start);
+            let summary = folds.summary(lane, id);
+            let epoch = summary.and_then(|summary| summary.epoch);
+            let is_retry = summary.is_some_and(|summary| !summary.routine);
+            let fits = open.as_ref().is_some_and(|(pulse, from)| {
+                x - from < PULSE && pulse.stretch.epoch == epoch && pulse.is_retry == is_retry
+            });
+            if !fits {
+                pulses.extend(open.take().map(|(pulse, _)| pulse));
+                let part = Stretch {
+                    first: id,
+                    epoch,
+                    rounds: 0,
+                    messages: 0,
+                    from: event.key.instant(),
+                    ..stretch.clone()
+                };
+                open = Some((Pulse { stretch: part, lane, x, is_retry, lift: 0.0 }, x));
+            }
+            if let Some((pulse, from)) = &mut open {
+                pulse.stretch.rounds += 1;
+                pulse.stretch.messages += sends.len() as u32;
+                pulse.stretch.to = event.key.instant();
+                pulse.x = (*from + x) / 2.0;
+            }
+        }
+        pulses.extend(open.map(|(pulse, _)| pulse));
+    }
+    for pulse in &mut pulses {
+        // A mark in the middle of a break would be cut through.
+        let breaks = &weave.axis.breaks;
+        let gap = breaks.get(breaks.partition_point(|gap| gap.to <= pulse.x));
+        if let Some(gap) = gap.filter(|gap| gap.from < pulse.x) {
+            let middle = (gap.from + gap.to) / 2.0;
+            let side = if pulse.x < middle { -1.0 } else { 1.0 };
+            pulse.x = middle + side * (middle - pulse.x).abs().max((gap.to - gap.from) * 0.28);
+        }
+    }
+    sort_by(&mut pulses, |one, other| one.x < other.x);
+    pulses
+}
+
+/// The pulses of a chunk.
+pub(crate) fn pulses_in(pulses: &[Pulse], chunk: usize) -> &[Pulse] {
+    let from = pulses.partition_point(|pulse| pulse.x < chunk as f64 * CHUNK);
+    let to = pulses.partition_point(|pulse| pulse.x < (chunk + 1) as f64 * CHUNK);
+    &pulses[from..to]
+}

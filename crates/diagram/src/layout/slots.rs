@@ -1,0 +1,212 @@
+//! Collects all that needs a place along the time axis, and builds the axis from it.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes};
+use lightcone_sim::sorted::{Set, sort_by_key};
+use lightcone_sim::trace::{FateKind, Instant, Trace};
+
+use crate::base::view::{Space, TimeScale, View};
+use crate::content::fold::{Folds, Stretch};
+use crate::layout::lanes::Lanes;
+use crate::layout::measures;
+use crate::layout::measures::{LEAD, stretch_room};
+use crate::layout::scale::{Axis, Gaps, Mark, order, warp};
+
+/// Builds the time axis, and gives each event that is drawn its place (others: NaN).
+pub(super) fn axis(
+    trace: &Trace,
+    view: &View,
+    space: &Space,
+    marks: &Marks,
+    (gaps, column): (Gaps, f64),
+) -> (Axis, Vec<Vec<f64>>) {
+    let mut events: Vec<Vec<f64>> =
+        trace.lanes().map(|(_, lane)| vec![f64::NAN; lane.events.len()]).collect();
+    if view.scale == TimeScale::True {
+        return (Axis::straight(LEAD, space.px_per_s), events);
+    }
+    let count = trace.nodes().len();
+    let (axis, xs) = if view.scale == TimeScale::Warped {
+        let (curve, breaks, xs) = warp(&marks.list, count, LEAD, space.px_per_s, gaps);
+        (Axis::warped(curve, breaks), xs)
+    } else {
+        let last = (trace.reached(), u32::MAX);
+        let (front, mut lines, xs) = order(&marks.list, count, LEAD, column, last);
+        // Those that share a lane share its places.
+        for (place, &row) in marks.of.2.1.iter().enumerate().filter(|(place, row)| *place != **row) {
+            lines[place] = lines[row].clone();
+        }
+        (Axis::logical(front, lines), xs)
+    };
+    for (x, owner) in xs.into_iter().zip(&marks.owners) {
+        if let &Some((lane, index)) = owner {
+            events[lane][index as usize - 1] = x;
+        }
+    }
+    (axis, events)
+}
+
+/// A lane and an event of it.
+pub(crate) type Owner = Option<(usize, u32)>;
+
+/// A place that is needed on the axis. It becomes a `Mark` once its cause has been looked up.
+pub(crate) struct Slot {
+    pub at: Instant,
+    pub lane: usize,
+    pub owner: Owner,
+    pub room: f64,
+    pub drawn: bool,
+    pub cause: Option<MsgId>,
+}
+
+/// The lanes that are shown, and of each node the first node on its lane.
+type LaneOrder = (Vec<NodeId>, Vec<usize>);
+
+/// Everything that needs a place. That does not depend on the zoom, so it is kept from one to the next.
+#[derive(Debug)]
+pub(crate) struct Marks {
+    /// In order of time.
+    list: Vec<Mark>,
+    /// The event that each belongs to.
+    owners: Vec<Owner>,
+    /// What it follows from, besides the run: the scale, the size of text, the lanes and what folds.
+    of: (TimeScale, f64, LaneOrder, Rc<Folds>),
+}
+
+impl Marks {
+    /// Those of a run and a view; those that are known, if they are the same.
+    pub(super) fn of(
+        known: Option<&Rc<Marks>>,
+        trace: &Trace,
+        view: &View,
+        lanes: &Lanes,
+        folds: &Rc<Folds>,
+    ) -> Rc<Marks> {
+        let known = known.filter(|known| {
+            let (scale, text, shown, of) = &known.of;
+            let is_same = shown.0 == lanes.shown() && shown.1 == lanes.rows();
+            (*scale, *text) == (view.scale, view.text_px) && is_same && Rc::ptr_eq(of, folds)
+        });
+        known.cloned().unwrap_or_else(|| {
+            // In true time everything stands where its time is.
+            let (list, owners) = match view.scale {
+                TimeScale::True => (Vec::new(), Vec::new()),
+                _ => marks(trace, view, lanes, folds),
+            };
+            let shown = (lanes.shown().to_vec(), lanes.rows().to_vec());
+            let of = (view.scale, view.text_px, shown, folds.clone());
+            Rc::new(Marks { list, owners, of })
+        })
+    }
+}
+
+/// Everything that needs a place, in order of time, and the event that each belongs to.
+fn marks(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> (Vec<Mark>, Vec<Owner>) {
+    let nodes = trace.nodes();
+    let slots = collect_slots(trace, view, lanes, folds);
+    let mut place_of: Vec<Vec<u32>> =
+        trace.lanes().map(|(_, lane)| vec![u32::MAX; lane.events.len()]).collect();
+    let mut marks = Vec::with_capacity(slots.len());
+    for &Slot { at, lane, owner, room, drawn, cause } in &slots {
+        let after = cause.and_then(|id| {
+            let sender = nodes.index(id.node)?;
+            let event = trace.message(id.original())?.event;
+            let place = *place_of[sender].get(event.checked_sub(1)? as usize)?;
+            (place != u32::MAX).then_some(place as usize)
+        });
+        if let Some((lane, index)) = owner {
+            place_of[lane][index as usize - 1] = marks.len() as u32;
+        }
+        marks.push(Mark { at, lane, after, room, drawn });
+    }
+    (marks, slots.into_iter().map(|slot| slot.owner).collect())
+}
+
+/// Everything that needs a place, in order of time.
+pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> Vec<Slot> {
+    let nodes = trace.nodes();
+    let first = |stretch: &Stretch| EventId { node: stretch.node, index: stretch.events.0 };
+    let firsts: Set<EventId> = folds.stretches.iter().map(first).collect();
+    let mut slots = Vec::with_capacity(trace.order().len());
+    for &id in trace.order() {
+        let (Some(lane), Some(record)) = (nodes.index(id.node), trace.event(id)) else { continue };
+        if lanes.across_at(lane).is_none() {
+            continue;
+        }
+        let is_first = firsts.contains(&id);
+        let drawn = is_first || !folds.is_quiet(lane, id.index);
+        // In causal order what folds still stands after its cause; in warped time it goes where its time is.
+        if !drawn && view.scale != TimeScale::Logical {
+            continue;
+        }
+        let at = record.key.instant();
+        let sent = |message: &MsgId| trace.message(*message).map(|message| message.sent);
+        let cause = trace.received_at(id).max_by_key(sent);
+        if view.scale == TimeScale::Logical {
+            // Where an event heard of several others, each of them pushes it on.
+            let others = trace.received_at(id).filter(|&message| Some(message) != cause);
+            slots.extend(others.map(|message| Slot {
+                at,
+                lane: lanes.row(lane),
+                owner: None,
+                room: 0.0,
+                drawn: false,
+                cause: Some(message),
+            }));
+        }
+        let room = match folds.bunch(lane, id.index) {
+            Some(_) => measures::room(view.text_px),
+            None if is_first => stretch_room(view.text_px),
+            None => 0.0,
+        };
+        slots.push(Slot { at, lane: lanes.row(lane), owner: Some((lane, id.index)), room, drawn, cause });
+    }
+    for (id, message) in trace.messages() {
+        let Some(lane) = nodes.index(message.to) else { continue };
+        let mut add_slot = |at, lane| {
+            slots.push(Slot { at, lane, owner: None, room: 0.0, drawn: true, cause: Some(id) });
+        };
+        if message.fate.kind == FateKind::ToCrashed {
+            add_slot(message.fate.at, lane);
+        }
+        // What waits for its receiver arrives somewhere.
+        let waits = message.waits_from().filter(|_| view.scale == TimeScale::Warped);
+        if let Some(arrived) = waits.filter(|_| !is_folded(folds, nodes, id)) {
+            add_slot(arrived, usize::MAX);
+        }
+    }
+    // Without them, what lasts would end in a stretch that is drawn shorter than it was.
+    let ends = folds.ends.iter().filter(|_| view.scale == TimeScale::Warped);
+    slots.extend(ends.map(|&at| Slot {
+        at,
+        lane: usize::MAX,
+        owner: None,
+        room: 0.0,
+        drawn: true,
+        cause: None,
+    }));
+    let end = (trace.reached(), u32::MAX);
+    slots.push(Slot { at: end, lane: usize::MAX, owner: None, room: 0.0, drawn: false, cause: None });
+    sort_by_key(&mut slots, |slot| slot.at);
+    slots
+}
+
+fn is_folded(folds: &Folds, nodes: Nodes, id: MsgId) -> bool {
+    nodes.index(id.node).and_then(|lane| folds.summary(lane, id)).is_some_and(|summary| summary.folded)
+}
+
+/// Gives the events that are not drawn a place between those that are.
+pub(super) fn place_quiet(trace: &Trace, axis: &Axis, events: &mut [Vec<f64>]) {
+    for (index, (_, lane)) in trace.lanes().enumerate() {
+        let mut walk = axis.walk();
+        for (x, event) in events[index].iter_mut().zip(&lane.events) {
+            if x.is_nan() {
+                *x = match &mut walk {
+                    Some(walk) => walk(event.key.instant()),
+                    None => axis.x_on(index, event.key.instant()),
+                };
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! Places arrows between the nodes that communicate through a hidden one.
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::sort_by;
+use lightcone_sim::trace::Instant;
+
+use crate::base::place::at;
+use crate::content::fold::Folds;
+use crate::layout::lanes::Lanes;
+use crate::layout::shaft::Shaft;
+use crate::layout::weave::Weave;
+
+/// From an event to one that heard of it through hidden nodes.
+#[derive(Clone, Debug)]
+pub(crate) struct Through {
+    pub from: EventId,
+    pub to: EventId,
+    /// The message that brought it.
+    pub last: MsgId,
+    pub shaft: Shaft,
+    pub over: Instant,
+}
+
+/// Of so many events at most a hidden node is taken to pass on what it has heard of last.
+const MOST: usize = 4;
+
+/// Finds who talked through hidden nodes. A simulated node passes on what it handles; of a log, it is taken to pass on what
+/// its host has heard last.
+pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, folds: &Folds) -> Vec<Through> {
+    let trace = session.trace();
+    let nodes = trace.nodes();
+    let is_hidden = |node: NodeId| lanes.across(node).is_none();
+    let mut found = Vec::new();
+    if !nodes.iter().any(is_hidden) {
+        return found;
+    }
+    let inherits = is_recorded(session.scenario());
+    // By hidden node and event: of what it may speak.
+    let mut known: Vec<Vec<Vec<EventId>>> = vec![Vec::new(); nodes.len()];
+    for &id in trace.order() {
+        let Some(lane) = nodes.index(id.node) else { continue };
+        let mut sources: Vec<EventId> = Vec::new();
+        for message in trace.received_at(id) {
+            let (Some(sender), Some(record)) = (nodes.index(message.node), trace.message(message)) else {
+                continue;
+            };
+            let send = EventId { node: message.node, index: record.event };
+            if !is_hidden(message.node) {
+                sources.push(send);
+                continue;
+            }
+            let passed =
+                known[sender].get((send.index as usize).wrapping_sub(1)).cloned().unwrap_or_default();
+            let is_folded =
+                folds.summary(sender, message).is_some_and(|summary| summary.folded || summary.hidden);
+            if !is_hidden(id.node) && !is_folded {
+                let others = passed.iter().filter(|source| source.node != id.node);
+                found
+                    .extend(others.filter_map(|&from| through(session, (lanes, weave), (from, id), message)));
+            }
+            sources.extend(passed);
+        }
+        if is_hidden(id.node) {
+            if sources.is_empty() && inherits {
+                sources = known[lane].last().cloned().unwrap_or_default();
+            }
+            sources.dedup();
+            sources.drain(..sources.len().saturating_sub(MOST));
+            known[lane].push(sources);
+        }
+    }
+    sort_by(&mut found, |one, other| one.shaft.from.along < other.shaft.from.along);
+    found
+}
+
+fn through(
+    session: &dyn Session,
+    (lanes, weave): (&Lanes, &Weave),
+    (from, to): (EventId, EventId),
+    last: MsgId,
+) -> Option<Through> {
+    let trace = session.trace();
+    let place =
+        |id: EventId| Some(at(weave.event(trace.nodes().index(id.node)?, id.index)?, lanes.across(id.node)?));
+    let (one, other) = (place(from)?, place(to)?);
+    // Within a group that shares a lane there is nothing to draw.
+    let shaft = Some(Shaft { from: one, to: other }).filter(|_| one.across != other.across)?;
+    Some(Through { from, to, last, shaft, over: trace.event(to)?.key.instant() })
+}

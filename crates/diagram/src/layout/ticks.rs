@@ -1,0 +1,101 @@
+//! Places the ticks of a node's own clock along its lane.
+
+use lightcone_sim::clock::Segment;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Lane;
+
+use crate::base::view::{TimeScale, View};
+use crate::layout::measures::CHUNK;
+use crate::layout::weave::Weave;
+
+/// A tick of a node's own clock.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Tick {
+    pub x: f64,
+    /// What the node's wall clock shows, in seconds.
+    pub local: f64,
+    /// Every fifth.
+    pub is_long: bool,
+}
+
+/// The ticks of a node's own clock in a chunk, and their step in seconds.
+pub(crate) fn ticks_of(
+    line: &Lane,
+    weave: &Weave,
+    (view, px_per_s): (&View, f64),
+    chunk: usize,
+) -> (Vec<Tick>, f64) {
+    if view.scale == TimeScale::Logical {
+        return (Vec::new(), 0.0);
+    }
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(weave.length));
+    let window = (weave.axis.time_at(from), weave.axis.time_at(to));
+    // A fast clock's ticks stand closer, down to a quarter.
+    let fastest = line.clock.segments().iter().map(|span| span.pace().abs()).fold(0.0, f64::max);
+    let step = nice_step(30.0 * view.text_px / 12.0 / px_per_s * (fastest / 4.0).max(1.0));
+    let mut ticks = Vec::new();
+    for (segment, until) in segments(line, window) {
+        tick_segment(&mut ticks, weave, (segment, until), window, step);
+    }
+    (ticks, step)
+}
+
+/// The spans in which a clock runs evenly, with their ends, as far as they touch a window of time.
+fn segments(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (&Segment, Ns)> {
+    let segments = line.clock.segments();
+    segments.iter().enumerate().filter_map(move |(place, segment)| {
+        let until = segments.get(place + 1).map_or(Ns::NEVER, |next| next.from);
+        (segment.from <= window.1 && until > window.0).then_some((segment, until.min(window.1)))
+    })
+}
+
+fn tick_segment(
+    ticks: &mut Vec<Tick>,
+    weave: &Weave,
+    (segment, until): (&Segment, Ns),
+    window: (Ns, Ns),
+    step: f64,
+) {
+    // A clock that runs backward is a clock of the opposite time.
+    let sign = segment.pace().signum();
+    let rate = segment.pace().abs();
+    if rate == 0.0 {
+        return;
+    }
+    let origin = sign * (segment.monotonic as f64 + segment.offset as f64) / 1e9;
+    let local = |time: Ns| origin + time.since(segment.from).as_secs_f64() * rate;
+    let begin = segment.from.max(window.0);
+    let mut count = (local(begin) / step).ceil();
+    let last = (local(until) / step).floor();
+    while count <= last {
+        let elapsed = (count * step - origin) / rate;
+        let time = segment.from + Ns((elapsed.max(0.0) * 1e9).round() as u64);
+        let x = weave.axis.x_of((time, u32::MAX));
+        // Where the axis is broken its ticks would say nothing.
+        let after = weave.axis.breaks.partition_point(|gap| gap.to <= x);
+        if let Some(gap) = weave.axis.breaks.get(after).filter(|gap| gap.from < x) {
+            count = (local(weave.axis.time_at(gap.to)) / step).floor().max(count) + 1.0;
+            continue;
+        }
+        ticks.push(Tick { x, local: sign * count * step, is_long: (count % 5.0).abs() < 0.5 });
+        count += 1.0;
+    }
+}
+
+/// The least of 1, 2, 5, 10, … (and their tenths, …) that is no less than so many seconds.
+pub(crate) fn nice_step(least: f64) -> f64 {
+    let least = least.max(1e-9);
+    let (mut tens, mut parts) = (1.0, 1.0);
+    while tens * 10.0 <= least {
+        tens *= 10.0;
+    }
+    while tens > least * parts {
+        parts *= 10.0;
+    }
+    let power = tens / parts;
+    [1.0, 2.0, 5.0, 10.0]
+        .into_iter()
+        .map(|digit| digit * power)
+        .find(|&step| step >= least * 0.999)
+        .unwrap_or(power * 10.0)
+}

@@ -1,0 +1,137 @@
+//! Keyboard navigation between marks, along and across lanes, with a one-sentence description of each mark.
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::Trace;
+
+use crate::base::place::at;
+use crate::base::text::grouped;
+use crate::base::view::Selected;
+use crate::content::names::name_of;
+use crate::content::titles::{describe_event, describe_message};
+use crate::layout::Layout;
+
+/// Where to go from a mark. Left and right are those of time, up and down those of lanes, whichever way the picture is
+/// turned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Way {
+    /// The next mark of the lane.
+    On,
+    /// The mark of the lane before it.
+    Back,
+    /// The nearest mark of the lane before.
+    Up,
+    /// The nearest mark of the lane after.
+    Down,
+    /// The first mark of the lane.
+    First,
+    /// The last mark of the lane.
+    Last,
+}
+
+impl Layout {
+    /// The mark that lies this way from another. Up to `until` all is known, and nothing beyond it is gone to.
+    pub fn walk(&self, trace: &Trace, from: Selected, way: Way, until: Key) -> Option<Selected> {
+        let (node, x) = self.position(trace, from)?;
+        // Those that share a lane are traversed together.
+        let node = self.nodes.index(node).map_or(node, |lane| self.nodes.at(self.lanes.row(lane)));
+        let marks = |node| self.marks_of(trace, node, until);
+        match way {
+            Way::First => marks(node).first().map(|mark| mark.1),
+            Way::Last => marks(node).last().map(|mark| mark.1),
+            Way::On | Way::Back => {
+                let marks = marks(node);
+                let here = marks.iter().position(|mark| mark.1 == from);
+                match (here, way) {
+                    (Some(here), Way::On) => marks.get(here + 1),
+                    (Some(here), _) => here.checked_sub(1).and_then(|before| marks.get(before)),
+                    // From what is folded, or from a message on its way: to the nearest on that side.
+                    (None, Way::On) => marks.iter().find(|mark| mark.0 > x),
+                    (None, _) => marks.iter().rev().find(|mark| mark.0 < x),
+                }
+                .map(|mark| mark.1)
+            }
+            Way::Up | Way::Down => {
+                let shown = self.lanes.shown();
+                let here = shown.iter().position(|&other| other == node)?;
+                let lanes: Vec<NodeId> = match way {
+                    Way::Up => shown[..here].iter().rev().copied().collect(),
+                    _ => shown[here + 1..].to_vec(),
+                };
+                // A lane on which nothing has happened yet is passed over.
+                lanes.into_iter().find_map(|lane| {
+                    let marks = marks(lane);
+                    let away = |mark: &&(f64, Selected)| (mark.0 - x).abs();
+                    let nearest = marks.iter().min_by(|one, other| away(one).total_cmp(&away(other)));
+                    nearest.map(|mark| mark.1)
+                })
+            }
+        }
+    }
+
+    /// Where a mark stands, as (x, y) in the body: of a message the place where it sets out.
+    pub fn mark_at(&self, trace: &Trace, mark: Selected) -> Option<(f64, f64)> {
+        let (node, along) = self.position(trace, mark)?;
+        Some(self.view.flow.xy(at(along, self.lanes.across(node)?)))
+    }
+
+    /// The lane that something stands on, and how far along.
+    pub(crate) fn position(&self, trace: &Trace, mark: Selected) -> Option<(NodeId, f64)> {
+        let (node, index) = match mark {
+            Selected::Event(id) => (id.node, id.index),
+            Selected::Message(id) => {
+                if let Some(pulse) = self.pulses.iter().find(|pulse| pulse.stretch.first == id) {
+                    return Some((id.node, pulse.x));
+                }
+                (id.node, trace.message(id)?.event)
+            }
+        };
+        Some((node, self.weave.event(self.nodes.index(node)?, index)?))
+    }
+
+    /// The marks of a lane in order: events, and stretches of routine by their first message.
+    pub(crate) fn marks_of(&self, trace: &Trace, node: NodeId, until: Key) -> Vec<(f64, Selected)> {
+        let all =
+            self.lanes.together(node).into_iter().flat_map(|node| self.marks_of_one(trace, node, until));
+        let mut marks: Vec<(f64, Selected)> = all.collect();
+        lightcone_sim::sorted::sort_by(&mut marks, |one, other| one.0 < other.0);
+        marks
+    }
+
+    fn marks_of_one(&self, trace: &Trace, node: NodeId, until: Key) -> Vec<(f64, Selected)> {
+        let Some(lane) = self.nodes.index(node) else { return Vec::new() };
+        let known = trace.node_count_until(node, until);
+        let events = (1..=known).filter(|&index| !self.folds.is_quiet(lane, index));
+        let mut marks: Vec<(f64, Selected)> = events
+            .filter_map(|index| {
+                Some((self.weave.event(lane, index)?, Selected::Event(EventId { node, index })))
+            })
+            .collect();
+        let pulses = self.pulses.iter().filter(|pulse| pulse.lane == lane);
+        let pulses = pulses.filter(|pulse| pulse.stretch.from <= until.instant());
+        marks.extend(pulses.map(|pulse| (pulse.x, Selected::Message(pulse.stretch.first))));
+        marks
+    }
+
+    /// Describes a mark in a sentence: what it is, its place and time, its source and target. Omits all after `until`.
+    pub fn describe(&self, session: &dyn Session, mark: Selected, until: Key) -> String {
+        let description = match mark {
+            Selected::Event(id) => describe_event(session, id),
+            Selected::Message(id) => {
+                let pulse = self.pulses.iter().find(|pulse| pulse.stretch.first == id);
+                match pulse.filter(|pulse| pulse.stretch.messages > 1) {
+                    Some(pulse) => Some(format!(
+                        "{} sends routine messages {} times, from {} on, {} in all",
+                        name_of(session.scenario(), id.node),
+                        grouped(pulse.stretch.rounds as usize),
+                        pulse.stretch.from.0,
+                        grouped(pulse.stretch.messages as usize),
+                    )),
+                    None => describe_message(session, id, until),
+                }
+            }
+        };
+        description.unwrap_or_default()
+    }
+}

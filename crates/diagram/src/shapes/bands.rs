@@ -1,0 +1,98 @@
+//! Partitions as hatched bands between the lanes that they part, and single cuts as small ones at the receiver.
+
+use lightcone_sim::time::Ns;
+
+use crate::base::place::at;
+use crate::base::scene::Target;
+use crate::layout::bands::Band;
+use crate::layout::measures::CHUNK;
+use crate::layout::weave::Weave;
+use crate::shapes::moment::Moment;
+use crate::shapes::pen::Pen;
+
+/// Draws what of the bands lies in a chunk.
+pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &Weave, chunk: usize) {
+    let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+    for band in bands.iter().filter(|band| moment.shows(band.from)) {
+        for (place, strip) in band.strips.iter().enumerate() {
+            let mut spans = band.span(strip, weave);
+            if moment.hides_future {
+                for (span, lane) in spans.iter_mut().zip([strip.lanes.0, strip.lanes.1]) {
+                    span.1 = span.1.min(weave.axis.x_on(lane, moment.now.instant())).max(span.0);
+                }
+            }
+            let [near, far] = spans;
+            if near.0.min(far.0) >= to || near.1.max(far.1) <= from {
+                continue;
+            }
+            strip_in(pen, moment, (band, place), [near, far], (from, to));
+        }
+    }
+}
+
+fn strip_in(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    (band, place): (&Band, usize),
+    [near, far]: [(f64, f64); 2],
+    chunk: (f64, f64),
+) {
+    let strip = &band.strips[place];
+    let key = format!("{}-{place}", band.entry);
+    let cut = |along: f64| along.clamp(chunk.0, chunk.1);
+    let kind = if band.is_partition { "partition" } else { "single-cut" };
+    let way = pen
+        .way()
+        .to(at(cut(near.0), strip.near))
+        .line(at(cut(near.1), strip.near))
+        .line(at(cut(far.1), strip.far))
+        .line(at(cut(far.0), strip.far))
+        .close();
+    pen.path(format!("{key}-fill"), format!("band {kind}"), way)
+        .target(Target::Entry(band.entry))
+        .title(caption(moment, band));
+    let height = strip.far - strip.near;
+    let mut hatch = pen.way();
+    let (left, right) = (cut(near.0.max(far.0)), cut(near.1.min(far.1)));
+    let mut along = (left / 8.0).floor() * 8.0 - height;
+    while along < right {
+        // From the far edge up to the near one, cut off where the band begins and ends.
+        let (a, b) = (along.max(left), (along + height).min(right));
+        if b - a > 1.0 {
+            hatch = hatch.to(at(a, strip.far - (a - along))).line(at(b, strip.far - (b - along)));
+        }
+        along += 8.0;
+    }
+    if !hatch.is_empty() {
+        pen.path(format!("{key}-hatch"), format!("hatch {kind}"), hatch);
+    }
+    let edges = [
+        ("begin", near.0, far.0, Target::Begin(band.entry)),
+        ("end", near.1, far.1, Target::End(band.entry)),
+    ];
+    for (name, one, other, target) in edges {
+        let open = name == "end" && (band.to.0 == Ns::NEVER || !moment.shows(band.to));
+        if !open && one >= chunk.0 && one < chunk.1 {
+            pen.line(
+                format!("{key}-{name}"),
+                format!("edge {kind}"),
+                at(one, strip.near),
+                at(other, strip.far),
+            )
+            .target(target)
+            .title(format!(
+                "{} of {}",
+                if name == "begin" { "beginning" } else { "end" },
+                band.name
+            ));
+        }
+    }
+}
+
+fn caption(moment: &Moment<'_>, band: &Band) -> String {
+    if band.to.0 == Ns::NEVER || !moment.shows(band.to) {
+        format!("{}, from {}", band.name, band.from.0)
+    } else {
+        format!("{}, from {} to {}", band.name, band.from.0, band.to.0)
+    }
+}

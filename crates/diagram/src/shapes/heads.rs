@@ -1,0 +1,223 @@
+//! The lanes' heads: each node's name, its role and epoch now, whether it runs, and what its clock does.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
+use lightcone_sim::session::Session;
+use lightcone_sim::trace::Trace;
+
+use crate::base::palette::hue;
+use crate::base::place::{Words, at};
+use crate::base::scene::{Anchor, Shape, Target};
+use crate::base::text::{BOLD, abbreviate, bold_width, shorten, shorten_middle, width};
+use crate::base::view::{Flow, Stamps};
+use crate::content::groups::name_of_group;
+use crate::content::names::name_of;
+use crate::content::stale::Stale;
+use crate::content::status::{clock_words, condition};
+use crate::layout::Layout;
+use crate::shapes::pen::Pen;
+
+/// Draws all heads.
+pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: Key) {
+    // From afar there are no stamps, and beside the axis stands what a bar is worth.
+    if layout.view.stamps == Stamps::Vector && !layout.is_overview() {
+        order_of_entries(pen, layout, session);
+    }
+    for &node in layout.lanes.shown() {
+        match layout.view.flow {
+            Flow::LeftToRight => beside(pen, layout, session, node, now),
+            Flow::TopToBottom => above(pen, layout, session, node, now),
+        }
+    }
+}
+
+/// Whose the entries of a vector clock are, where the axis has its numbers.
+fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
+    let text = layout.view.text_px;
+    let names: Vec<String> = layout.nodes.iter().map(|node| name_of(session.scenario(), node)).collect();
+    let whole = format!("[{}]", names.join(" "));
+    let (y, room) = match layout.view.flow {
+        Flow::LeftToRight => (layout.axis_across() + text * 1.5, layout.gutter - text * 1.2),
+        Flow::TopToBottom => (text * 1.5, layout.lanes.from),
+    };
+    let Some(content) = shorten(&whole, text, room) else { return };
+    let words =
+        Words { x: text * 0.9, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: false, content };
+    pen.words("entries", "stamp", &words).title(format!("a vector clock has an entry for each: {whole}"));
+}
+
+/// Whether a node leads and another leads a later epoch.
+fn is_stale(layout: &Layout, trace: &Trace, node: NodeId, now: Key) -> bool {
+    let Some(line) = trace.lane(node) else { return false };
+    let index = trace.node_count_until(node, now);
+    let status = line.statuses.partition_point(|&(from, _)| from <= index);
+    let is_here = |stale: &&Stale| Some(stale.lane) == layout.nodes.index(node) && stale.status + 1 == status;
+    layout.stales.iter().find(is_here).is_some_and(|stale| stale.since <= now.instant())
+}
+
+/// What a head says below the name.
+struct Summary {
+    role: String,
+    hue: Option<u8>,
+    condition: &'static str,
+    clock: String,
+}
+
+/// What the head of a lane is called: a node, or the group that shares it.
+fn name_at(layout: &Layout, session: &dyn Session, node: NodeId) -> String {
+    match layout.lanes.together(node).as_slice() {
+        [_] | [] => name_of(session.scenario(), node),
+        group => name_of_group(session.scenario(), group),
+    }
+}
+
+/// Shortens a host's name in the middle if cutting off its end would make it read like another host's.
+fn distinct(layout: &Layout, session: &dyn Session, name: String, size: f64, room: f64) -> String {
+    if !is_recorded(session.scenario()) || bold_width(&name, size) <= room {
+        return name;
+    }
+    let cut = shorten(&name, size * BOLD, room).unwrap_or_else(|| name.chars().take(3).collect());
+    let start = cut.trim_end_matches('…');
+    let mut others = layout.lanes.shown().iter().map(|&node| name_of(session.scenario(), node));
+    let is_shared = others.any(|other| other != name && other.starts_with(start));
+    if is_shared { shorten_middle(&name, size * BOLD, room) } else { name }
+}
+
+fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Summary {
+    let trace = session.trace();
+    let together = layout.lanes.together(node);
+    if together.len() > 1 {
+        let is_down = |node: &&NodeId| condition(trace, **node, now).starts_with("down");
+        let condition = if together.iter().any(|node| is_down(&node)) { "some are down" } else { "" };
+        let role = format!("{} in one lane", together.len());
+        return Summary { role, hue: None, condition, clock: String::new() };
+    }
+    let status = trace.status(node, now);
+    let role = status.map_or(String::new(), |status| session.role_words(status));
+    let condition = match condition(trace, node, now) {
+        "" if is_stale(layout, trace, node, now) => "stale",
+        condition => condition,
+    };
+    Summary {
+        role,
+        hue: status.and_then(|status| status.epoch).map(hue),
+        condition,
+        clock: clock_words(trace, node, now),
+    }
+}
+
+fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
+    let Some(y) = layout.lanes.across(node) else { return };
+    let text = layout.view.text_px;
+    let summary = summary(layout, session, node, now);
+    let name = name_at(layout, session, node);
+    let title = title(&name, &summary);
+    let (x, room) = (text * 0.9, layout.gutter - text * 1.2);
+    let name = distinct(layout, session, name, text * 1.25, room);
+    pen.shapes.push(hit(layout, node, y));
+    let put = |pen: &mut Pen, key: &str, class: &str, x: f64, y: f64, size: f64, room: f64, content: &str| {
+        let wide = if class == "head-name" { size * BOLD } else { size };
+        let Some(content) = shorten(content, wide, room) else { return };
+        let words = Words { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
+        let epoch = if class.contains("role") { summary.hue } else { None };
+        pen.words(format!("{node}-{key}"), class, &words)
+            .hue(epoch)
+            .target(Target::Lane(node))
+            .title(title.clone());
+    };
+    // As many lines as there is room for between two lanes.
+    let lines = ((layout.lanes.gap - text * 0.4) / (text * 1.25)).floor();
+    let state = [summary.role.as_str(), summary.condition, &summary.clock];
+    let classes = ["head-role", "head-condition", "head-clock"];
+    let below: Vec<_> = state.into_iter().zip(classes).filter(|(words, _)| !words.is_empty()).collect();
+    let size = text * 1.25;
+    if lines >= 3.0 {
+        put(pen, "name", "head-name", x, y - text * 0.1, size, room, &name);
+        let fitting = below.len().min(lines as usize - 1);
+        for (place, (words, class)) in below.iter().take(fitting).enumerate() {
+            put(pen, class, class, x, y + text * (1.2 + 1.2 * place as f64), text, room, words);
+        }
+    } else {
+        put(pen, "name", "head-name", x, y + text * 0.35, size, room, &name);
+        let after = bold_width(&name, size) + text * 0.6;
+        // That it still leads matters more than in which epoch.
+        let role = session.trace().status(node, now).filter(|_| summary.hue.is_some());
+        let role = role.map_or(summary.role.as_str(), |status| status.role);
+        let stale = [format!("{}, stale", summary.role), format!("stale {role}"), format!("old {role}")]
+            .into_iter()
+            .find(|words| width(words, text) <= room - after)
+            .unwrap_or_else(|| "stale".to_owned());
+        let content = match summary.condition {
+            // The colour tells the epoch, too.
+            "" if width(&summary.role, text) > room - after => role,
+            "" => summary.role.as_str(),
+            "stale" => &stale,
+            condition => condition,
+        };
+        put(pen, "role", "head-role", x + after, y + text * 0.35, text, room - after, content);
+    }
+}
+
+fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
+    let Some(x) = layout.lanes.across(node) else { return };
+    let text = layout.view.text_px;
+    let summary = summary(layout, session, node, now);
+    let name = name_at(layout, session, node);
+    let title = title(&name, &summary);
+    // Two heads side by side must not read as one.
+    let room = layout.lanes.gap - text * 0.5;
+    let name = distinct(layout, session, name, text, room);
+    let (role, epoch) = summary.role.rsplit_once(' ').unwrap_or((&summary.role, ""));
+    let stale = format!("{epoch} {}", summary.condition);
+    let last = match summary.condition {
+        "" => epoch,
+        "stale" if width(&stale, text) <= room => stale.as_str(),
+        condition => condition,
+    };
+    let short_clock = summary.clock.trim_start_matches("clock ");
+    let lines = [
+        ("head-name", name.as_str(), text * 1.25, text * 1.5),
+        ("head-role", role, text, text * 2.8),
+        (if summary.condition.is_empty() { "head-role" } else { "head-condition" }, last, text, text * 3.9),
+        ("head-clock", if last.is_empty() { short_clock } else { "" }, text, text * 3.9),
+    ];
+    for (place, (class, content, size, y)) in lines.into_iter().enumerate() {
+        let (size, fitting) = match class {
+            "head-name" => name_within(content, size, text, room),
+            "head-role" => (size, abbreviate(content, size, room).or_else(|| shorten(content, size, room))),
+            _ => (size, shorten(content, size, room)),
+        };
+        let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
+        let words = Words { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
+        let epoch = if class == "head-role" { summary.hue } else { None };
+        pen.words(format!("{node}-{place}"), class, &words)
+            .hue(epoch)
+            .target(Target::Lane(node))
+            .title(title.clone());
+    }
+}
+
+/// A name and its size: a long one is smaller before it is cut off, so that no lane is without a name.
+fn name_within(name: &str, large: f64, small: f64, room: f64) -> (f64, Option<String>) {
+    let is_whole = |size: &f64| bold_width(name, *size) <= room;
+    if let Some(size) = [large, small].into_iter().find(is_whole) {
+        return (size, Some(name.to_owned()));
+    }
+    let cut = shorten(name, small * BOLD, room).or_else(|| abbreviate(name, small * BOLD, room));
+    (small, cut.or_else(|| Some(name.chars().take(2).collect())))
+}
+
+fn title(name: &str, summary: &Summary) -> String {
+    let parts = [name, &summary.role, summary.condition, &summary.clock];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
+}
+
+/// Ground to click on.
+fn hit(layout: &Layout, node: NodeId, y: f64) -> Shape {
+    let half = layout.lanes.gap / 2.0;
+    let mut pen = Pen::new(Flow::LeftToRight);
+    pen.rect(format!("{node}-hit"), "head-hit", at(0.0, y - half), at(layout.gutter, y + half), 0.0)
+        .target(Target::Lane(node));
+    pen.shapes.remove(0)
+}

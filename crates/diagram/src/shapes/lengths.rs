@@ -1,0 +1,40 @@
+//! How long the events of a log lasted: a strip beside the lane for each span of a trace. Spans within others lie below them, and
+//! say what they are where there is room.
+
+use crate::base::place::{Words, at};
+use crate::base::scene::Target;
+use crate::layout::measures::CHUNK;
+use crate::layout::strips::Strip;
+use crate::shapes::moment::Moment;
+use crate::shapes::pen::Pen;
+
+/// Draws what lies in a chunk. Strips have no edges, so one that crosses into the next chunk goes on there.
+pub(crate) fn chunk(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    strips: &[Strip],
+    chunk: usize,
+    known: f64,
+    text: f64,
+) {
+    let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+    let here = || strips.iter().filter(|strip| strip.from < to && strip.to > from && moment.shows(strip.at));
+    for strip in here() {
+        let (begin, end) = (strip.from.max(from), strip.to.min(to).min(known));
+        if begin >= end {
+            continue;
+        }
+        let words = moment.session.words(strip.event).unwrap_or_default();
+        let (class, failed) = if strip.has_failed { ("lasted failed", ", failed") } else { ("lasted", "") };
+        pen.rect(format!("{}l", strip.event), class, at(begin, strip.near), at(end, strip.far), 0.0)
+            .hue(Some(strip.hue))
+            .target(Target::Event(strip.event))
+            .title(format!("{words}: {}{failed}", strip.lasted));
+    }
+    for strip in here().filter(|strip| strip.from >= from) {
+        let Some(content) = strip.name(moment.session, pen.flow, text, known) else { continue };
+        let (x, y) = (strip.from + text * 0.35, strip.far - text * 0.3);
+        let words = Words { x, y, ..Words::unplaced(content, text, false) };
+        pen.words(format!("{}w", strip.event), "lasted-word", &words).target(Target::Event(strip.event));
+    }
+}

@@ -1,0 +1,24 @@
+//! Stage 3, shapes: turns a layout and a moment into a scene.
+
+mod annotations;
+mod arrows;
+mod axis;
+mod bands;
+pub mod calls;
+pub(crate) mod cluster;
+mod cones;
+mod describe;
+mod draw;
+mod heads;
+mod intervals;
+mod lengths;
+pub mod lit;
+mod marks;
+mod moment;
+mod ops;
+pub mod overlay;
+pub(crate) mod overview;
+mod pen;
+mod through;
+pub mod witness;
+mod worldlines;

@@ -1,0 +1,137 @@
+//! Clients' operations as bars beside their lanes, from call to return.
+
+use crate::base::place::{Words, at};
+use crate::base::scene::{Anchor, Target};
+use crate::base::text::{grouped, width};
+use crate::base::view::Flow;
+use crate::layout::bars::{AGAIN, Bar, Bars, fitting, words};
+use crate::layout::measures::CHUNK;
+use crate::shapes::moment::Moment;
+use crate::shapes::pen::Pen;
+
+/// How bars are seen.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Viewport {
+    /// How far along anything is known.
+    pub known: f64,
+    /// Where the line of the present is.
+    pub now: f64,
+    pub text: f64,
+}
+
+/// Draws the bars that begin in a chunk, and the words that stand in it.
+pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
+    let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+    let near = bars.within(from - viewport.text, to);
+    let here = &near[near.partition_point(|bar| bar.from < from)..];
+    if here.len() > CROWDED {
+        return together(pen, moment, here, viewport);
+    }
+    for bar in here.iter().filter(|bar| moment.shows(bar.called)) {
+        draw(pen, moment, bar, viewport);
+    }
+    for bar in near.iter().filter(|bar| moment.shows(bar.called) && end(bar, viewport) > from) {
+        label(pen, moment, bar, (from, to), viewport);
+    }
+}
+
+/// Draws the bars that begin before a chunk and reach into it: where it is the first in sight, nobody else does.
+pub(crate) fn reaching(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usize, viewport: Viewport) {
+    let from = chunk as f64 * CHUNK;
+    for bar in bars
+        .within(from - viewport.text, from)
+        .iter()
+        .filter(|bar| moment.shows(bar.called) && end(bar, viewport) > from)
+    {
+        draw(pen, moment, bar, viewport);
+    }
+}
+
+/// Where a bar ends on the picture, as far as it is known.
+fn end(bar: &Bar, viewport: Viewport) -> f64 {
+    bar.to.min(viewport.known).max(bar.from + viewport.text)
+}
+
+/// More operations than this in a chunk are drawn together.
+const CROWDED: usize = 160;
+
+/// Draws many bars as one shape.
+fn together(pen: &mut Pen, moment: &Moment<'_>, bars: &[Bar], viewport: Viewport) {
+    let mut way = pen.way();
+    let mut count = 0;
+    for bar in bars.iter().filter(|bar| moment.shows(bar.called)) {
+        let to = bar.to.min(viewport.known).max(bar.from + viewport.text * 0.1);
+        let (near, far) = (bar.near, bar.far);
+        way = way.to(at(bar.from, near)).line(at(to, near)).line(at(to, far)).line(at(bar.from, far)).close();
+        count += 1;
+    }
+    if count > 0 {
+        pen.path("together", "op", way).title(format!("{} operations; zoom in to see each", grouped(count)));
+    }
+}
+
+/// Whether an operation has begun and not returned.
+pub(crate) fn is_open(moment: &Moment<'_>, bar: &Bar) -> bool {
+    let now = moment.now.instant();
+    bar.called <= now && bar.returned.is_none_or(|returned| returned > now)
+}
+
+/// Draws one bar: closed if its return is known, open to the right if not.
+fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
+    let open = is_open(moment, bar);
+    let class = if open || bar.returned.is_none() { "op open" } else { "op" };
+    let words = words(moment.session.op(bar.id).as_ref(), open);
+    let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), bar.far));
+    pen.rect(bar.id.to_string(), class, from, to, viewport.text * 0.45)
+        .target(Target::Op(bar.id))
+        .title(title(moment, bar, &words));
+}
+
+/// Writes on a bar what it is, at its beginning and again along it, as far as that is in a chunk.
+fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), viewport: Viewport) {
+    let text = viewport.text;
+    let lead = text * 0.45;
+    let texts = moment.session.op(bar.id);
+    let open = is_open(moment, bar);
+    let end = end(bar, viewport);
+    let first = ((from - bar.from) / AGAIN).ceil().max(0.0) as usize;
+    for count in first.. {
+        let start = bar.from + count as f64 * AGAIN;
+        if start >= to.min(end) {
+            return;
+        }
+        // Only what fits into the whole stretch is said again: a few letters at the end of a bar tell nothing.
+        let before = if count == 0 { "" } else { "… " };
+        let room = (end - start).min(AGAIN) - 2.0 * lead - width(before, text);
+        let beside = if count == 0 { bar.free.min(to) - end - 2.0 * lead } else { 0.0 };
+        let (fits, start) = match fitting(texts.as_ref(), open, text, (room, beside)) {
+            Some((fits, true)) => (fits, end),
+            Some((fits, _)) if count == 0 || !fits.ends_with('…') || open => (fits, start),
+            _ => continue,
+        };
+        // Said again it goes on: it is no second operation.
+        let fits = format!("{before}{fits}");
+        // Nor what the line of the present would cut through.
+        if count > 0 && viewport.now > start && viewport.now < start + lead + width(&fits, text) {
+            continue;
+        }
+        let (x, y) = pen.flow.xy(at(start + lead, (bar.near + bar.far) / 2.0));
+        let dip = text * 0.36;
+        let (x, y, rotate) = match pen.flow {
+            Flow::LeftToRight => (x, y + dip, 0.0),
+            Flow::TopToBottom => (x - dip, y, 90.0),
+        };
+        let words = Words { x, y, anchor: Anchor::Start, rotate, size: text, bold: false, content: fits };
+        pen.words(format!("{}t{count}", bar.id), "op-text", &words);
+    }
+}
+
+fn title(moment: &Moment<'_>, bar: &Bar, words: &str) -> String {
+    let client = bar.id.client;
+    match bar.returned {
+        Some(returned) if !is_open(moment, bar) => {
+            format!("{client}: {words}, called at {}, returned at {}", bar.called.0, returned.0)
+        }
+        _ => format!("{client}: {words} called at {}, not answered yet", bar.called.0),
+    }
+}

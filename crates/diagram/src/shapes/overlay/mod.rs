@@ -1,0 +1,12 @@
+//! Overlays two runs on one time axis. Common events are drawn once; after they diverge, each run takes its own side of the
+//! lane.
+
+mod draw;
+mod heads;
+mod lanes;
+
+pub use crate::content::two::{Side, Two};
+pub use crate::layout::overlay::Overlay;
+
+/// What an overlay looks like beyond the rules of every diagram: a stylesheet for both themes.
+pub const CSS: &str = include_str!("overlay.css");

@@ -1,0 +1,196 @@
+//! Worldlines: role as weight, epoch as hue, gaps where a node is down, ladders where it stands still, tubes where it
+//! waits for its disk, and ticks of the node's own clock.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Lane;
+
+use crate::base::palette::{host_hue, hue};
+use crate::base::place::at;
+use crate::base::scene::{Shape, Target};
+use crate::base::view::View;
+use crate::content::stale::Stale;
+use crate::content::status::status_text;
+use crate::layout::lanes::Lanes;
+use crate::layout::measures::{CHUNK, LEAD};
+use crate::layout::stills::{Still, StillKind};
+use crate::layout::ticks::ticks_of;
+use crate::layout::weave::Weave;
+use crate::shapes::moment::Moment;
+use crate::shapes::pen::Pen;
+
+/// Draws what of the worldlines lies in a chunk.
+pub(crate) fn chunk(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    (lanes, weave): (&Lanes, &Weave),
+    (stills, stales): (&[Still], &[Stale]),
+    chunk: usize,
+    unit: f64,
+) {
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(weave.end));
+    for &node in lanes.shown() {
+        let (Some(lane), Some(across)) = (moment.trace.nodes().index(node), lanes.across(node)) else {
+            continue;
+        };
+        let Some(line) = moment.trace.lane(node) else { continue };
+        let to = if moment.hides_future { to.min(weave.axis.x_on(lane, moment.now.instant())) } else { to };
+        if lanes.together(node).len() > 1 {
+            // A hollow lane: of several, there is no one role to show.
+            for class in ["lane group", "lane-stale"].into_iter().filter(|_| from.max(LEAD) < to) {
+                pen.line(format!("{node} {class}"), class, at(from.max(LEAD), across), at(to, across))
+                    .target(Target::Lane(node));
+            }
+            continue;
+        }
+        for (place, span) in spans(line, weave, lane, (from, to)).into_iter().enumerate() {
+            let (class, epoch) = look(line, span.status);
+            let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
+            pen.line(format!("{node}-{place}"), class, at(span.from, across), at(span.to, across))
+                .hue(epoch.or(host_hue(moment.session, node)))
+                .target(Target::Lane(node))
+                .title(status_text(moment.session, &node.to_string(), line, span.status));
+            let stale = stales.iter().find(|stale| stale.lane == lane && stale.status == span.status);
+            if let Some(stale) = stale {
+                let from = weave.axis.x_on(lane, stale.since).max(span.from);
+                if from < span.to {
+                    pen.line(
+                        format!("{node}-{place}-stale"),
+                        "lane-stale",
+                        at(from, across),
+                        at(span.to, across),
+                    );
+                }
+            }
+        }
+        for still in stills.iter().filter(|still| still.lane == lane && moment.shows(still.since)) {
+            let (a, b) = (still.from.max(from), still.to.min(to));
+            if a < b {
+                mark(pen, (node, still), (a, b), across, unit);
+            }
+        }
+    }
+}
+
+/// A part of a lane that looks the same throughout.
+pub(crate) struct Span {
+    pub from: f64,
+    pub to: f64,
+    /// Which of the lane's statuses.
+    pub status: usize,
+}
+
+/// The parts of a lane between two places.
+pub(crate) fn spans(line: &Lane, weave: &Weave, lane: usize, (from, to): (f64, f64)) -> Vec<Span> {
+    let x_of = |place: usize| line.statuses.get(place).and_then(|&(index, _)| weave.event(lane, index));
+    let first =
+        line.statuses.partition_point(|&(index, _)| weave.event(lane, index).is_some_and(|x| x < from));
+    let mut spans = Vec::new();
+    // Before it starts for the first time a node is not down: it is not there.
+    let start = line.statuses.iter().position(|(_, status)| status.is_some()).unwrap_or(usize::MAX);
+    for status in first.saturating_sub(1).max(start)..line.statuses.len() {
+        let (Some(begin), end) = (x_of(status), x_of(status + 1).unwrap_or(weave.end)) else { continue };
+        if begin >= to {
+            break;
+        }
+        let (a, b) = (begin.max(from), end.min(to));
+        if a < b {
+            spans.push(Span { from: a, to: b, status });
+        }
+    }
+    spans
+}
+
+/// How a lane looks in one of its statuses.
+pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
+    match line.statuses[status].1 {
+        None => ("lane down", None),
+        Some(status) => {
+            let class = match status.weight {
+                Weight::Thin => "lane thin",
+                Weight::Dashed => "lane dashed",
+                Weight::Thick => "lane thick",
+            };
+            (class, status.epoch.map(hue))
+        }
+    }
+}
+
+/// Marks a part of a lane on which its node stands still, waits for its disk or is byzantine.
+pub(crate) fn mark(
+    pen: &mut Pen,
+    (node, still): (NodeId, &Still),
+    (from, to): (f64, f64),
+    across: f64,
+    unit: f64,
+) {
+    let begin = still.from as i64;
+    match still.kind {
+        StillKind::Lies => {
+            let beside = across - 4.5 * unit;
+            pen.line(format!("{node}-lies-{begin}"), "lane-lies", at(from, beside), at(to, beside))
+                .title(format!("{node} is byzantine: it may say anything"));
+        }
+        StillKind::Writes => {
+            rails(pen, &format!("{node}-write-{begin}"), (from, to), across, (unit, false))
+                .title("writes to its disk, and waits");
+        }
+        StillKind::Stands => {
+            rails(pen, &format!("{node}-still-{begin}"), (from, to), across, (unit, true))
+                .title("stands still");
+        }
+    }
+}
+
+/// Two rails in place of the line, with or without rungs.
+fn rails<'pen>(
+    pen: &'pen mut Pen,
+    key: &str,
+    (from, to): (f64, f64),
+    across: f64,
+    (unit, has_rungs): (f64, bool),
+) -> &'pen mut Shape {
+    let half = 3.5 * unit;
+    pen.rect(format!("{key}-ground"), "still-ground", at(from, across - half), at(to, across + half), 0.0);
+    let mut way = pen.way();
+    for side in [-half, half] {
+        way = way.to(at(from, across + side)).line(at(to, across + side));
+    }
+    let step = 9.0 * unit;
+    let mut along = (from / step).ceil() * step;
+    while has_rungs && along < to {
+        way = way.to(at(along, across - half)).line(at(along, across + half));
+        along += step;
+    }
+    pen.path(key, "still", way)
+}
+
+/// Draws the ticks of every node's own clock in a chunk, up to a place along the axis.
+pub(crate) fn ticks(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    (lanes, weave): (&Lanes, &Weave),
+    (view, px_per_s): (&View, f64),
+    (chunk, until): (usize, f64),
+) {
+    let unit = view.text_px / 12.0;
+    for &node in lanes.shown() {
+        let (Some(across), Some(line)) = (lanes.across(node), moment.trace.lane(node)) else { continue };
+        let (ticks, step) = ticks_of(line, weave, (view, px_per_s), chunk);
+        let mut way = pen.way();
+        for tick in ticks.iter().filter(|tick| tick.x <= until) {
+            let length = if tick.is_long { 6.5 } else { 4.5 };
+            way = way.to(at(tick.x, across + 3.0 * unit)).line(at(tick.x, across + (3.0 + length) * unit));
+        }
+        if !way.is_empty() {
+            pen.path(node.to_string(), "ticks", way)
+                .title(format!("{node}'s own clock: a tick each {}", seconds(step)));
+        }
+    }
+}
+
+/// A span in seconds, as people say it.
+pub(crate) fn seconds(span: f64) -> String {
+    Ns((span * 1e9).round() as u64).to_string()
+}

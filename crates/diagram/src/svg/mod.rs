@@ -1,0 +1,293 @@
+//! Stage 4, SVG: writes a scene as a file that stands alone, with real text, no scripts, and nothing fetched.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+
+use crate::base::palette::{Theme, css_of_either, plain_css};
+use crate::base::place::px;
+use crate::base::scene::{Geometry, Layer, Scene, Shape, shapes};
+use crate::base::text::wrap;
+use crate::base::view::Flow;
+use crate::shapes::lit;
+
+/// A complete SVG document.
+pub fn svg(scene: &Scene, theme: Theme) -> String {
+    let whole = if heads_are_beside(scene) { scene.width } else { scene.height };
+    svg_between(scene, theme, (0.0, whole))
+}
+
+/// The same with only so much of the body: from one place along the time axis to another, in px of the body.
+pub fn svg_between(scene: &Scene, theme: Theme, part: (f64, f64)) -> String {
+    svg_on(scene, theme, part, None)
+}
+
+/// The same on a sheet of this width and height, in px: as large as it fits there, in the middle.
+pub fn svg_on(scene: &Scene, theme: Theme, part: (f64, f64), sheet: Option<(f64, f64)>) -> String {
+    written(scene, &plain_css(theme, more_css(scene)), part, sheet, None)
+}
+
+/// The rules that a scene needs beyond those of every diagram.
+fn more_css(scene: &Scene) -> &'static str {
+    if scene.layers.iter().any(|layer| layer.name == lit::LAYER) { lit::CSS } else { "" }
+}
+
+/// As [`svg_between`], light or dark as the reader's browser is, and with no more styles than it uses: a small file, for pages.
+pub fn svg_of_either(scene: &Scene, part: (f64, f64)) -> String {
+    written(scene, &used_css(scene), part, None, None)
+}
+
+/// What stands below a picture.
+#[derive(Clone, Copy, Debug)]
+pub struct Caption<'a> {
+    /// A few words, or none.
+    pub heading: &'a str,
+    /// A sentence or two.
+    pub text: &'a str,
+}
+
+/// How a picture looks to those who ask for its caption: the page's ground shows through it, so what is to come is made faint
+/// by a mask.
+const WITH_CAPTION: &str = "#caption:target ~ .ground { fill: none; }
+#caption:target ~ svg .veil { display: none; }
+#caption:target ~ svg > g:has(~ .layer-veil) { mask: url(#faint); }
+";
+
+/// As [`svg_of_either`], with a caption for those who ask for it: the file's address with `#caption` shows it below the picture,
+/// and leaves the ground to the page.
+pub fn svg_with_caption(scene: &Scene, part: (f64, f64), caption: Caption<'_>) -> String {
+    written(scene, &(used_css(scene) + WITH_CAPTION), part, None, Some(caption))
+}
+
+/// The styles of a scene that it uses, for light and dark.
+fn used_css(scene: &Scene) -> String {
+    let classes: BTreeSet<String> = shapes(scene)
+        .flat_map(|shape| shape.classes().split_whitespace().map(str::to_owned).collect::<Vec<_>>())
+        .collect();
+    css_of_either(more_css(scene), |class| class.starts_with("layer-") || classes.contains(class))
+}
+
+/// Where a scene stands in a picture: beside or below its heads, and on a sheet as large as it fits there, in the middle.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Sheet {
+    /// The width and height of the picture, in px.
+    pub size: (f64, f64),
+    /// What the picture shows, in px of the scene with its heads: left, top, width and height.
+    pub ground: [f64; 4],
+    /// What is seen of the body, in px of the body.
+    pub part: [f64; 4],
+    /// Where that begins beside the heads.
+    pub at: (f64, f64),
+}
+
+impl Sheet {
+    /// What is seen of a scene from one place along time to another; `None`: the picture is as large as that.
+    pub fn of(scene: &Scene, (from, to): (f64, f64), sheet: Option<(f64, f64)>) -> Sheet {
+        let length = (to - from).max(1.0);
+        let (part, (dx, dy)) = if heads_are_beside(scene) {
+            ([from, 0.0, length, scene.height], (scene.gutter, 0.0))
+        } else {
+            ([0.0, from, scene.width, length], (0.0, scene.gutter))
+        };
+        let size = (part[2] + dx, part[3] + dy);
+        let (width, height) = sheet.unwrap_or(size);
+        // How much of the scene a px of the sheet shows.
+        let scale = sheet.map_or(1.0, |_| (size.0 / width).max(size.1 / height));
+        let (wide, high) = (width * scale, height * scale);
+        let ground = [(size.0 - wide) / 2.0, (size.1 - high) / 2.0, wide, high];
+        Sheet { size: (width, height), ground, part, at: (dx, dy) }
+    }
+}
+
+fn written(
+    scene: &Scene,
+    css: &str,
+    (from, to): (f64, f64),
+    sheet: Option<(f64, f64)>,
+    caption: Option<Caption<'_>>,
+) -> String {
+    let Sheet { size: (width, height), ground, part, at: (dx, dy) } = Sheet::of(scene, (from, to), sheet);
+    let size = (part[2] + dx, part[3] + dy);
+    let [left, top, wide, high] = ground.map(px);
+    let mut out = String::with_capacity(4096 + 160 * shapes(scene).count());
+    let _ = write!(
+        out,
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" \
+         viewBox=\"{left} {top} {wide} {high}\" class=\"lightcone\" role=\"img\" aria-labelledby=\"title desc\">\n\
+         <title id=\"title\">{}</title>\n<desc id=\"desc\">{}</desc>\n<style>\n{}</style>\n",
+        px(width),
+        px(height),
+        escape(&scene.title),
+        escape(&scene.desc),
+        escape(css),
+    );
+    if let Some(caption) = caption {
+        write_caption(&mut out, size, caption);
+    }
+    let _ =
+        writeln!(out, "<rect class=\"ground\" x=\"{left}\" y=\"{top}\" width=\"{wide}\" height=\"{high}\"/>");
+    let _ = writeln!(
+        out,
+        "<svg x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\" viewBox=\"{} {} {2} {3}\">",
+        px(dx),
+        px(dy),
+        px(part[2]),
+        px(part[3]),
+        px(part[0]),
+        px(part[1]),
+    );
+    if caption.is_some() {
+        write_mask(&mut out, scene, part);
+    }
+    scene.layers.iter().for_each(|layer| write_layer(&mut out, layer));
+    out.push_str("</svg>\n<g class=\"heads\">\n");
+    scene.heads.iter().for_each(|layer| write_layer(&mut out, layer));
+    out.push_str("</g>\n</svg>\n");
+    out
+}
+
+/// Writes a caption below a picture of this size, where only the view `caption` shows it.
+fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption<'_>) {
+    const SIZE_PX: f64 = 16.0;
+    const LINE_PX: f64 = 22.0;
+    const EDGE_PX: f64 = 12.0;
+    let lines = wrap(caption.text, SIZE_PX, width - 2.0 * EDGE_PX);
+    let heading = Some((caption.heading, 700)).filter(|(heading, _)| !heading.is_empty());
+    let all: Vec<_> = heading.into_iter().chain(lines.iter().map(|line| (line.as_str(), 400))).collect();
+    let whole = height + LINE_PX * all.len() as f64 + EDGE_PX;
+    let _ = writeln!(out, "<view id=\"caption\" viewBox=\"0 0 {} {}\"/>", px(width), px(whole));
+    for (place, (line, weight)) in all.into_iter().enumerate() {
+        let y = px(height + LINE_PX * (place + 1) as f64);
+        let _ = writeln!(
+            out,
+            "<text x=\"{EDGE_PX}\" y=\"{y}\" font-size=\"{SIZE_PX}\" font-weight=\"{weight}\">{}</text>",
+            escape(line)
+        );
+    }
+}
+
+/// Writes the mask that makes faint what the veil covers.
+fn write_mask(out: &mut String, scene: &Scene, [x, y, width, height]: [f64; 4]) {
+    let veil = scene.layers.iter().find(|layer| layer.name == "veil").and_then(|layer| layer.shapes.first());
+    let Some(Geometry::Path(way)) = veil.map(|veil| &veil.geometry) else { return };
+    let place = format!("x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"", px(x), px(y), px(width), px(height));
+    let _ = writeln!(
+        out,
+        "<mask id=\"faint\" maskUnits=\"userSpaceOnUse\" {place}><rect {place} fill=\"#fff\"/>\
+         <path d=\"{way}\" style=\"fill: #616161\"/></mask>"
+    );
+}
+
+fn write_layer(out: &mut String, layer: &Layer) {
+    if layer.shapes.is_empty() {
+        return;
+    }
+    let _ = writeln!(out, "<g class=\"layer-{}\">", layer.name);
+    layer.shapes.iter().for_each(|shape| write_shape(out, shape));
+    out.push_str("</g>\n");
+}
+
+fn write_shape(out: &mut String, shape: &Shape) {
+    let class = escape(&shape.classes());
+    let title = shape.title.as_deref().map(|title| format!("<title>{}</title>", escape(title)));
+    let name = match &shape.geometry {
+        Geometry::Line { x1, y1, x2, y2 } => {
+            let _ = write!(out, "<line class=\"{class}\" x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\"");
+            "line"
+        }
+        Geometry::Path(d) => {
+            let _ = write!(out, "<path class=\"{class}\" d=\"{}\"", escape(d));
+            "path"
+        }
+        many @ (Geometry::Rects(_) | Geometry::Lines(_)) => {
+            let _ = write!(out, "<path class=\"{class}\" d=\"{}\"", many.as_path().unwrap_or_default());
+            "path"
+        }
+        Geometry::Circle { cx, cy, r } => {
+            let _ = write!(out, "<circle class=\"{class}\" cx=\"{cx}\" cy=\"{cy}\" r=\"{}\"", px(*r));
+            "circle"
+        }
+        Geometry::Rect { x, y, width, height, rx } => {
+            let _ = write!(
+                out,
+                "<rect class=\"{class}\" x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"{}\"",
+                px(*rx)
+            );
+            "rect"
+        }
+        Geometry::Text { x, y, anchor, rotate, size, content } => {
+            let turn = if *rotate == 0.0 {
+                String::new()
+            } else {
+                format!(" transform=\"rotate({rotate} {x} {y})\"")
+            };
+            let _ = write!(
+                out,
+                "<text class=\"{class}\" x=\"{x}\" y=\"{y}\" text-anchor=\"{}\" font-size=\"{}\"{turn}>{}",
+                anchor.name(),
+                px(*size),
+                title.as_deref().unwrap_or(""),
+            );
+            let _ = writeln!(out, "{}</text>", escape(content));
+            return;
+        }
+    };
+    match title {
+        Some(title) => {
+            let _ = writeln!(out, ">{title}</{name}>");
+        }
+        None => out.push_str("/>\n"),
+    }
+}
+
+/// Text as XML may hold it, in content and in attributes alike; characters that XML forbids are left out.
+fn escape(text: &str) -> String {
+    let mut out = String::with_capacity(text.len() + 8);
+    for c in text.chars() {
+        match c {
+            '&' => out.push_str("&amp;"),
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            '"' => out.push_str("&quot;"),
+            '\'' => out.push_str("&#39;"),
+            '\t' | '\n' => out.push(c),
+            '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => {}
+            c => out.push(c),
+        }
+    }
+    out
+}
+
+/// Whether the heads stand to the left of the body.
+pub(crate) fn heads_are_beside(scene: &Scene) -> bool {
+    scene.flow == Flow::LeftToRight
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nothing_in_a_name_ends_its_element() {
+        assert_eq!(escape("</text><script>\"&'\u{7}"), "&lt;/text&gt;&lt;script&gt;&quot;&amp;&#39;");
+    }
+
+    #[test]
+    fn a_stylesheet_for_either_theme_has_only_what_is_used() {
+        let css = css_of_either("", |class| class == "lane");
+        assert!(css.contains(".lightcone .lane {") && css.contains(".lightcone .ground {"), "{css}");
+        assert!(!css.contains(".lane.thick") && !css.contains(".arrow"), "{css}");
+        let (light, dark) = css.split_once("@media (prefers-color-scheme: dark)").unwrap();
+        assert!(light.contains("fill: #fbfcfe;") && dark.contains("fill: #10161f;"), "{css}");
+        let rules = |css: String| css.lines().filter(|line| !line.is_empty()).collect::<String>();
+        let more = lit::CSS;
+        assert_eq!(rules(css_of_either(more, |_| true)), rules(plain_css(Theme::Auto, more)));
+    }
+
+    #[test]
+    fn the_plain_stylesheet_has_no_property_left() {
+        for theme in [Theme::Light, Theme::Dark, Theme::Auto] {
+            let css = plain_css(theme, lit::CSS);
+            assert!(!css.contains("var("), "{css}");
+        }
+    }
+}
