@@ -9,10 +9,11 @@ use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
 use crate::lecture::state::Lecture;
-use crate::panels::consistency::Chosen;
-use crate::store::look::{Look, LookAction, Preferences, PreferencesAction};
+use crate::store::look::{Look, LookAction};
 use crate::store::opening::Opening;
 use crate::store::pick::Pick;
+use crate::store::preferences::{Preferences, PreferencesAction};
+use crate::store::verdict::Chosen;
 use crate::store::work::{Intervention, Work, WorkAction};
 
 /// Ways to change the stores.

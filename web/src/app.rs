@@ -2,50 +2,41 @@
 
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
-use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
 use crate::actions::{Actions, Goes, Pop};
 use crate::commands::{Open, use_commands};
+#[doc(hidden)]
+pub use crate::compat::app::*;
 use crate::diagram::beside::{BESIDE, BesideProps, Lit};
-use crate::diagram::menu::{Crash, LaneMenuProps};
-use crate::diagram::menus::{MENUS, Menu};
-use crate::diagram::message_menu::MessageMenuProps;
 use crate::diagram::other::Elsewhere;
 use crate::diagram::over::{OVER, OverProps};
 use crate::diagram::pane::{Pane, Shown};
-use crate::diagram::span::SpanMenuProps;
 use crate::dom;
-use crate::find::{FIND, Find};
 use crate::hooks::address::{Books, Shelf, at_start, picked, use_address};
 use crate::hooks::computing::use_computing;
 use crate::hooks::media::{DARK, NARROW, use_hall_px, use_media};
 use crate::hooks::pausing::use_pausing;
 use crate::hooks::player::use_player;
-use crate::import::{IMPORT, ImportProps};
 use crate::lazy::Lazy;
 use crate::lecture::stage::{STAGE, StageProps};
 use crate::lecture::state::Lecture;
-use crate::panels::consistency::Chosen;
+use crate::panels::consistency::use_marks;
 use crate::panels::explore::use_written;
-use crate::panels::jump::{JUMP, JumpProps};
-use crate::panels::partition::{PARTITION, PartitionProps};
 use crate::panels::side::Side;
-use crate::parts::pop::Sheet;
-use crate::store::look::{Look, Preferences, Shade, ViewKind};
+use crate::popped;
+use crate::store::look::{Look, ViewKind};
 use crate::store::pick::Pick;
+use crate::store::preferences::{Preferences, Shade};
 use crate::store::run::Run;
+use crate::store::verdict::Chosen;
 use crate::store::work::Work;
 use crate::top::banner::banner;
 use crate::top::bar::Bar;
-use crate::top::help::HELP;
-use crate::top::options::{Options, order};
-use crate::top::share::{SHARE, ShareProps};
+use crate::top::options::order;
 use crate::top::teach::{NOTES, is_answered, teach, use_lesson};
-use crate::top::topics::TOPICS;
 use crate::transport::caption::use_caption;
 use crate::transport::progress::progress;
 use crate::transport::{HealthData, Transport, transport};
@@ -94,6 +85,7 @@ fn Page(props: &PageProps) -> Html {
     let pick = use_state_eq(|| picked(&props.work, &props.look));
     let pop = use_state_eq(|| None::<Pop>);
     let chosen = use_state_eq(|| None::<Chosen>);
+    let marks = use_marks(&chosen);
     let narrow = use_media(NARROW);
     let dark_system = use_media(DARK);
     let shelf = props.shelf.0.clone();
@@ -168,7 +160,7 @@ fn Page(props: &PageProps) -> Html {
     let keys = Transport {
         caption: caption.clone(),
         now: work.now,
-        when: when(&work),
+        when: words::moment(work.run.session().trace(), work.now.at),
         until: work.scenario.until,
         place: work.place(),
         is_done: work.run.is_done(),
@@ -206,7 +198,7 @@ fn Page(props: &PageProps) -> Html {
             html! { <Lazy key="over" part={OVER.with(with)} /> }
         }
         (ViewKind::SpaceTime, None) => html! {
-            <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} {options_open} {dark} chosen={(*chosen).clone()} shown={(*shown).clone()} lit={(*lit).clone()} />
+            <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} {options_open} {dark} {marks} shown={(*shown).clone()} lit={(*lit).clone()} />
         },
         (sight, _) => {
             shown.clear();
@@ -258,98 +250,11 @@ fn Page(props: &PageProps) -> Html {
                 </main>
                 { stage }
                 { transport(&actions, &keys) }
-                <div class="popped">{ overlay(&actions, (&pop, picked), &work, &look, &preferences, &lanes, (shelf, (*shown).clone())) }</div>
+                <div class="popped">{ popped::overlay(&actions, (&pop, picked), &work, &look, &preferences, &lanes, (shelf, (*shown).clone())) }</div>
                 <p class="unseen" aria-live="polite" role="log" data-said={work.announcement.count.to_string()}>{ work.announcement.text.clone() }</p>
             </div>
         </ContextProvider<Actions>>
     }
-}
-
-/// Where the playhead is.
-fn when(work: &Work) -> String {
-    words::moment(work.run.session().trace(), work.now.at)
-}
-
-/// What is open above the page.
-pub fn overlay(
-    actions: &Actions,
-    (pop, pick): (&Option<Pop>, Option<Pick>),
-    work: &UseReducerHandle<Work>,
-    look: &UseReducerHandle<Look>,
-    preferences: &Preferences,
-    lanes: &[NodeId],
-    (shelf, shown): (Shelf, Shown),
-) -> Html {
-    let scenario = work.scenario.clone();
-    match pop.clone() {
-        None => html! { <span key="nothing" /> },
-        Some(Pop::Lane(node, at, when)) => {
-            let (run, now, lanes) = (work.run.clone(), work.now, lanes.to_vec());
-            // Nothing happens after the end.
-            let when = when.map(|when| when.min(scenario.until));
-            let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
-            menus(format!("lane {node} {when:?}"), menu)
-        }
-        Some(Pop::Span(node, from, to, at)) => {
-            let menu = Menu::Span(SpanMenuProps { node, from, to, at, scenario });
-            menus(format!("span {node} {from} {to}"), menu)
-        }
-        Some(Pop::Message(id, at)) => {
-            menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, work: work.clone() }))
-        }
-        Some(Pop::Jump) => {
-            let title = format!("Jump ahead from {}", when(work));
-            let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
-            html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
-        }
-        Some(Pop::Crash) => {
-            let crash = Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
-            menus("crash".to_owned(), Menu::Crash(crash))
-        }
-        Some(Pop::Partition(first, when)) => {
-            let now = when.map_or(work.now, Key::end_of);
-            let title = format!("Partition at {}", words::clock(now.at));
-            let with = PartitionProps { scenario, run: work.run.clone(), now, when, first };
-            html! {
-                <Sheet key="partition" {title} name="partition">
-                    <Lazy part={PARTITION.with(with)} />
-                </Sheet>
-            }
-        }
-        Some(Pop::Share) => {
-            let with = ShareProps { work: work.clone(), look: look.clone(), shelf, shown };
-            html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
-        }
-        Some(Pop::Topics) => {
-            html! { <Sheet key="topics" title="Search by topic" name="topics"><Lazy part={TOPICS.with(())} /></Sheet> }
-        }
-        Some(Pop::Help) => {
-            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(())} /></Sheet> }
-        }
-        Some(Pop::Files(files, goes)) => {
-            let with = ImportProps { files, goes, text_px: preferences.text_px() };
-            html! { <Lazy key="files" part={IMPORT.with(with)} /> }
-        }
-        Some(Pop::Pattern) => {
-            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(look.search.text.clone()))} /> }
-        }
-        Some(Pop::Options) => {
-            let options = Options {
-                actions: actions.clone(),
-                look: look.clone(),
-                work: work.clone(),
-                lanes: lanes.to_vec(),
-                large: preferences.large,
-                keyless: preferences.keyless,
-                shade: preferences.shade,
-            };
-            menus("options".to_owned(), Menu::Options(options))
-        }
-    }
-}
-
-fn menus(key: String, with: Menu) -> Html {
-    html! { <Lazy {key} part={MENUS.with(with)} /> }
 }
 
 /// Files that were dropped on the page.

@@ -8,6 +8,7 @@
 pub mod actions;
 pub mod app;
 pub mod commands;
+mod compat;
 pub mod diagram;
 pub mod dom;
 pub mod embed;
@@ -25,6 +26,7 @@ pub mod link;
 mod memory;
 pub mod panels;
 pub mod parts;
+pub mod popped;
 pub mod store;
 pub mod style;
 pub mod top;

@@ -1,6 +1,7 @@
 //! Links and files: the current document as text, and back.
 
-use lightcone_formats::link::{self, Document, MAX_LINK, Names, Seal, SealVerdict};
+use lightcone_formats::checksum::{Seal, SealVerdict};
+use lightcone_formats::link::{self, Document, MAX_LINK, Names};
 use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;

@@ -9,6 +9,7 @@ mod chance;
 mod clocks;
 mod connections;
 mod everything;
+mod imports;
 mod layers;
 mod leases;
 mod network;

@@ -15,7 +15,7 @@ use crate::home::Home;
 use crate::lab::fetched::Fetching;
 use crate::lab::page::Page;
 use crate::progress::use_progress;
-use crate::source::{self, Opening, Refused};
+use crate::source::{self, Opening, Refused, describe_refusal};
 
 /// The page.
 #[component]
@@ -58,14 +58,6 @@ pub fn App() -> Html {
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>
             { shown }
         </div>
-    }
-}
-
-/// The title (file and line, or "No lab") and the reason of a refusal.
-pub fn describe_refusal(refused: &Refused) -> (String, String) {
-    match refused {
-        Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
-        Refused::Missing(why) => ("No lab".to_owned(), why.clone()),
     }
 }
 

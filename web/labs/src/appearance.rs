@@ -3,7 +3,7 @@
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_web::hooks::media::{DARK, use_media};
-use lightcone_web::store::look::{Preferences, Shade};
+use lightcone_web::store::preferences::{Preferences, Shade};
 use yew::prelude::*;
 
 /// The class of the page's colours.

@@ -30,6 +30,14 @@ pub enum Refused {
     Missing(String),
 }
 
+/// The title (file and line, or "No lab") and the reason of a refusal.
+pub fn describe_refusal(refused: &Refused) -> (String, String) {
+    match refused {
+        Refused::Bad(bad) => (format!("{}, line {}", bad.file, bad.line), bad.text.clone()),
+        Refused::Missing(why) => ("No lab".to_owned(), why.clone()),
+    }
+}
+
 /// What came of opening a lab.
 pub type Opening = Result<Known, Refused>;
 

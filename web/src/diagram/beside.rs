@@ -10,11 +10,11 @@ use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
 use crate::actions::{Actions, Pop, use_actions};
+use crate::diagram::compared::compared;
 use crate::diagram::other::{Compared, Elsewhere, use_other, use_theirs, use_together};
 use crate::diagram::pane::{LanesOf, Pane, Shown};
 use crate::icons::Sign;
 use crate::lazy;
-use crate::panels::branches::compared;
 use crate::parts::button::Button;
 use crate::store::look::Look;
 use crate::store::pick::Pick;

@@ -3,6 +3,7 @@
 pub mod beside;
 pub mod canvas;
 pub mod click;
+pub mod compared;
 pub mod drag;
 pub mod edges;
 pub mod fit;

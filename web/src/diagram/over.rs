@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
 use crate::diagram::click::{Click, NEAR, click_on, clicked, place};
+use crate::diagram::compared::compared;
 use crate::diagram::drag::{Ground, use_drag};
 use crate::diagram::fit::fitting;
 use crate::diagram::layer::Layer;
@@ -22,7 +23,6 @@ use crate::diagram::target;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::hooks::measure::use_size;
 use crate::lazy;
-use crate::panels::branches::compared;
 use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;

@@ -32,7 +32,6 @@ use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
 use crate::lazy::{self, Lazy};
-use crate::panels::consistency::{CONSISTENCY, Chosen, Consistency};
 use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
@@ -49,6 +48,9 @@ const TIGHTEST: f64 = 2.0;
 const LEAP: Ns = Ns::ms(250);
 /// How long the light cone of an edit glows, in ms.
 const GLOW_MS: u32 = 3_000;
+
+/// Draws marks over the diagram, given its layout, the playhead, and the part in sight.
+pub type DrawMarks = Callback<(Plan, Key, Option<(f64, f64)>), Html>;
 
 /// Properties of [`Pane`].
 #[derive(Properties, PartialEq)]
@@ -69,9 +71,9 @@ pub struct PaneProps {
     pub dark: bool,
     /// Where the layout is told to those who play it.
     pub shown: Shown,
-    /// The verdict on what clients saw that is shown.
+    /// More marks, such as the verdict on what clients saw.
     #[prop_or_default]
-    pub chosen: Option<Chosen>,
+    pub marks: Option<DrawMarks>,
     /// What only this run has of two that are compared: it is lit, whatever the last edit was.
     #[prop_or_default]
     pub lit: Option<Lit>,
@@ -275,10 +277,7 @@ pub fn Pane(props: &PaneProps) -> Html {
             html! { <Lazy key="overview" part={OVERVIEW.with(with)} /> }
         }
         Some(plan) => {
-            let marks = props.chosen.clone().map(|chosen| {
-                let with = Consistency::marks(chosen, plan.clone(), work.now, scroll);
-                html! { <Lazy part={CONSISTENCY.with(with)} /> }
-            });
+            let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
             stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks))
         }

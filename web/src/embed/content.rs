@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::view::MIN_TEXT_PX;
+use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
 

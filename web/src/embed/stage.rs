@@ -12,7 +12,6 @@ use serde_json::Value;
 use yew::prelude::*;
 
 use crate::actions::{Actions, Pop};
-use crate::app::overlay;
 use crate::diagram::pane::{Pane, Shown};
 use crate::dom;
 use crate::embed::content::{Content, is_narrow, text_px};
@@ -32,9 +31,12 @@ use crate::hooks::pausing::use_pausing;
 use crate::hooks::player::use_player;
 use crate::lazy::Lazy;
 use crate::lecture::state::Lecture;
-use crate::panels::consistency::Chosen;
-use crate::store::look::{LookAction, Preferences, ViewKind};
+use crate::panels::consistency::use_marks;
+use crate::popped::overlay;
+use crate::store::look::{LookAction, ViewKind};
 use crate::store::opening::Opening;
+use crate::store::preferences::Preferences;
+use crate::store::verdict::Chosen;
 use crate::store::work::{Work, WorkAction};
 use crate::top::options::order;
 use crate::views::sights::offered;
@@ -107,6 +109,7 @@ pub fn Stage(props: &Props) -> Html {
     let pick = use_state_eq(|| picked(&opened.first.0, &opened.first.1));
     let pop = use_state_eq(|| None::<Pop>);
     let chosen = use_state_eq(|| None::<Chosen>);
+    let marks = use_marks(&chosen);
     // Nothing else is opened from within.
     let open = use_callback((), |_: Opening, ()| {});
     let actions = Actions {
@@ -189,7 +192,7 @@ pub fn Stage(props: &Props) -> Html {
     let sight = offered(look.sight, &*work.run.session());
     let picture = if sight == ViewKind::SpaceTime {
         html! {
-            <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} options_open={false} dark={props.dark} chosen={(*chosen).clone()} shown={shown.clone()} steady=true />
+            <Pane key="space-time" work={work.clone()} look={look.clone()} {text_px} pick={picked} {narrow} options_open={false} dark={props.dark} {marks} shown={shown.clone()} steady=true />
         }
     } else {
         shown.clear();

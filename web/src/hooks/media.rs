@@ -2,7 +2,7 @@
 
 use gloo::events::EventListener;
 use gloo::utils::window;
-use lightcone_diagram::view::PRESENTER_TEXT_PX;
+use lightcone_diagram::PRESENTER_TEXT_PX;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::diagram::pane::Shown;
 use crate::hooks::latest::use_latest;
-use crate::store::look::USUAL_SPEED;
+use crate::store::preferences::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};
 
 /// A frame that took longer, say in a tab out of sight, counts as this.

@@ -1,7 +1,6 @@
 //! Computes the zoom at which a span of a run fits the available space.
 
-use lightcone_diagram::view::MIN_TEXT_PX;
-use lightcone_diagram::{Flow, Layout, Space, View};
+use lightcone_diagram::{Flow, Layout, MIN_TEXT_PX, Space, View};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 

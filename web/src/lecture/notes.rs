@@ -13,7 +13,7 @@ use crate::icons::Sign;
 use crate::lazy::{self, Lazy};
 use crate::lecture::channel::{Channel, Order, Slip};
 use crate::parts::button::Button;
-use crate::store::look::{Preferences, Shade};
+use crate::store::preferences::{Preferences, Shade};
 
 /// The number of the page whose notes this window is for, if it is one: `?notes=17`.
 pub fn number() -> Option<u64> {

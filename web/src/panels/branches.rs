@@ -5,11 +5,12 @@ use web_sys::FileList;
 use yew::prelude::*;
 
 use crate::actions::{Actions, Goes};
+#[doc(hidden)]
+pub use crate::compat::branches::*;
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
-use crate::store::look::PreferencesAction;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
 
@@ -34,27 +35,6 @@ pub fn second_log(actions: &Actions) -> Html {
     let actions = actions.clone();
     let onfiles = Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Beside));
     html! { <FileField label="Compare with a log…" {onfiles} /> }
-}
-
-/// The tools of a comparison: how the two are drawn, the way over to the other, and the end of it.
-/// `over` says whether they lie over one another; `None`: they cannot.
-pub fn compared(actions: &Actions, over: Option<bool>, id: u32, name: &str) -> Html {
-    let close = Button::new(Sign::Cross, "End the comparison", actions.working(WorkAction::Beside(None)));
-    let go = Button::new(Sign::Go, format!("Go to {name}"), actions.working(WorkAction::Switch(id)));
-    let as_ = |word: &'static str, is_over: bool| {
-        let pressed = if Some(is_over) == over { "true" } else { "false" };
-        html! {
-            <button type="button" class="sight" aria-pressed={pressed} title={format!("{word} (O)")}
-                onclick={actions.preferring(PreferencesAction::Over(is_over))}>{ word }</button>
-        }
-    };
-    html! {
-        <span class="compared">
-            <span class="sights" role="group" aria-label="Both branches" hidden={over.is_none()}>{ as_("Side by side", false) }{ as_("Over one another", true) }</span>
-            { go.text("Go").class("quiet").html() }
-            { close.class("quiet").html() }
-        </span>
-    }
 }
 
 /// The tree.

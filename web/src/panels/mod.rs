@@ -19,6 +19,5 @@ pub mod roles;
 pub mod script;
 pub mod setup;
 pub mod side;
-mod unfold;
 pub mod waiting;
 pub mod write;

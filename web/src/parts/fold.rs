@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::icons::{Sign, icon};
-use crate::store::look::PreferencesAction;
+use crate::store::preferences::PreferencesAction;
 
 /// A panel with a heading that folds. Its name is for tests and for the reader's preferences, `aside` stands beside its
 /// heading, and what it holds is made only while it is unfolded.

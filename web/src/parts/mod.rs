@@ -6,3 +6,4 @@ pub mod fold;
 pub mod pick_list;
 pub mod pop;
 pub mod retry;
+pub mod unfold;

@@ -5,6 +5,8 @@ pub mod gesture;
 pub mod look;
 pub mod opening;
 pub mod pick;
+pub mod preferences;
 pub mod run;
 pub mod search;
+pub mod verdict;
 pub mod work;

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::parts::button::Button;
 use crate::parts::retry::Retry;
-use crate::store::look::PreferencesAction;
+use crate::store::preferences::PreferencesAction;
 use crate::store::work::{Work, WorkAction};
 
 /// Lines above the diagram: what could not be done, that the future is hidden, and the hint, unless it was put away

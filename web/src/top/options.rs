@@ -13,7 +13,8 @@ use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::parts::pop::Sheet;
-use crate::store::look::{Look, LookAction, Preferences, PreferencesAction, Shade};
+use crate::store::look::{Look, LookAction};
+use crate::store::preferences::{Preferences, PreferencesAction, Shade};
 use crate::store::work::Work;
 use crate::words;
 

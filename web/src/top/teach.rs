@@ -18,8 +18,9 @@ use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::lazy::{self, NotFetched};
 use crate::parts::button::Button;
-use crate::store::look::{LESSON, LookAction, PreferencesAction};
+use crate::store::look::{LESSON, LookAction};
 use crate::store::opening::Opening;
+use crate::store::preferences::PreferencesAction;
 use crate::store::work::{Story, Work, WorkAction};
 
 /// What the notes of a lesson are.

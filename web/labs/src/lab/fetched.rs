@@ -4,11 +4,10 @@ use lightcone_labs::Summary;
 use lightcone_web::parts::retry::Retry;
 use yew::prelude::*;
 
-use crate::app::describe_refusal;
 use crate::course::{Fetched, use_lab};
 use crate::lab::page::Page;
 use crate::progress::Progress;
-use crate::source::{Opening, Refused};
+use crate::source::{Opening, Refused, describe_refusal};
 
 /// Properties of [`Fetching`].
 #[derive(Properties, PartialEq)]

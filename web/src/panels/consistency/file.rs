@@ -16,8 +16,9 @@ use crate::actions::{Actions, use_actions};
 use crate::icons::Sign;
 use crate::panels::consistency::file::bars::Bars;
 use crate::panels::consistency::verdicts::Judged;
-use crate::panels::consistency::{CSS, Chosen, SharedHistory, labels};
+use crate::panels::consistency::{CSS, labels};
 use crate::parts::button::Button;
+use crate::store::verdict::{Chosen, SharedHistory};
 use crate::store::work::WorkAction;
 use crate::style;
 

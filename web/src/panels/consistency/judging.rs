@@ -9,7 +9,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::dom;
-use crate::panels::consistency::SharedHistory;
+use crate::store::verdict::SharedHistory;
 
 /// Steps of a search that take about a tenth of a second.
 pub const FIRST_STEPS: u64 = 100_000;

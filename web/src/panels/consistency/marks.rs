@@ -15,7 +15,8 @@ use yew::prelude::*;
 use crate::diagram::layer::Layer;
 use crate::diagram::pane::Plan;
 use crate::diagram::scroll::{offset, room, scroll_to};
-use crate::panels::consistency::{Chosen, labels};
+use crate::panels::consistency::labels;
+use crate::store::verdict::Chosen;
 use crate::style;
 
 /// What is drawn of a verdict. `along`: how far along a beginning or an end is.

@@ -1,7 +1,8 @@
 //! "What clients saw": the history that clients leave is held to every consistency model that is defined for it, and the
 //! verdict is shown on the bars of their operations; in the run on the page, or in a file from elsewhere.
 //!
-//! All of it is one chunk. The page itself knows only what is chosen ([`Chosen`]), and hands it on to the diagram.
+//! All of it is one chunk. The page itself knows only what is chosen ([`verdict::Chosen`]), and hands it on to the diagram
+//! ([`use_marks`]).
 
 mod file;
 mod judging;
@@ -13,19 +14,18 @@ mod served;
 mod verdicts;
 mod why;
 
-use std::rc::Rc;
-
-use lightcone_check::runs::RunHistory;
-use lightcone_check::{Model, Verdict};
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::diagram::pane::Plan;
-use crate::lazy;
+#[doc(hidden)]
+pub use crate::compat::consistency::*;
+use crate::diagram::pane::{DrawMarks, Plan};
+use crate::lazy::{self, Lazy};
 use crate::panels::consistency::file::{File, FileProps};
 use crate::panels::consistency::marks::{Marks, MarksProps};
 use crate::panels::consistency::panel::{Panel, PanelProps};
 use crate::store::run::Run;
+use crate::store::verdict;
 
 /// The look of all of it.
 const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/consistency.css"));
@@ -48,7 +48,7 @@ impl Consistency {
     }
 
     /// What is chosen there, on a layout around the playhead, as far as that is in sight.
-    pub fn marks(chosen: Chosen, plan: Plan, now: Key, window: Option<(f64, f64)>) -> Consistency {
+    pub fn marks(chosen: verdict::Chosen, plan: Plan, now: Key, window: Option<(f64, f64)>) -> Consistency {
         Consistency::Marks(MarksProps { chosen, plan, now, window })
     }
 
@@ -67,31 +67,15 @@ lazy::chunk! {
     };
 }
 
-/// A history, compared by identity.
-#[derive(Clone, Debug)]
-pub struct SharedHistory(pub Rc<RunHistory>);
-
-impl PartialEq for SharedHistory {
-    fn eq(&self, other: &SharedHistory) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-/// A verdict that is looked into, with the history that it is about.
-#[derive(Clone, Debug)]
-pub struct Chosen {
-    /// The history.
-    pub observed: SharedHistory,
-    /// What it was held to.
-    pub model: Model,
-    /// What came of it.
-    pub verdict: Rc<Verdict>,
-}
-
-impl PartialEq for Chosen {
-    fn eq(&self, other: &Chosen) -> bool {
-        self.observed == other.observed
-            && self.model == other.model
-            && Rc::ptr_eq(&self.verdict, &other.verdict)
-    }
+/// Draws the chosen verdict on the diagram, if there is one.
+#[hook]
+pub fn use_marks(chosen: &Option<verdict::Chosen>) -> Option<DrawMarks> {
+    let draw = use_memo(chosen.clone(), |chosen| {
+        let chosen = chosen.clone()?;
+        Some(DrawMarks::from(move |(plan, now, window)| {
+            let with = Consistency::marks(chosen.clone(), plan, now, window);
+            html! { <Lazy part={CONSISTENCY.with(with)} /> }
+        }))
+    });
+    (*draw).clone()
 }

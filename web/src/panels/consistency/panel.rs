@@ -7,10 +7,11 @@ use lightcone_sim::order::Key;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
+use crate::panels::consistency::CSS;
 use crate::panels::consistency::served::Served;
 use crate::panels::consistency::verdicts::Judged;
-use crate::panels::consistency::{CSS, Chosen, SharedHistory};
 use crate::store::run::Run;
+use crate::store::verdict::{Chosen, SharedHistory};
 use crate::style;
 
 /// More operations than this are judged again only when the run stands still.

@@ -11,8 +11,8 @@ use crate::icons::{Sign, icon};
 use crate::panels::consistency::judging::{FIRST_STEPS, MORE, use_judging};
 use crate::panels::consistency::lattice::Lattice;
 use crate::panels::consistency::why::why;
-use crate::panels::consistency::{Chosen, SharedHistory};
 use crate::parts::pick_list::PickList;
+use crate::store::verdict::{Chosen, SharedHistory};
 
 /// What [`Judged`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]

@@ -4,10 +4,11 @@ use lightcone_check::{Edge, Evidence, Point, Verdict};
 use yew::prelude::*;
 
 use crate::icons::Sign;
+use crate::panels::consistency::labels;
 use crate::panels::consistency::marks::{label, respects_real_time};
 use crate::panels::consistency::verdicts::sign;
-use crate::panels::consistency::{Chosen, labels};
 use crate::parts::button::Button;
+use crate::store::verdict::Chosen;
 
 /// More places of an order than this are not read.
 const LONG: usize = 100;

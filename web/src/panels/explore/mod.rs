@@ -13,9 +13,10 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
-use crate::actions::Actions;
+#[doc(hidden)]
+pub use crate::compat::explore::*;
 use crate::lazy;
-use crate::panels::unfold::unfold;
+use crate::parts::unfold::unfold;
 use crate::store::look::Look;
 use crate::store::run::Run;
 
@@ -30,15 +31,6 @@ fn panel(props: &ExploreProps) -> Html {
         Some(words) => html! { <written::Written key={format!("{key} {words}")} ..props.clone() /> },
         None => html! { <panel::Explore {key} ..props.clone() /> },
     }
-}
-
-/// What sets the panel to begin at the playhead.
-const HERE: &str = ".explore-here";
-
-/// Opens the panel, with the playhead as where to begin, wherever the window keeps it: put away, under a tab, or folded.
-pub fn explore_here(actions: &Actions) {
-    actions.pop.set(None);
-    unfold("explore", Some(HERE));
 }
 
 /// Opens the panel with the question that a link brings.

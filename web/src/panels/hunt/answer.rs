@@ -14,8 +14,8 @@ use crate::icons::Sign;
 use crate::panels::hunt::panel::{Hunted, show};
 use crate::panels::hunt::search::{Found, Stage};
 use crate::panels::job::{bring_into_sight, facts};
-use crate::panels::unfold::unfold;
 use crate::parts::button::Button;
+use crate::parts::unfold::unfold;
 use crate::store::run::protocol;
 use crate::words::{self, grouped};
 

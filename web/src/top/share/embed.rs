@@ -10,7 +10,7 @@ use crate::icons::Sign;
 use crate::link;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
-use crate::store::look::{Preferences, Shade};
+use crate::store::preferences::{Preferences, Shade};
 use crate::store::run::protocol;
 
 /// What is embedded.

@@ -15,9 +15,10 @@ use crate::diagram::layer::Layer;
 use crate::hooks::measure::use_size;
 use crate::icons::Sign;
 use crate::panels::consistency::file::faults::Order;
+use crate::panels::consistency::labels;
 use crate::panels::consistency::marks::{layer, proof};
-use crate::panels::consistency::{Chosen, SharedHistory, labels};
 use crate::parts::button::Button;
+use crate::store::verdict::{Chosen, SharedHistory};
 use crate::style;
 
 /// The viewport is reported in steps of this many px.

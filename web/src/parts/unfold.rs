@@ -3,6 +3,7 @@
 use gloo::timers::future::TimeoutFuture;
 use yew::platform::spawn_local;
 
+use crate::actions::Actions;
 use crate::dom;
 
 /// How often a button in the panel is looked for, 50 ms apart.
@@ -33,4 +34,10 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
         }
         dom::look_at(&fold);
     });
+}
+
+/// Opens the panel *Explore*, and sets it to begin at the playhead.
+pub fn explore_here(actions: &Actions) {
+    actions.pop.set(None);
+    unfold("explore", Some(".explore-here"));
 }

@@ -1,0 +1,111 @@
+//! The menu or sheet that is open above the page or an embedded diagram.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use yew::prelude::*;
+
+use crate::actions::{Actions, Pop};
+use crate::diagram::menu::{Crash, LaneMenuProps};
+use crate::diagram::menus::{MENUS, Menu};
+use crate::diagram::message_menu::MessageMenuProps;
+use crate::diagram::pane::Shown;
+use crate::diagram::span::SpanMenuProps;
+use crate::find::{FIND, Find};
+use crate::hooks::address::Shelf;
+use crate::import::{IMPORT, ImportProps};
+use crate::lazy::Lazy;
+use crate::panels::jump::{JUMP, JumpProps};
+use crate::panels::partition::{PARTITION, PartitionProps};
+use crate::parts::pop::Sheet;
+use crate::store::look::Look;
+use crate::store::pick::Pick;
+use crate::store::preferences::Preferences;
+use crate::store::work::Work;
+use crate::top::help::HELP;
+use crate::top::options::Options;
+use crate::top::share::{SHARE, ShareProps};
+use crate::top::topics::TOPICS;
+use crate::words;
+
+/// What is open above the page.
+pub fn overlay(
+    actions: &Actions,
+    (pop, pick): (&Option<Pop>, Option<Pick>),
+    work: &UseReducerHandle<Work>,
+    look: &UseReducerHandle<Look>,
+    preferences: &Preferences,
+    lanes: &[NodeId],
+    (shelf, shown): (Shelf, Shown),
+) -> Html {
+    let scenario = work.scenario.clone();
+    match pop.clone() {
+        None => html! { <span key="nothing" /> },
+        Some(Pop::Lane(node, at, when)) => {
+            let (run, now, lanes) = (work.run.clone(), work.now, lanes.to_vec());
+            // Nothing happens after the end.
+            let when = when.map(|when| when.min(scenario.until));
+            let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
+            menus(format!("lane {node} {when:?}"), menu)
+        }
+        Some(Pop::Span(node, from, to, at)) => {
+            let menu = Menu::Span(SpanMenuProps { node, from, to, at, scenario });
+            menus(format!("span {node} {from} {to}"), menu)
+        }
+        Some(Pop::Message(id, at)) => {
+            menus(format!("message {id}"), Menu::Message(MessageMenuProps { id, at, work: work.clone() }))
+        }
+        Some(Pop::Jump) => {
+            let when = words::moment(work.run.session().trace(), work.now.at);
+            let title = format!("Jump ahead from {when}");
+            let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
+            html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
+        }
+        Some(Pop::Crash) => {
+            let crash = Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
+            menus("crash".to_owned(), Menu::Crash(crash))
+        }
+        Some(Pop::Partition(first, when)) => {
+            let now = when.map_or(work.now, Key::end_of);
+            let title = format!("Partition at {}", words::clock(now.at));
+            let with = PartitionProps { scenario, run: work.run.clone(), now, when, first };
+            html! {
+                <Sheet key="partition" {title} name="partition">
+                    <Lazy part={PARTITION.with(with)} />
+                </Sheet>
+            }
+        }
+        Some(Pop::Share) => {
+            let with = ShareProps { work: work.clone(), look: look.clone(), shelf, shown };
+            html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
+        }
+        Some(Pop::Topics) => {
+            html! { <Sheet key="topics" title="Search by topic" name="topics"><Lazy part={TOPICS.with(())} /></Sheet> }
+        }
+        Some(Pop::Help) => {
+            html! { <Sheet key="help" title="Help" name="help"><Lazy part={HELP.with(())} /></Sheet> }
+        }
+        Some(Pop::Files(files, goes)) => {
+            let with = ImportProps { files, goes, text_px: preferences.text_px() };
+            html! { <Lazy key="files" part={IMPORT.with(with)} /> }
+        }
+        Some(Pop::Pattern) => {
+            html! { <Lazy key="pattern" part={FIND.with(Find::Pad(look.search.text.clone()))} /> }
+        }
+        Some(Pop::Options) => {
+            let options = Options {
+                actions: actions.clone(),
+                look: look.clone(),
+                work: work.clone(),
+                lanes: lanes.to_vec(),
+                large: preferences.large,
+                keyless: preferences.keyless,
+                shade: preferences.shade,
+            };
+            menus("options".to_owned(), Menu::Options(options))
+        }
+    }
+}
+
+fn menus(key: String, with: Menu) -> Html {
+    html! { <Lazy {key} part={MENUS.with(with)} /> }
+}

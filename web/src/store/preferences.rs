@@ -1,0 +1,187 @@
+//! The settings that a browser keeps for its reader from one visit to the next.
+
+use std::rc::Rc;
+
+use lightcone_diagram::{MIN_TEXT_PX, PRESENTER_TEXT_PX};
+use serde::{Deserialize, Serialize};
+use yew::Reducible;
+
+use crate::keep;
+
+/// Light, dark, or as the reader's system has it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Shade {
+    /// As the system has it.
+    #[default]
+    Auto,
+    /// Light.
+    Light,
+    /// Dark.
+    Dark,
+}
+
+/// What stays with the reader from one visit to the next.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Preferences {
+    /// Light or dark.
+    pub shade: Shade,
+    /// Text before an audience.
+    pub large: bool,
+    /// Seconds of the run in a second of the reader's.
+    pub speed: f64,
+    /// The panels that are folded, or unfolded in the case of `FOLDED_UNLESS_LISTED`. Ask [`Preferences::is_folded`].
+    pub folded: Vec<String>,
+    /// Whether the side panel is put away.
+    pub aside: bool,
+    /// Whether the hint for newcomers was put away.
+    pub hinted: bool,
+    /// Whether the row of lessons was put away.
+    pub taught: bool,
+    /// Whether two branches that are compared lie over one another, and not side by side.
+    pub over: bool,
+    /// Whether keys that are letters or signs do nothing, for those who speak to their machine or press them unawares.
+    pub keyless: bool,
+}
+
+impl Default for Preferences {
+    fn default() -> Preferences {
+        Preferences {
+            shade: Shade::Auto,
+            large: false,
+            speed: USUAL_SPEED,
+            folded: ["setup", "explore", "saw"].map(str::to_owned).to_vec(),
+            aside: false,
+            hinted: false,
+            taught: false,
+            over: false,
+            keyless: false,
+        }
+    }
+}
+
+/// The speed until a reader chooses another.
+pub const USUAL_SPEED: f64 = 0.1;
+/// The speeds on offer.
+pub const SPEEDS: [f64; 9] = [0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.0, 5.0, 10.0];
+
+/// Changes to the reader's preferences.
+#[derive(Clone, Debug)]
+pub enum PreferencesAction {
+    /// The next of automatic, light and dark.
+    Shade(Shade),
+    /// Text before an audience, or not.
+    Large(bool),
+    /// The other of the two.
+    Enlarge,
+    /// This speed.
+    Speed(f64),
+    /// The next faster or slower speed.
+    Faster(bool),
+    /// A panel folds or unfolds.
+    Fold(String),
+    /// The side panel is put away or comes back.
+    Aside,
+    /// The hint was read.
+    Hinted,
+    /// The row of lessons is put away.
+    Taught,
+    /// Two branches lie over one another, or side by side.
+    Over(bool),
+    /// The other of the two.
+    TurnOver,
+    /// Letters and signs are keys, or not.
+    Keyless(bool),
+}
+
+const KEPT: &str = "lightcone.habits";
+
+/// Panels that are folded unless [`Preferences::folded`] lists them. Add a panel here to make it begin folded: the default list
+/// does not reach readers who have stored theirs. Never add or remove a released panel, because stored lists would be misread.
+const FOLDED_UNLESS_LISTED: &[&str] = &["hunt"];
+
+impl Preferences {
+    /// As they were on the last visit.
+    pub fn recall() -> Preferences {
+        let mut preferences: Preferences = keep::browser()
+            .and_then(|store| store.get_item(KEPT).ok().flatten())
+            .and_then(|text| serde_json::from_str(&text).ok())
+            .unwrap_or_default();
+        if !SPEEDS.contains(&preferences.speed) {
+            preferences.speed = Preferences::default().speed;
+        }
+        preferences
+    }
+
+    /// Size of the smallest text in the diagram.
+    pub fn text_px(&self) -> f64 {
+        if self.large { PRESENTER_TEXT_PX } else { MIN_TEXT_PX }
+    }
+
+    /// Whether this panel is folded.
+    pub fn is_folded(&self, panel: &str) -> bool {
+        self.folded.iter().any(|name| name == panel) != FOLDED_UNLESS_LISTED.contains(&panel)
+    }
+
+    /// These preferences after an action in a tab. A toggle starts from what that tab `shows`.
+    fn after(mut self, action: &PreferencesAction, shows: &Preferences) -> Preferences {
+        match *action {
+            PreferencesAction::Shade(shade) => self.shade = shade,
+            PreferencesAction::Large(large) => self.large = large,
+            PreferencesAction::Enlarge => self.large = !shows.large,
+            PreferencesAction::Speed(speed) => self.speed = speed,
+            PreferencesAction::Faster(faster) => self.speed = neighbour(shows.speed, faster),
+            PreferencesAction::Fold(ref panel) => {
+                self.folded.retain(|name| name != panel);
+                if !shows.folded.contains(panel) {
+                    self.folded.push(panel.clone());
+                }
+            }
+            PreferencesAction::Aside => self.aside = !shows.aside,
+            PreferencesAction::Hinted => self.hinted = true,
+            PreferencesAction::Taught => self.taught = true,
+            PreferencesAction::Over(over) => self.over = over,
+            PreferencesAction::TurnOver => self.over = !shows.over,
+            PreferencesAction::Keyless(keyless) => self.keyless = keyless,
+        }
+        self
+    }
+}
+
+impl Reducible for Preferences {
+    type Action = PreferencesAction;
+
+    fn reduce(self: Rc<Self>, action: PreferencesAction) -> Rc<Self> {
+        // Other tabs may have stored other preferences since this one read them, so only the change is stored.
+        let stored = Preferences::recall().after(&action, &self);
+        // A browser that keeps nothing is no reason to complain.
+        if let (Some(store), Ok(text)) = (keep::browser(), serde_json::to_string(&stored)) {
+            let _ = store.set_item(KEPT, &text);
+        }
+        Rc::new((*self).clone().after(&action, &self))
+    }
+}
+
+fn neighbour(speed: f64, faster: bool) -> f64 {
+    let place = SPEEDS.iter().position(|&other| other >= speed).unwrap_or(0);
+    let next = if faster { place + 1 } else { place.saturating_sub(1) };
+    SPEEDS.get(next).copied().unwrap_or(speed)
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn a_stored_list_of_panels_keeps_its_meaning() {
+        let folds = |stored: &str| {
+            let preferences: Preferences = serde_json::from_str(stored).expect("stored preferences");
+            ["nodes", "setup", "hunt"].map(|panel| preferences.is_folded(panel))
+        };
+        assert_eq!(folds("{}"), [false, true, true]);
+        assert_eq!(folds(r#"{"folded": ["nodes"]}"#), [true, false, true]);
+        assert_eq!(folds(r#"{"folded": ["setup", "hunt"]}"#), [false, true, false]);
+    }
+}
