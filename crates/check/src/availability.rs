@@ -40,8 +40,8 @@ pub enum Fate {
     TooLate,
 }
 
-/// The name that programs written for earlier versions use.
-pub use self::Request as Asked;
+#[doc(hidden)]
+pub use crate::compat::availability::*;
 
 /// An operation, and the server that was asked first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -25,6 +25,7 @@ pub mod verdict;
 pub mod workloads;
 pub mod write;
 
+mod compat;
 mod judge;
 mod objects;
 mod value;

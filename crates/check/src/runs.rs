@@ -35,8 +35,8 @@ use crate::model::Data;
 
 mod transactions;
 
-// The names that programs written for earlier versions use.
-pub use self::{RunHistory as Told, history_of as told};
+#[doc(hidden)]
+pub use crate::compat::runs::*;
 
 /// A run's history, and which operation of the run each of its operations is.
 #[derive(Clone, Debug, Default, PartialEq)]

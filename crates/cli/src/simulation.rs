@@ -2,7 +2,8 @@
 
 use std::io::{self, Write};
 
-use lightcone_formats::link::{Document, SealVerdict};
+use lightcone_formats::checksum::SealVerdict;
+use lightcone_formats::link::Document;
 use lightcone_sim::monitor::Violation;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;

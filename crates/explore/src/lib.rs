@@ -20,6 +20,7 @@
 
 mod assumptions;
 mod choice;
+mod compat;
 mod intern;
 pub mod linear;
 pub mod minimal;
@@ -37,7 +38,9 @@ pub mod valency;
 pub use self::assumptions::{
     ASKED_FOR, AnyAssumptions, Assumptions, Budgets, Narrowed, Network, ROLE, Shown, Ticks, Watched,
 };
-pub use self::choice::{Choice, Intervention, Intervention as Deed};
+pub use self::choice::{Choice, Intervention};
+#[doc(hidden)]
+pub use self::compat::Deed;
 pub use self::played::Runs;
 pub use self::search::{AnySearch, Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
 pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig, supports};

@@ -100,23 +100,20 @@ pub enum ClientEvent<P: Protocol> {
 /// What clients saw in a run, in its order.
 pub fn history<P: Protocol>(run: &Run<P>) -> Vec<ClientEvent<P>> {
     let trace = run.trace();
-    let (mut seen, mut order) = (Vec::new(), Vec::new());
+    let mut seen = Vec::new();
     for record in trace.ops() {
         let client = record.id.client;
         let when = |index| trace.event(EventId { node: client, index }).map(|event| event.key);
         let Some((op, told)) = run.asked(record.id) else { continue };
         if let Some(key) = when(record.invoked) {
-            order.push((key, 0, seen.len()));
-            seen.push(Some(ClientEvent::Called(client.number(), op.clone())));
+            seen.push(((key, 0), ClientEvent::Called(client.number(), op.clone())));
         }
         if let Some((key, told)) = record.returned.and_then(when).zip(told) {
-            order.push((key, 1, seen.len()));
-            seen.push(Some(ClientEvent::Answered(client.number(), told.clone())));
+            seen.push(((key, 1), ClientEvent::Answered(client.number(), told.clone())));
         }
     }
-    // Sorted apart from what it orders: sorting is long to compile for each protocol.
-    order.sort_unstable();
-    order.into_iter().filter_map(|(.., place)| seen[place].take()).collect()
+    seen.sort_by_key(|&(order, _)| order);
+    seen.into_iter().map(|(_, event)| event).collect()
 }
 
 /// The number of the first answer that no order of the calls explains, if there is one.
@@ -146,4 +143,4 @@ pub fn first_unexplained<P: Protocol>(object: Object<P>, history: &[ClientEvent<
 }
 
 #[doc(hidden)]
-pub use self::ClientEvent as Seen;
+pub use crate::compat::linear::*;

@@ -33,7 +33,7 @@ impl fmt::Display for ReplayError {
 impl std::error::Error for ReplayError {}
 
 #[doc(hidden)]
-pub use self::ReplayError as Untold;
+pub use crate::compat::story::*;
 
 /// From one step of a story to the next.
 const STEP: Ns = Ns::ms(20);

@@ -1,6 +1,7 @@
 //! How scenarios and runs enter and leave: permalinks, saved files, JSON lines and their schemas, other tools' formats.
 
 pub mod checksum;
+mod compat;
 pub mod export;
 mod hosts;
 pub mod import;
@@ -13,4 +14,4 @@ mod spans;
 mod text;
 
 #[doc(hidden)]
-pub use self::checksum as seal;
+pub use self::compat::seal;

@@ -35,7 +35,9 @@ use lightcone_sim::scenario::named::NamedEntries;
 use serde_json::{Map, Value};
 
 pub use self::comments::is_commented_scenario;
-pub use crate::checksum::{Seal, SealVerdict, ShortHash};
+use crate::checksum;
+#[doc(hidden)]
+pub use crate::compat::link::*;
 use crate::text::excerpt;
 
 /// The version of links and saved files that this release writes. A newer one is refused.
@@ -60,7 +62,7 @@ pub struct Document {
     /// Options of the page's view. Nothing here knows what they mean.
     pub view: Map<String, Value>,
     /// What the run looked like when it was saved.
-    pub sealed: Option<Seal>,
+    pub sealed: Option<checksum::Seal>,
     /// Hides what lies ahead of the playhead, for a lecturer's "what happens next?".
     pub quiz: bool,
 }

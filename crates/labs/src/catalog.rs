@@ -3,7 +3,7 @@
 
 use std::sync::OnceLock;
 
-pub use crate::summary::{Outline, Summary};
+use crate::summary::Summary;
 
 /// The chapters of the course "An Introduction to Distributed Systems", in order.
 pub const CHAPTERS: [&str; 8] = [

@@ -35,7 +35,7 @@ mod table;
 mod world;
 
 pub use beats::Beat;
-pub use catalog::{CHAPTERS, Outline, Summary, course};
+pub use catalog::{CHAPTERS, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};
 pub use check::{Checked, Claim, check, right};
@@ -50,6 +50,7 @@ pub use predicate::{Bound, Predicate};
 pub use prose::{Block, Inline, Target, linked, paragraphs, summed_up};
 pub use read::read;
 pub use search::{find_labs, find_lessons, find_protocols};
+pub use summary::{Outline, Summary};
 pub use table::{Asks, Case, Cell, Row, Table};
 pub use world::moment_of;
 

@@ -2,8 +2,9 @@
 
 use lightcone_sim::registry::ProtocolEntry;
 
-use crate::catalog::{Summary, course};
+use crate::catalog::course;
 use crate::lessons::{Lesson, lessons};
+use crate::summary::Summary;
 
 /// The labs in which every word stands somewhere, best first. Without words, all labs in the order of the course.
 pub fn find_labs(words: &str) -> Vec<&'static Summary> {

@@ -6,6 +6,7 @@
 pub mod base;
 pub mod causality;
 pub mod clock;
+mod compat;
 mod engine;
 pub mod exploration;
 mod network;
@@ -18,17 +19,18 @@ pub mod scenario;
 pub mod session;
 pub mod trace;
 
-// The modules that other crates name most are also found without their folder.
+// Name these modules without their folder: `lightcone_sim::ids`. The longer paths work, but our code does not use them.
 pub use base::{chance, decimal, hash, ids, pauses, sorted, time};
 pub use causality::{cone, stamp, vectors};
 pub use exploration::{current, explored, single_step};
-#[doc(hidden)]
-pub use exploration::{current as here, single_step as alone};
 pub use network::latency;
 pub use protocol::{layer, monitor, promise, registry};
 pub use run::Cursor;
 pub use scenario::{faults, validate};
 pub use trace::{compare, landmarks, order};
+
+#[doc(hidden)]
+pub use compat::{alone, here};
 
 use network::rewrite;
 use scenario::{entry, plan, workload};

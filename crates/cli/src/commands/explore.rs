@@ -6,7 +6,8 @@ mod progress;
 use std::io::Write;
 
 use lightcone_explore::{Found, Growing, Limits, Order, Progress as Next, Report, Strategy};
-use lightcone_formats::link::{self, Document, Seal};
+use lightcone_formats::checksum::Seal;
+use lightcone_formats::link::{self, Document};
 use lightcone_models::{Query, Question, all, find};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;

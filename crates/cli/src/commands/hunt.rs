@@ -4,7 +4,8 @@ use std::io::{self, IsTerminal, Write};
 #[expect(clippy::disallowed_types, reason = "how long a hunt takes is no part of a run")]
 use std::time::{Duration, Instant};
 
-use lightcone_formats::link::{self, Document, Seal};
+use lightcone_formats::checksum::Seal;
+use lightcone_formats::link::{self, Document};
 use lightcone_hunt::{Fixed, Hunt, Tally};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::{Hazards, Promises};

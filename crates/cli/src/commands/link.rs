@@ -1,6 +1,7 @@
 //! `lightcone link`
 
-use lightcone_formats::link::{self, Seal};
+use lightcone_formats::checksum::Seal;
+use lightcone_formats::link;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::time::Ns;

@@ -179,11 +179,6 @@ impl Outside {
         self.pasts.vector_entry((at.lane as usize, place), lane as usize)
     }
 
-    #[doc(hidden)]
-    pub fn heard(&self, event: u32, lane: u32) -> u32 {
-        self.vector_entry(event, lane)
-    }
-
     /// Whether one event could have caused the other. O(log lanes).
     pub fn happens_before(&self, first: u32, then: u32) -> bool {
         let (Some(event), Some(&place)) = (self.events.get(first as usize), self.places.get(first as usize))

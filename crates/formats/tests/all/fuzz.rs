@@ -7,10 +7,11 @@
 use crate::common::{at, defaults, everything, names, run};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use lightcone_formats::checksum::Seal;
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import;
 use lightcone_formats::lines::{write_json, write_text};
-use lightcone_formats::link::{BadLink, Document, Seal, from_fragment, from_json, to_fragment, to_json};
+use lightcone_formats::link::{BadLink, Document, from_fragment, from_json, to_fragment, to_json};
 use lightcone_sim::order::Key;
 use lightcone_sim::pauses::{self, at_once};
 use lightcone_sim::scenario::Scenario;

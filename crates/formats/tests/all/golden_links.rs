@@ -5,7 +5,8 @@
 //! `cargo test -p lightcone-formats --test golden_links -- --ignored`, and stay as they are for ever.
 
 use crate::common::{at, everything, names, run};
-use lightcone_formats::link::{Document, Seal, SealVerdict, from_fragment, to_fragment};
+use lightcone_formats::checksum::{Seal, SealVerdict};
+use lightcone_formats::link::{Document, from_fragment, to_fragment};
 use lightcone_sim::order::Key;
 use serde_json::json;
 

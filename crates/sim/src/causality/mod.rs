@@ -52,11 +52,6 @@ impl Trace {
         self.entry(lane, event.activation, of)
     }
 
-    #[doc(hidden)]
-    pub fn heard(&self, id: EventId, of: NodeId) -> u32 {
-        self.vector_entry(id, of)
-    }
-
     /// Whether one event could have caused the other. O(log nodes).
     pub fn happens_before(&self, first: EventId, then: EventId) -> bool {
         let (Some(event), Some(_)) = (self.event(first), self.event(then)) else { return false };
@@ -159,4 +154,4 @@ fn first(count: u32, is_so: impl Fn(u32) -> bool) -> u32 {
 }
 
 #[doc(hidden)]
-pub use self::logical as ghost;
+pub use crate::compat::causality::*;

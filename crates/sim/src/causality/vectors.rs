@@ -193,11 +193,6 @@ impl Pasts {
             _ => 0,
         }
     }
-
-    #[doc(hidden)]
-    pub fn heard(&self, event: (usize, u32), of: usize) -> u32 {
-        self.vector_entry(event, of)
-    }
 }
 
 /// Which part of a node at this level an entry is in.

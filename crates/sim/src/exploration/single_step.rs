@@ -329,4 +329,4 @@ pub fn step<P: Protocol>(
 }
 
 #[doc(hidden)]
-pub use self::Trigger as Told;
+pub use crate::compat::single_step::*;

@@ -82,4 +82,4 @@ fn check(scenario: &Scenario, recording: &Recording) -> Result<(), BadScenario> 
 }
 
 #[doc(hidden)]
-pub use self::LoggedEvent as Told;
+pub use crate::compat::recorded::*;

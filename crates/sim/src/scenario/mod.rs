@@ -23,11 +23,11 @@ use crate::sorted;
 use crate::time::Ns;
 
 pub use self::action::How;
-#[doc(hidden)]
-pub use self::kinds::KINDS as DEEDS;
 pub use self::kinds::{Action, KINDS, Offer, Target, Words, kind_schemas, offers};
 pub use self::network::{CutRule, Latency, LinkSpec, Network, Reorder, Timing};
 pub use self::place::Place;
+#[doc(hidden)]
+pub use crate::compat::scenario::*;
 
 /// The format's version. A file or link with a newer one is refused.
 pub const VERSION: u32 = 1;

@@ -285,11 +285,6 @@ impl Trace {
         also.chain(cause)
     }
 
-    #[doc(hidden)]
-    pub fn heard_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
-        self.received_at(id)
-    }
-
     /// How many marks stand at or before `now`.
     pub(crate) fn marks_until(&self, now: Key) -> usize {
         self.marks.partition_point(|mark| mark.key <= now)

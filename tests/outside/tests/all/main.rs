@@ -4,6 +4,7 @@
 
 mod exploring;
 mod looking;
+mod paths;
 mod runs;
 mod steps;
 

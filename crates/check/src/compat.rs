@@ -1,0 +1,11 @@
+//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//!
+//! Each module here holds the old names of the module that it is named after, which exports them.
+
+pub mod availability {
+    pub use crate::availability::Request as Asked;
+}
+
+pub mod runs {
+    pub use crate::runs::{RunHistory as Told, history_of as told};
+}

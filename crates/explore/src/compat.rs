@@ -1,0 +1,13 @@
+//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//!
+//! Each module here holds the old names of the module that it is named after, which exports them.
+
+pub use crate::Intervention as Deed;
+
+pub mod linear {
+    pub use crate::linear::ClientEvent as Seen;
+}
+
+pub mod story {
+    pub use crate::story::ReplayError as Untold;
+}

@@ -1,0 +1,43 @@
+//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+//!
+//! Each module here holds the old names of the module that it is named after, which exports them.
+
+use crate::ids::{EventId, MsgId, NodeId};
+use crate::trace::Trace;
+use crate::vectors::Pasts;
+pub use crate::{current as here, single_step as alone};
+
+pub mod causality {
+    pub use crate::causality::logical as ghost;
+}
+
+pub mod recorded {
+    pub use crate::recorded::LoggedEvent as Told;
+}
+
+pub mod scenario {
+    pub use crate::scenario::KINDS as DEEDS;
+}
+
+pub mod single_step {
+    pub use crate::single_step::Trigger as Told;
+}
+
+impl Trace {
+    #[doc(hidden)]
+    pub fn heard(&self, id: EventId, of: NodeId) -> u32 {
+        self.vector_entry(id, of)
+    }
+
+    #[doc(hidden)]
+    pub fn heard_at(&self, id: EventId) -> impl Iterator<Item = MsgId> + '_ {
+        self.received_at(id)
+    }
+}
+
+impl Pasts {
+    #[doc(hidden)]
+    pub fn heard(&self, event: (usize, u32), of: usize) -> u32 {
+        self.vector_entry(event, of)
+    }
+}
