@@ -35,7 +35,6 @@ impl Numbering {
     }
 
     /// Gives the next number to a thing with this fingerprint.
-    #[inline(never)]
     pub fn add(&mut self, print: u64) -> u32 {
         let number = self.prints.len() as u32;
         self.prints.push(print);
@@ -61,7 +60,6 @@ impl Numbering {
 }
 
 /// The number of a thing with this fingerprint, and whether it is new: then it is kept behind the others.
-#[inline(never)]
 pub(crate) fn number_of<T: Eq>(
     numbering: &mut Numbering,
     items: &mut Vec<T>,

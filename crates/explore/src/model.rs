@@ -42,7 +42,6 @@ pub(crate) struct Stepped {
 
 impl Stepped {
     /// A step that has done nothing so far.
-    #[inline(never)]
     pub fn new(answers: &Answers, effects_in_all: u32) -> Stepped {
         Stepped {
             local: 0,

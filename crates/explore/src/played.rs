@@ -43,7 +43,6 @@ pub(crate) fn end(run: &dyn Session) -> Key {
 }
 
 /// A run with its types.
-#[inline(never)]
 pub(crate) fn typed<P: Explored>(run: &dyn Session) -> &Run<P> {
     run.as_any().downcast_ref().expect("a model plays runs of its own protocol")
 }

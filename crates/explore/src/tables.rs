@@ -162,7 +162,6 @@ impl Tables {
     }
 
     /// Keeps what is known of the node's state that was numbered last.
-    #[inline(never)]
     pub fn describe_local(&mut self, about: About, mut timers: Vec<u32>, milestones: Vec<Milestone>) {
         let number = self.about.len() as u32;
         let mut milestones: Vec<(Milestone, u32)> = milestones.into_iter().zip(0..).collect();
@@ -205,7 +204,6 @@ impl Tables {
 
     /// Keeps the ends of the message that was numbered last: places among the nodes, and behind them for a receiver that does
     /// not exist.
-    #[inline(never)]
     pub fn describe_letter(&mut self, from: NodeId, to: NodeId) {
         let from = self.nodes.index(from).unwrap_or_default();
         let to = self.nodes.index(to).unwrap_or(self.nodes.len());
@@ -308,14 +306,12 @@ impl Tables {
     }
 
     /// Where a client's operation stands among those of all clients.
-    #[inline(never)]
     pub fn op_place(&self, client: u16, number: u32) -> usize {
         self.calls[..usize::from(client)].iter().sum::<usize>() + number as usize
     }
 
     /// The script entry that asks a client for its operation of this number: the story's entry has the same, so that messages
     /// which hold it are the same.
-    #[inline(never)]
     pub fn entry_of(&self, client: NodeId, number: u32) -> EntryId {
         EntryId(self.first_entry + u32::from(client.number()) * MOST_OPS as u32 + number)
     }

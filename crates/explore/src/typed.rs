@@ -53,7 +53,6 @@ pub struct AnyModel {
 
 impl AnyModel {
     /// A protocol whose clients call nothing so far.
-    #[inline(never)]
     pub fn new<P: Explored>(
         protocol: P,
         nodes: Nodes,
@@ -110,18 +109,15 @@ impl<P: Explored> Typed<P> {
         }
     }
 
-    #[inline(never)]
     pub fn local(&self, number: u32) -> &Local<P> {
         &self.locals[number as usize].1
     }
 
-    #[inline(never)]
     pub fn letter(&self, number: u32) -> &Letter<P::Msg> {
         &self.letters[number as usize]
     }
 
     /// A state of the whole, with the protocol's types.
-    #[inline(never)]
     pub fn world<'a>(&'a self, locals: &[u32], milestones: &[&'a Milestone]) -> World<'a, P> {
         let nodes = Vec::with_capacity(locals.len());
         let mut world = World { protocol: &self.protocol, nodes, milestones: copied(milestones) };
@@ -131,7 +127,6 @@ impl<P: Explored> Typed<P> {
         world
     }
 
-    #[inline(never)]
     fn number_local(&mut self, tables: &mut Tables, place: usize, local: Local<P>) -> u32 {
         let item = (place as u16, local);
         // Scattered here, once, so that fingerprints of whole states are plain sums.
@@ -175,7 +170,6 @@ impl<P: Explored> Typed<P> {
         tables.describe_local(about, timers, milestones);
     }
 
-    #[inline(never)]
     fn number_letter(&mut self, tables: &mut Tables, from: NodeId, to: NodeId, msg: P::Msg) -> u32 {
         let letter = Letter { from, to, msg };
         let print = tables.network.mark(print_of(&letter));
@@ -415,22 +409,18 @@ impl<P: Explored> Model for Typed<P> {
 }
 
 /// One bit for each of `all` that is among `some`.
-#[inline(never)]
 fn bits(all: &[&str], some: Vec<&str>) -> u32 {
     all.iter().zip(0..32).filter(|(name, _)| some.contains(name)).fold(0, |bits, (_, bit)| bits | 1 << bit)
 }
 
-#[inline(never)]
 fn tick_count(clock: Ns, unit: Option<Ns>) -> u8 {
     unit.map_or(0, |unit| (clock.0 / unit.0) as u8)
 }
 
-#[inline(never)]
 fn copied<'a>(milestones: &[&'a Milestone]) -> Vec<&'a Milestone> {
     milestones.to_vec()
 }
 
-#[inline(never)]
 fn nth(milestones: Vec<Milestone>, which: u32) -> Option<Milestone> {
     milestones.into_iter().nth(which as usize)
 }
@@ -443,12 +433,10 @@ fn fields_of(view: Option<View>) -> Vec<(&'static str, String)> {
     view.unwrap_or_default().fields.into_iter().map(|field| (field.name, field.value)).collect()
 }
 
-#[inline(never)]
 fn in_words(thing: &dyn Display) -> String {
     thing.to_string()
 }
 
-#[inline(never)]
 fn in_full(thing: &dyn Debug) -> String {
     format!("{thing:?}")
 }

@@ -84,7 +84,6 @@ impl StateSpace {
         }
     }
 
-    #[inline(never)]
     fn push_state(&self, before: &[u32], trigger: Trigger, number: u32, out: &mut Batch) {
         let Trigger { place, input, deed, cause } = trigger;
         let mut state = out.copy(before);

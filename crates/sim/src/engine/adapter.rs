@@ -63,7 +63,6 @@ fn or_null(json: Result<Json, serde_json::Error>) -> Json {
     json.unwrap_or_default()
 }
 
-#[inline(never)]
 pub(crate) fn configure<P: Protocol>(params: Option<Json>, nodes: Nodes) -> Result<P, BadParams> {
     let params = match params {
         Some(params) => params::read(params),

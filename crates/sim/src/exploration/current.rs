@@ -43,7 +43,6 @@ pub struct Traffic {
 
 impl<P: Protocol> Run<P> {
     /// A node as it is at the moment that the run has reached.
-    #[inline(never)]
     pub fn local(&self, node: NodeId) -> Option<Local<P>> {
         let held = self.engine.held_by(node)?;
         let mut local = Local::observed(cast_some(held.state), cast(held.stable));
@@ -87,7 +86,6 @@ impl Engine {
     }
 
     /// A node's state, its disk and its timers.
-    #[inline(never)]
     fn held_by(&self, node: NodeId) -> Option<Held<'_>> {
         let index = self.trace.nodes.index(node)?;
         let (memory, line) = (self.machine.memory(index), &self.machine.lines[index]);

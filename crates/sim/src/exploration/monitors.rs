@@ -36,7 +36,6 @@ struct AnyWorld<'a> {
 }
 
 impl<'a> AnyWorld<'a> {
-    #[inline(never)]
     fn typed<P: Explored>(&self, protocol: &'a P) -> World<'a, P> {
         let mut world = World { protocol, nodes: Vec::new(), milestones: self.milestones.clone() };
         for &(node, local) in &self.nodes {
@@ -105,13 +104,11 @@ impl<P: Explored> Monitor<P> for Watch {
     }
 }
 
-#[inline(never)]
 fn shared<P: Explored>(local: Local<P>) -> AnyLocal {
     Rc::new(local)
 }
 
 impl Watch {
-    #[inline(never)]
     fn new(property: &'static str, checks_states: bool, checks_steps: bool) -> Watch {
         Watch {
             property,

@@ -81,12 +81,10 @@ impl<P: Protocol> Local<P> {
     }
 
     /// A node as a run shows it, without its timers and clocks.
-    #[inline(never)]
     pub(crate) fn observed(state: Option<&P::State>, stable: &P::Stable) -> Local<P> {
         Local::with(state.cloned(), stable.clone())
     }
 
-    #[inline(never)]
     fn with(state: Option<P::State>, stable: P::Stable) -> Local<P> {
         let (timers, due) = (Vec::new(), Vec::new());
         Local { state, stable, timers, due, clock: Ns::ZERO, ticks: None, is_synchronous: false }
@@ -110,14 +108,12 @@ impl<P: Protocol> Local<P> {
         due_at(&self.due, place_of(&self.timers, timer))
     }
 
-    #[inline(never)]
     fn set(&mut self, timer: &P::Timer, after: Ns) {
         self.unset(timer);
         self.timers.push(timer.clone());
         push_due(&mut self.due, after, self.clock, self.ticks, self.is_synchronous);
     }
 
-    #[inline(never)]
     fn unset(&mut self, timer: &P::Timer) {
         if let Some(place) = place_of(&self.timers, timer) {
             self.timers.remove(place);
@@ -126,7 +122,6 @@ impl<P: Protocol> Local<P> {
     }
 
     /// The node stops: what is volatile is gone.
-    #[inline(never)]
     pub fn crash(&mut self) {
         self.state = None;
         self.timers.clear();
@@ -134,7 +129,6 @@ impl<P: Protocol> Local<P> {
     }
 }
 
-#[inline(never)]
 fn place_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
     let mut place = 0;
     while place < timers.len() {
@@ -146,15 +140,13 @@ fn place_of<T: PartialEq>(timers: &[T], timer: &T) -> Option<usize> {
     None
 }
 
-// What follows needs no types, and is never inlined: it would be compiled for each protocol.
+// What follows needs no types, so it is compiled once for all protocols.
 
 /// How long a timer has been due is nothing that shapes the future.
-#[inline(never)]
 fn mark_due(due: &mut [Ns], now: Ns) {
     due.iter_mut().filter(|due| **due <= now).for_each(|due| *due = Ns::ZERO);
 }
 
-#[inline(never)]
 fn push_due(due: &mut Vec<Ns>, after: Ns, clock: Ns, ticks: Option<Ns>, is_synchronous: bool) {
     if is_synchronous {
         due.push(Ns(1));
@@ -164,14 +156,12 @@ fn push_due(due: &mut Vec<Ns>, after: Ns, clock: Ns, ticks: Option<Ns>, is_synch
     }
 }
 
-#[inline(never)]
 fn remove_due(due: &mut Vec<Ns>, place: usize) {
     if place < due.len() {
         due.remove(place);
     }
 }
 
-#[inline(never)]
 fn due_at(due: &[Ns], place: Option<usize>) -> Ns {
     place.and_then(|place| due.get(place).copied()).unwrap_or_default()
 }

@@ -1,6 +1,6 @@
 //! A protocol's values without their types, so that the code which keeps and copies them is compiled once.
 //!
-//! What is generic here is compiled for each type of each protocol. It is never inlined, so that there is one copy a type.
+//! What is generic here is compiled for each type of each protocol.
 
 use std::any::Any;
 use std::fmt::Display;
@@ -23,7 +23,6 @@ pub(crate) trait Text: Any + Display + Send + Sync {}
 
 impl<T: Any + Display + Send + Sync> Text for T {}
 
-#[inline(never)]
 pub(crate) fn shared<T: Text>(value: T) -> Arc<dyn Text> {
     Arc::new(value)
 }
@@ -67,7 +66,6 @@ impl<T: Any + Clone + Eq + Hash + Send + Sync> Column for Vec<T> {
 
 impl dyn Column {
     /// The value at a place that is known to be there.
-    #[inline(never)]
     pub fn at(&self, place: usize) -> &dyn Any {
         self.get(place).expect("only places of values are handed out")
     }
@@ -101,31 +99,26 @@ pub(crate) fn column<T: Any + Clone + Eq + Hash + Send + Sync>() -> Box<dyn Colu
 }
 
 /// Adds a value to a column of its type.
-#[inline(never)]
 pub(crate) fn push<T: Any>(column: &mut dyn Any, value: T) {
     let Some(column) = column.downcast_mut::<Vec<T>>() else { wrong_type() };
     column.push(value);
 }
 
-#[inline(never)]
 pub(crate) fn cast<T: Any>(value: &dyn Any) -> &T {
     let Some(value) = value.downcast_ref() else { wrong_type() };
     value
 }
 
-#[inline(never)]
 pub(crate) fn cast_some<T: Any>(value: Option<&dyn Any>) -> Option<&T> {
     Some(cast(value?))
 }
 
-#[inline(never)]
 pub(crate) fn cast_mut<T: Any>(value: &mut dyn Any) -> &mut T {
     let Some(value) = value.downcast_mut() else { wrong_type() };
     value
 }
 
 #[cold]
-#[inline(never)]
 fn wrong_type() -> ! {
     panic!("a value was handed to another protocol than the one that made it")
 }

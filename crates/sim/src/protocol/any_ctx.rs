@@ -1,5 +1,4 @@
-//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once. What
-//! generic code calls is never inlined, or it would be copied for each protocol after all.
+//! The part of a [`Ctx`](super::Ctx) that needs no protocol's types, and so is compiled once.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -79,7 +78,6 @@ pub(crate) struct AnyCtx {
 }
 
 impl AnyCtx {
-    #[inline(never)]
     pub fn new(setting: Setting, messages: Box<dyn Column>, timers: Box<dyn Column>) -> AnyCtx {
         AnyCtx {
             setting,
@@ -96,19 +94,16 @@ impl AnyCtx {
         }
     }
 
-    #[inline(never)]
     pub fn of<P: Protocol>(setting: Setting) -> AnyCtx {
         AnyCtx::new(setting, column::<P::Msg>(), column::<P::Timer>())
     }
 
     /// These answers decide in the place of chance.
-    #[inline(never)]
     pub fn answer_with(&mut self, answers: Answers) {
         self.answers = Some(answers.again());
     }
 
     /// What was answered.
-    #[inline(never)]
     pub fn take_answers(&mut self) -> Answers {
         self.answers.take().unwrap_or_default()
     }
@@ -128,7 +123,6 @@ impl AnyCtx {
 
     /// Prepares the context of a protocol inside this one. It draws from this one's chance, and its effects are the layer's to
     /// carry out.
-    #[inline(never)]
     pub fn enter(&mut self, inner: &mut AnyCtx) {
         inner.setting.crash_after = None;
         inner.setting.detail = self.setting.detail.max(Detail::Effects);
@@ -136,13 +130,11 @@ impl AnyCtx {
     }
 
     /// Takes back what [`AnyCtx::enter`] lent.
-    #[inline(never)]
     pub fn leave(&mut self, inner: &mut AnyCtx) {
         (self.answers, self.picks) = (inner.answers.take(), inner.picks);
     }
 
     /// An effect with its types.
-    #[inline(never)]
     pub fn typed<P: Protocol>(&self, effect: &AnyEffect) -> EffectOf<P> {
         let timer = |place: usize| cast::<P::Timer>(self.timers.at(place)).clone();
         match *effect {
@@ -177,7 +169,6 @@ impl AnyCtx {
         is_kept
     }
 
-    #[inline(never)]
     pub fn begin_write(&mut self, disk: &dyn Value) {
         if !self.is_before_crash() && self.disk_at_crash.is_none() {
             // The handler goes on believing in its write; the disk of the crashed node never saw it.
@@ -188,7 +179,6 @@ impl AnyCtx {
         }
     }
 
-    #[inline(never)]
     pub fn end_write(&mut self, disk: &dyn Value) {
         if let Some(disks) = &mut self.disks {
             disks.push(disk.copy());
@@ -196,7 +186,6 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the message, if it is to be kept.
-    #[inline(never)]
     pub fn send(&mut self, to: NodeId) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;
@@ -207,7 +196,6 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the timer, if it is to be kept.
-    #[inline(never)]
     pub fn set_timer(&mut self, min: Ns, max: Ns) -> Option<&mut dyn Any> {
         let spread = max.since(min).0;
         let is_drawn = spread > 0 && self.answers.is_none();
@@ -222,7 +210,6 @@ impl AnyCtx {
     }
 
     /// Returns the column that takes the timer, if it is to be kept.
-    #[inline(never)]
     pub fn cancel(&mut self) -> Option<&mut dyn Any> {
         if !self.count_effect() {
             return None;
@@ -232,7 +219,6 @@ impl AnyCtx {
         Some(&mut *self.timers)
     }
 
-    #[inline(never)]
     pub fn reply(&mut self, op: OpId, ret: Arc<dyn Text>) {
         if self.count_effect() {
             self.effects.push(Effect::Reply { op, ret });
@@ -245,7 +231,6 @@ impl AnyCtx {
     }
 
     #[cold]
-    #[inline(never)]
     pub fn note(&mut self, note: String) {
         self.effects.push(Effect::Note(note));
     }

@@ -20,7 +20,6 @@ impl<P: Protocol> fmt::Debug for Ctx<'_, P> {
     }
 }
 
-// Effects are never inlined: protocols have thousands of calls, and each would be optimised by itself.
 impl<P: Protocol> Ctx<'_, P> {
     /// This node.
     pub fn me(&self) -> NodeId {
@@ -73,7 +72,6 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Sends a message. It may be lost, late, twice, or overtaken.
-    #[inline(never)]
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
         if let Some(messages) = self.any.send(to) {
             push(messages, msg);
@@ -82,7 +80,6 @@ impl<P: Protocol> Ctx<'_, P> {
 
     /// Sets a timer to fire after a span of local time drawn evenly from `[min, max]`, at least a nanosecond.
     /// A timer of the same value that is already set is replaced.
-    #[inline(never)]
     pub fn set_timer(&mut self, timer: P::Timer, min: Ns, max: Ns) {
         if let Some(timers) = self.any.set_timer(min, max) {
             push(timers, timer);
@@ -90,7 +87,6 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Cancels the timer of this value, if it is set.
-    #[inline(never)]
     pub fn cancel(&mut self, timer: P::Timer) {
         if let Some(timers) = self.any.cancel() {
             push(timers, timer);
@@ -108,7 +104,6 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 
     /// Completes a client's operation (clients only).
-    #[inline(never)]
     pub fn reply(&mut self, op: OpId, ret: P::Ret) {
         self.any.reply(op, shared(ret));
     }

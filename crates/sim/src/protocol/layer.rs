@@ -39,7 +39,6 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 }
 
-#[inline(never)]
 fn done<Q: Protocol>(any: &AnyCtx) -> Vec<Done<Q>> {
     let (mut done, mut writes) = (Vec::with_capacity(any.effects.len()), 0);
     for effect in &any.effects {

@@ -263,7 +263,6 @@ pub struct Field {
 }
 
 impl View {
-    #[inline(never)]
     fn with(mut self, field: Field) -> View {
         self.fields.push(field);
         self

@@ -106,7 +106,6 @@ impl Report<'_> {
     }
 
     /// Names the monitor that reported the last violations.
-    #[inline(never)]
     pub(crate) fn sign(&mut self, monitor: &'static str) {
         let unsigned = self.violations.iter_mut().rev().take_while(|violation| violation.monitor.is_empty());
         unsigned.for_each(|violation| violation.monitor = monitor);

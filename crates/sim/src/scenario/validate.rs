@@ -131,7 +131,6 @@ fn check_name(scenario: &Scenario, name: &str) -> Result<(), BadScenario> {
 }
 
 /// The protocol of a scenario, with its parameters; or what is wrong with these.
-#[inline(never)]
 pub fn protocol<P: Protocol>(scenario: &Scenario) -> Result<P, BadScenario> {
     match configure(checked_params(Factory::of::<P>(), scenario)?, scenario.node_set()) {
         Ok(protocol) => Ok(protocol),
@@ -145,7 +144,6 @@ fn checked_params(factory: &Factory, scenario: &Scenario) -> Result<Option<Value
     all_params(factory, scenario)
 }
 
-#[inline(never)]
 fn refusal(error: BadParams) -> BadScenario {
     match error {
         BadParams::Unreadable(error) => BadScenario(format!("the parameters are invalid: {}", line(&error))),

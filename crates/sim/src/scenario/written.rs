@@ -36,8 +36,7 @@ fn numbers<const N: usize>(of: &str, value: &Value, names: [&str; N]) -> Result<
     fill(of, value, &names, &mut found).map(|()| found)
 }
 
-/// The same for any number of them: kept out of line, so that it is there once.
-#[inline(never)]
+/// The same for any number of them.
 fn fill(of: &str, value: &Value, names: &[&str], found: &mut [u64]) -> Result<(), String> {
     let known = |name: &str| names.iter().any(|known| known.trim_start_matches('?') == name);
     let Some(object) = value.as_object().filter(|object| object.keys().all(|name| known(name))) else {

@@ -84,7 +84,6 @@ impl<K: Ord, V> Map<K, V> {
     }
 
     /// Sorts what was appended, and keeps only the last of equal keys.
-    #[inline(never)]
     fn restore_order(&mut self) {
         let count = self.items.len();
         let unique = sort_unique(self, count);

@@ -56,7 +56,6 @@ impl<T: Ord> Set<T> {
     }
 
     /// Sorts what was appended, and keeps only the last of equal items.
-    #[inline(never)]
     fn restore_order(&mut self) {
         let count = self.items.len();
         let unique = sort_unique(self, count);
