@@ -6,7 +6,6 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Pending, PendingWhat, Session};
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
@@ -52,7 +51,7 @@ pub fn Next(props: &NextProps) -> Html {
     let mut pending = gesture::pending(&*session, props.now);
     if props.quiz {
         // Not even the order tells what comes first.
-        sort_by_key(&mut pending, |pending| pending.what);
+        pending.sort_by_key(|pending| pending.what);
     }
     let row = |pending: &Pending| {
         let what = pending.what;

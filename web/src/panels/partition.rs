@@ -7,7 +7,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::scenario::{Action, Place, Scenario};
 use lightcone_sim::session::{Condition, Session};
-use lightcone_sim::sorted::{Map, sort_by_key};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::CutSpan;
 use yew::prelude::*;
@@ -138,7 +138,7 @@ fn parted(links: &[Link]) -> Option<Vec<Vec<NodeId>>> {
 /// The groups of the cut in force, the smallest first, if the editor can show it.
 fn present(links: &[Link], scenario: &Scenario) -> Option<Grouping> {
     let mut groups = parted(links).filter(|groups| groups.len() <= NONE)?;
-    sort_by_key(&mut groups, Vec::len);
+    groups.sort_by_key(Vec::len);
     let group = |node| groups.iter().position(|group| group.contains(&node)).unwrap_or(NONE);
     Some(scenario.node_set().iter().map(|node| (node, group(node))).collect())
 }

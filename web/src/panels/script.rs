@@ -5,7 +5,6 @@ use std::rc::Rc;
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
@@ -45,7 +44,7 @@ pub fn Script(props: &ScriptProps) -> Html {
     let actions = use_actions();
     let open = use_state_eq(|| None::<EntryId>);
     let mut entries: Vec<&Entry> = props.scenario.script.iter().collect();
-    sort_by_key(&mut entries, |entry| (entry.at, entry.rank, entry.id));
+    entries.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
     let session = props.run.session();
     let row = |entry: &Entry| {
         let id = entry.id;

@@ -4,7 +4,6 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, CutRule, Entry, Scenario};
 use lightcone_sim::session::{Pending, PendingWhat, Session};
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant};
 
@@ -48,7 +47,7 @@ pub fn holds_all(session: &dyn Session, now: Key) -> bool {
 pub fn pending(session: &dyn Session, now: Key) -> Vec<Pending> {
     let mut pending = session.pending(now);
     if holds_all(session, now) {
-        sort_by_key(&mut pending, |pending| matches!(pending.what, PendingWhat::Timer(_)));
+        pending.sort_by_key(|pending| matches!(pending.what, PendingWhat::Timer(_)));
     }
     pending
 }

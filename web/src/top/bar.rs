@@ -7,7 +7,6 @@ use lightcone_protocols::all;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::sorted::sort_by_key;
 use web_sys::FileList;
 use yew::prelude::*;
 
@@ -96,7 +95,7 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
     let recorded = is_recorded(scenario).then(|| title(scenario));
     // Chapters stand in the order in which their first protocols are registered.
     let mut entries: Vec<&ProtocolEntry> = all().iter().collect();
-    sort_by_key(&mut entries, |entry| all().iter().position(|first| first.chapter == entry.chapter));
+    entries.sort_by_key(|entry| all().iter().position(|first| first.chapter == entry.chapter));
     let mut choices: Vec<(AttrValue, AttrValue)> =
         entries.iter().map(|entry| (entry.name.into(), entry.title.into())).collect();
     let mut groups: Vec<AttrValue> = entries.iter().map(|entry| entry.chapter.into()).collect();

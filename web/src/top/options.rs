@@ -4,7 +4,6 @@ use lightcone_diagram::groups::{Group, groups};
 use lightcone_diagram::{Flow, Stamps};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
-use lightcone_sim::sorted::sort;
 use yew::prelude::*;
 
 use crate::actions::Actions;
@@ -210,7 +209,7 @@ fn kinds(work: &Work) -> Vec<&'static str> {
     let messages = session.trace().messages().take(5_000);
     let mut kinds: Vec<&'static str> =
         messages.filter_map(|(id, _)| session.message(id)).map(|view| view.kind).collect();
-    sort(&mut kinds);
+    kinds.sort();
     kinds.dedup();
     kinds
 }

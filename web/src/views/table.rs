@@ -13,7 +13,6 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -185,7 +184,7 @@ fn use_rows(work: &Work, filter: &Filter, search: &Search, order: Order) -> Rows
                 None => events(&*session, filter, *until, *known),
             };
             if *order == Order::Length {
-                sort_by_key(&mut rows, |&id| Reverse(session.lasted(id)));
+                rows.sort_by_key(|&id| Reverse(session.lasted(id)));
             }
             Rows(Rc::new(rows), *order)
         },

@@ -16,7 +16,6 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::trace::Trace;
 
 use crate::content::names::name_of;
@@ -160,7 +159,7 @@ impl Differences {
                 list.push(Difference { only, at });
             }
         }
-        sort_by_key(&mut list, |difference| difference.at);
+        list.sort_by_key(|difference| difference.at);
         self.list = list;
     }
 

@@ -3,7 +3,7 @@
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::{PendingWhat, Session};
-use lightcone_sim::sorted::{Set, sort_by_key};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
 
@@ -74,7 +74,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
         })
     };
     let mut flights: Vec<Flight> = ids.iter().filter_map(flight).collect();
-    sort_by_key(&mut flights, |flight| flight.id);
+    flights.sort_by_key(|flight| flight.id);
     flights
 }
 

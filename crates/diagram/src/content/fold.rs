@@ -10,7 +10,7 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::{Map, sort};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
 use crate::base::palette::host_hue;
@@ -191,7 +191,7 @@ fn pinned(session: &dyn Session) -> Vec<EventId> {
         Action::Note { event, .. } | Action::CrashInside { event, .. } => Some(event),
         _ => None,
     }));
-    sort(&mut pinned);
+    pinned.sort();
     pinned
 }
 

@@ -1,7 +1,6 @@
 //! An index of a whole run, built once for the overview.
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::trace::{EventKind, FateKind, Instant, Trace};
 
 /// Something that was done to a node, or that it came back from.
@@ -30,7 +29,7 @@ impl Index {
             let all = line.messages.iter().chain(line.copies.iter().map(|(_, copy)| copy));
             let mut lost: Vec<Instant> =
                 all.filter(|message| is_lost(message.fate.kind)).map(|message| message.sent).collect();
-            sort_by_key(&mut lost, |&at| at);
+            lost.sort();
             index.lost.push(lost);
             let events = line.events.iter().zip(1..).filter(|(event, _)| {
                 matches!(

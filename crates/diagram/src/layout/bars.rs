@@ -2,7 +2,6 @@
 
 use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::text::{shorten, width};
@@ -88,7 +87,7 @@ pub(crate) struct Bars {
 impl Bars {
     /// All of these.
     pub fn of(mut list: Vec<Bar>) -> Bars {
-        sort_by(&mut list, |one, other| one.from < other.from);
+        list.sort_by(|one, other| one.from.total_cmp(&other.from));
         let reach = list.iter().scan(f64::NEG_INFINITY, |reach, bar| {
             *reach = bar.to.max(*reach);
             Some(*reach)

@@ -4,7 +4,6 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::Timing;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort;
 
 use crate::base::view::{Labels, Space, Stamps, View};
 use crate::content::stamps;
@@ -80,7 +79,7 @@ pub(crate) fn natural_zoom(session: &dyn Session) -> f64 {
         let pairs = nodes.iter().flat_map(|&one| nodes.iter().map(move |&other| (one, other)));
         spans.iter_mut().zip(pairs).for_each(|(span, (one, other))| *span += network.apart(one, other).0);
     }
-    sort(&mut spans);
+    spans.sort();
     USUAL / spans[spans.len() / 2].max(1) as f64
 }
 

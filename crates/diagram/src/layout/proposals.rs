@@ -1,7 +1,5 @@
 //! Candidate label positions, best first: by a point of a lane, in a band, along or beside an arrow.
 
-use lightcone_sim::sorted::sort_by;
-
 use crate::base::place::{Words, at};
 use crate::base::scene::Anchor;
 use crate::base::text::{shorten, wrap};
@@ -199,7 +197,7 @@ pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &Words) -> Vec<
     let mut away: Vec<(f64, f64)> = (-14..=14)
         .flat_map(|row| (-8..=8).map(move |step| (f64::from(step) * size * 4.0, f64::from(row) * line)))
         .collect();
-    sort_by(&mut away, |one, other| one.0.hypot(one.1) < other.0.hypot(other.1));
+    away.sort_by(|one, other| one.0.hypot(one.1).total_cmp(&other.0.hypot(other.1)));
     if flow == Flow::LeftToRight {
         let above = [(Anchor::Middle, 0.0)];
         let narrow = &columns[1..];

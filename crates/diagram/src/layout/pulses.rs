@@ -1,7 +1,6 @@
 //! Places the marks that stand for folded routine.
 
 use lightcone_sim::ids::{EventId, MsgId};
-use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::{EventKind, Trace};
 
 use crate::content::fold::{Folds, Stretch};
@@ -81,7 +80,7 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave)
             pulse.x = middle + side * (middle - pulse.x).abs().max((gap.to - gap.from) * 0.28);
         }
     }
-    sort_by(&mut pulses, |one, other| one.x < other.x);
+    pulses.sort_by(|one, other| one.x.total_cmp(&other.x));
     pulses
 }
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId, Nodes};
-use lightcone_sim::sorted::{Set, sort_by_key};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
 use crate::base::view::{Space, TimeScale, View};
@@ -188,7 +188,7 @@ pub(crate) fn collect_slots(trace: &Trace, view: &View, lanes: &Lanes, folds: &F
     }));
     let end = (trace.reached(), u32::MAX);
     slots.push(Slot { at: end, lane: usize::MAX, owner: None, room: 0.0, drawn: false, cause: None });
-    sort_by_key(&mut slots, |slot| slot.at);
+    slots.sort_by_key(|slot| slot.at);
     slots
 }
 

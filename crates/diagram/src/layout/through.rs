@@ -3,7 +3,6 @@
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::Instant;
 
 use crate::base::place::at;
@@ -71,7 +70,7 @@ pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, fold
             known[lane].push(sources);
         }
     }
-    sort_by(&mut found, |one, other| one.shaft.from.along < other.shaft.from.along);
+    found.sort_by(|one, other| one.shaft.from.along.total_cmp(&other.shaft.from.along));
     found
 }
 

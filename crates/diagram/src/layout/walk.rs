@@ -95,7 +95,7 @@ impl Layout {
         let all =
             self.lanes.together(node).into_iter().flat_map(|node| self.marks_of_one(trace, node, until));
         let mut marks: Vec<(f64, Selected)> = all.collect();
-        lightcone_sim::sorted::sort_by(&mut marks, |one, other| one.0 < other.0);
+        marks.sort_by(|one, other| one.0.total_cmp(&other.0));
         marks
     }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::{Map, sort};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, MessageRecord, Trace};
 
@@ -159,7 +159,7 @@ impl Weave {
             .filter(lost)
             .map(|arrow| arrow.wait.map_or(arrow.over, |wait| wait.1))
             .collect();
-        sort(&mut weave.lost);
+        weave.lost.sort();
         weave.measure(trace);
         weave.cut_into_chunks();
         weave

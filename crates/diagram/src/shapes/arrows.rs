@@ -1,7 +1,6 @@
 //! Messages as arrows, each fate drawn in its own way.
 
 use lightcone_sim::protocol::MsgView;
-use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::FateKind;
 
@@ -283,7 +282,7 @@ fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, weave: &Weave, chunk
         let ends = [shaft.from.along, shaft.from.across, end.along, end.across].map(|px| px.round() as i64);
         lines.push((arrow.epoch, arrow.fate, ends));
     }
-    sort(&mut lines);
+    lines.sort();
     lines.dedup();
     for group in lines.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1)) {
         let mut way = pen.way();

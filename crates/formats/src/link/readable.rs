@@ -1,7 +1,6 @@
 //! The readable form of a link: a name, and what differs from the scenario that the name opens.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::MAX_SERVERS;
 use serde_json::Value;
@@ -112,7 +111,7 @@ fn pairs(query: &str) -> Result<Vec<(String, String)>, BadLink> {
         })
         .collect::<Result<_, BadLink>>()?;
     let mut keys: Vec<&str> = pairs.iter().map(|(key, _)| key.as_str()).collect();
-    sort(&mut keys);
+    keys.sort();
     match keys.windows(2).find(|keys| keys[0] == keys[1]) {
         Some(twice) => Err(BadLink::Damaged(format!("this link says `{}` twice", excerpt(twice[0])))),
         None => Ok(pairs),

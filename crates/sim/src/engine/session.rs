@@ -14,7 +14,6 @@ use crate::promise::Promises;
 use crate::protocol::{Effect, LogView, MsgView};
 use crate::scenario::Scenario;
 use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progress, Session};
-use crate::sorted::{sort, sort_by_key};
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
 
@@ -68,7 +67,7 @@ impl Session for Engine {
             let timers = self.timers_after(index, self.trace.node_count_until(node, now));
             pending.extend(timers.filter_map(|seq| self.pending_timer(TimerId { node, seq })));
         }
-        sort_by_key(&mut pending, |pending| (pending.due.unwrap_or(NEVER), pending.what));
+        pending.sort_by_key(|pending| (pending.due.unwrap_or(NEVER), pending.what));
         pending
     }
 
@@ -157,7 +156,7 @@ impl Session for Engine {
         let fates = self.trace.messages().filter(|(_, message)| message.fate.kind != FateKind::InFlight);
         let fates = fates.map(|(id, message)| (Key::fate(message.fate.at, message.to, id), id));
         let mut fates: Vec<(Key, MsgId)> = fates.filter(|&(key, _)| key <= last).collect();
-        sort(&mut fates);
+        fates.sort();
         let (mut fates, mut events) =
             (fates.into_iter().peekable(), self.trace.order.iter().copied().peekable());
         let mut hasher = PortableHasher::default();

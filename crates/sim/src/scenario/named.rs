@@ -80,7 +80,7 @@ impl Description {
         let wanted = self.label.as_deref().unwrap_or_default().to_ascii_lowercase();
         let labelled = |pending| Some((self.label_of(run, &pending)?.to_ascii_lowercase(), pending));
         let mut all: Vec<(String, Pending)> = run.pending(now).into_iter().filter_map(labelled).collect();
-        crate::sorted::sort_by_key(&mut all, |(_, pending)| pending.what);
+        all.sort_by_key(|(_, pending)| pending.what);
         let is_exact = self.receiver.is_some() || all.iter().any(|(label, _)| *label == wanted);
         let fits = |label: &str| {
             self.label.is_none() || if is_exact { label == wanted } else { label.starts_with(&wanted) }

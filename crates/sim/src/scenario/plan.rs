@@ -8,7 +8,7 @@ use crate::engine::is_silent;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
 use crate::rewrite::Lying;
 use crate::scenario::{Entry, How, Latency, Scenario};
-use crate::sorted::{Map, Set, sort_by_key};
+use crate::sorted::{Map, Set};
 use crate::time::Ns;
 use crate::trace::{CutSpan, EventKind, Instant, NEVER};
 
@@ -116,7 +116,7 @@ impl Plan {
         };
         let by_chance = crate::faults::entries(scenario);
         let mut script: Vec<&Entry> = scenario.script.iter().chain(&by_chance).collect();
-        sort_by_key(&mut script, |entry| (entry.at, entry.rank, entry.id));
+        script.sort_by_key(|entry| (entry.at, entry.rank, entry.id));
         for entry in script {
             entry.action.look(|kind| kind.plan(&mut plan, entry));
         }

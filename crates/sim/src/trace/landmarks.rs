@@ -4,7 +4,7 @@
 use crate::ids::{EventId, NodeId};
 use crate::order::Key;
 use crate::protocol::{Status, Weight};
-use crate::sorted::{Set, sort, sort_by_key};
+use crate::sorted::Set;
 use crate::trace::{Cause, EventKind, FateKind, OpRecord, Trace};
 
 /// What is looked for.
@@ -92,7 +92,7 @@ impl Trace {
         }
         events.extend(self.turns());
         let mut stops: Vec<Key> = events.into_iter().filter_map(|id| self.stop_of(id)).collect();
-        sort(&mut stops);
+        stops.sort();
         stops.dedup();
         stops
     }
@@ -124,7 +124,7 @@ impl Trace {
                 }
             }
         }
-        sort_by_key(&mut turns, |turn| turn.0);
+        turns.sort_by_key(|turn| turn.0);
         let mut known = Set::default();
         turns.retain(|&(_, id, status)| {
             let is_first = known.insert((status.role, status.epoch));

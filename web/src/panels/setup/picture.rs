@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Latency, Scenario, Timing};
-use lightcone_sim::sorted::sort;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
@@ -31,7 +30,7 @@ impl Spread {
     fn of(latency: &Latency) -> Spread {
         let (from, to) = (NodeId::server(0), NodeId::server(1));
         let mut all: Vec<Ns> = (1..=DRAWS).map(|n| latency.of_message(Chance::new(1), from, to, n)).collect();
-        sort(&mut all);
+        all.sort();
         let quantile = |percent: usize| all[all.len() * percent / 100];
         let (median, p99) = (quantile(50), quantile(99));
         let end = Ns((p99.0 + p99.0 / 4).min(all[all.len() - 1].0 + p99.0 / 20).max(1));

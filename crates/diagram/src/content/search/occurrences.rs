@@ -4,7 +4,6 @@
 //! only a few candidates, and the time grows with the number of messages.
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::sorted::{sort, sort_by_key};
 use lightcone_sim::trace::Trace;
 
 use crate::content::search::motif::Motif;
@@ -28,15 +27,15 @@ struct Graph {
 impl Graph {
     fn new(trace: &Trace, events: &[EventId]) -> Graph {
         let mut events = events.to_vec();
-        sort(&mut events);
+        events.sort();
         let incoming =
             |&to: &EventId| trace.received_at(to).filter_map(move |id| Some((trace.sender(id)?, to)));
         let by_receiver: Vec<Ends> =
             events.iter().flat_map(incoming).filter(|(from, to)| from != to).collect();
         let mut by_sender = by_receiver.clone();
-        sort(&mut by_sender);
+        by_sender.sort();
         let mut talkers: Vec<EventId> = by_sender.iter().flat_map(|&(from, to)| [from, to]).collect();
-        sort(&mut talkers);
+        talkers.sort();
         talkers.dedup();
         Graph { by_sender, by_receiver, talkers, events }
     }
@@ -168,7 +167,7 @@ pub(super) fn occurrences(
             .map(|&event| (event, event))
             .collect();
     }
-    sort_by_key(&mut starts, |&(from, _)| trace.event(from).map(|event| event.key));
+    starts.sort_by_key(|&(from, _)| trace.event(from).map(|event| event.key));
     let (placed, taken) = (vec![None; motif.0.len()], vec![Vec::new(); events.len()]);
     let mut matcher = Matcher { graph: &graph, motif, plan: motif.plan(), placed, taken, tries: 0 };
     let mut found = Vec::new();

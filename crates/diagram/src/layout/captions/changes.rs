@@ -1,7 +1,6 @@
 //! Labels for changes on a lane: roles and epochs, crashes and recoveries.
 
 use lightcone_sim::ids::EventId;
-use lightcone_sim::sorted::sort_by;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant, Lane};
 
 use crate::base::palette::hue;
@@ -84,7 +83,7 @@ impl Writer<'_> {
                 }
             }
         }
-        sort_by(&mut words, |one, other| (one.rank, one.from) < (other.rank, other.from));
+        words.sort_by_key(|word| (word.rank, word.from));
         for word in words {
             self.word(word);
         }

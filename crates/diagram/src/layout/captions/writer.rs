@@ -6,7 +6,6 @@ use lightcone_sim::clock::Segment;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::trace::{FateKind, Instant};
 
 use crate::base::palette::hue;
@@ -291,7 +290,7 @@ impl<'a> Writer<'a> {
                 places.extend(chunk.arrows.iter().filter(is_own));
             }
         }
-        sort_by_key(&mut places, |&place| weave.arrows[place as usize].sent);
+        places.sort_by_key(|&place| weave.arrows[place as usize].sent);
         places
     }
 

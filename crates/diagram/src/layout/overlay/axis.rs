@@ -2,7 +2,6 @@
 
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::EventId;
-use lightcone_sim::sorted::sort_by_key;
 use lightcone_sim::trace::Trace;
 
 use crate::base::view::{Space, TimeScale, View};
@@ -70,7 +69,7 @@ fn interleave(
         both.extend(slots.into_iter().map(|slot| (run, slot)));
     }
     // The first run's before the second's at one instant.
-    sort_by_key(&mut both, |(run, slot)| (slot.at, *run));
+    both.sort_by_key(|(run, slot)| (slot.at, *run));
     let mut place_of: [Vec<Vec<usize>>; 2] =
         traces.map(|trace| trace.lanes().map(|(_, lane)| vec![usize::MAX; lane.events.len()]).collect());
     let known = |place_of: &[Vec<Vec<usize>>; 2], run: usize, id: EventId| {

@@ -210,7 +210,7 @@ impl Context<'_> {
         let (one, other) = (&self.overlay.first.weave, &self.overlay.second.weave);
         let mut chunks: Vec<usize> =
             one.chunks_within(self.window).chain(other.chunks_within(self.window)).collect();
-        lightcone_sim::sorted::sort(&mut chunks);
+        chunks.sort();
         chunks.dedup();
         chunks.into_iter()
     }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Session;
-use lightcone_sim::sorted::{Map, sort_by_key};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
@@ -94,6 +94,6 @@ fn reigns(session: &dyn Session) -> Vec<(Instant, Option<u8>)> {
             }
         }
     }
-    sort_by_key(&mut reigns, |&(from, _)| from);
+    reigns.sort_by_key(|&(from, _)| from);
     reigns
 }
