@@ -31,7 +31,8 @@ impl Server {
     pub fn start(site: Site, port: Option<u16>) -> Result<Server, Failure> {
         let wanted = port.unwrap_or(USUAL_PORT);
         let listener = match (listen(wanted), port) {
-            (Err(busy), None) if busy.kind() == io::ErrorKind::AddrInUse => listen(0),
+            // Windows denies access to ports that it has reserved, and does not call them busy.
+            (Err(_), None) => listen(0),
             (listener, _) => listener,
         };
         let refused = |source| Failure::Address { port: wanted, source };

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::path::Path;
+use std::sync::{Arc, PoisonError, RwLock};
 
 use crate::files::Files;
 
@@ -36,10 +37,11 @@ impl Prefix {
     }
 }
 
-/// Files, and where they appear.
+/// Files, and where they appear. Clones share the files.
 #[derive(Clone, Debug)]
 pub struct Site {
-    files: Files,
+    /// The first layer that has a file answers for it.
+    layers: Arc<RwLock<Vec<Files>>>,
     prefix: Prefix,
 }
 
@@ -66,7 +68,13 @@ pub enum Answer {
 impl Site {
     /// These files, below a path.
     pub fn new(files: impl Into<Files>, prefix: Prefix) -> Site {
-        Site { files: files.into(), prefix }
+        Site { layers: Arc::new(RwLock::new(vec![files.into()])), prefix }
+    }
+
+    /// Replaces the files, also while a server hands them out. The first layer that has a file answers for it, so a page that
+    /// is open still finds its parts in an older build behind the current one.
+    pub fn replace(&self, layers: Vec<Files>) {
+        *self.layers.write().unwrap_or_else(PoisonError::into_inner) = layers;
     }
 
     /// The path below which the files appear.
@@ -91,24 +99,25 @@ impl Site {
             };
         };
         let Some(name) = inside(rest) else { return Answer::Refused };
-        match (self.files.has_folder(&name), path.ends_with('/')) {
+        let layers = self.layers.read().unwrap_or_else(PoisonError::into_inner);
+        match (layers.iter().any(|files| files.has_folder(&name)), path.ends_with('/')) {
             // An address that begins with two slashes would name another host.
             (true, false) => Answer::Elsewhere(format!("{prefix}{}/{query}", rest.trim_start_matches('/'))),
             (false, true) => Answer::NotFound,
-            (is_folder, _) => self.read(&name, is_folder),
+            (is_folder, _) => read(&layers, &name, is_folder),
         }
     }
+}
 
-    fn read(&self, name: &str, is_folder: bool) -> Answer {
-        let name = match name {
-            "" => "index.html",
-            folder if is_folder => &format!("{folder}/index.html"),
-            file => file,
-        };
-        match self.files.read(name) {
-            Some((bytes, is_gzip)) => Answer::File { bytes, is_gzip, media_type: media_type(name) },
-            None => Answer::NotFound,
-        }
+fn read(layers: &[Files], name: &str, is_folder: bool) -> Answer {
+    let name = match name {
+        "" => "index.html",
+        folder if is_folder => &format!("{folder}/index.html"),
+        file => file,
+    };
+    match layers.iter().find_map(|files| files.read(name)) {
+        Some((bytes, is_gzip)) => Answer::File { bytes, is_gzip, media_type: media_type(name) },
+        None => Answer::NotFound,
     }
 }
 
@@ -121,6 +130,7 @@ fn inside(path: &str) -> Option<String> {
     (!words.iter().any(is_bad)).then(|| words.join("/"))
 }
 
+/// The crate `percent-encoding` lets a broken escape such as `%zz` through. This refuses it.
 fn percent_decoded(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();
@@ -211,6 +221,19 @@ mod tests {
             assert_eq!(site.answer(target), Answer::NotFound, "{target}");
         }
         assert_eq!(site.answer("/parts/../index.html"), Answer::Refused);
+    }
+
+    #[test]
+    fn the_first_layer_that_has_a_file_answers_in_every_clone() {
+        let (site, around) = site("layers", "/");
+        let serving = site.clone();
+        fs::create_dir(around.join("newer")).unwrap();
+        fs::write(around.join("newer/index.html"), "newer").unwrap();
+        site.replace(["absent", "newer", "dist"].map(|name| around.join(name).into()).into());
+        assert_eq!(serving.answer("/"), file("newer", "text/html; charset=utf-8"));
+        assert_eq!(serving.answer("/parts/app.wasm"), file("wasm", "application/wasm"));
+        assert_eq!(serving.answer("/parts"), Answer::Elsewhere("/parts/".to_owned()));
+        assert_eq!(serving.answer("/secret.txt"), Answer::NotFound);
     }
 
     #[test]
