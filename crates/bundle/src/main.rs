@@ -8,6 +8,7 @@
 //! - of a program with split points also `NAME.wasm` for each chunk, `shared.wasm` with what several chunks share, and
 //!   `chunks.json`, which lists the pieces of each chunk
 
+#[cfg(feature = "split")]
 mod split;
 
 use std::error::Error;
@@ -33,6 +34,7 @@ fn main() -> ExitCode {
 }
 
 fn bundle(words: &[PathBuf]) -> Result<()> {
+    // Only xtask calls this, with three words: clap would be compiled a second time for nothing.
     let [kind, program, folder] = words else { return Err(USAGE.into()) };
     if !program.is_file() {
         return Err(format!("{} is not there", program.display()).into());
@@ -44,6 +46,7 @@ fn bundle(words: &[PathBuf]) -> Result<()> {
     match kind.to_str() {
         Some("whole") => bind(program, folder, Bindgen::new().no_modules(true)?),
         Some("node") => bind(program, folder, Bindgen::new().nodejs(true)?),
+        #[cfg(feature = "split")]
         Some("split") => {
             let main = split::split(program, folder)?;
             // The chunks use the main module's memory and table, which it has to export.

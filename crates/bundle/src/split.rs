@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use wasm_split_cli_support::{Options, transform};
+use wasmparser::BinaryReader;
 
 use crate::Result;
 
@@ -84,30 +85,17 @@ fn files(
 /// A module without its custom sections: they serve tools and not the browser.
 fn without_custom_sections(module: &[u8]) -> Result<Vec<u8>> {
     const PREAMBLE: usize = 8;
-    let cut_short = "a module ends in the middle of a section";
-    let mut kept = module.get(..PREAMBLE).ok_or(cut_short)?.to_vec();
-    let mut rest = &module[PREAMBLE..];
-    while let [kind, sized @ ..] = rest {
-        let (size, width) = number(sized).ok_or(cut_short)?;
-        let (section, after) = rest.split_at_checked(1 + width + size).ok_or(cut_short)?;
-        if *kind != 0 {
-            kept.extend(section);
+    const CUSTOM: u8 = 0;
+    let mut reader = BinaryReader::new(module, 0);
+    let mut kept = reader.read_bytes(PREAMBLE)?.to_vec();
+    while !reader.eof() {
+        let (start, kind) = (reader.current_position(), reader.read_u8()?);
+        reader.read_reader()?;
+        if kind != CUSTOM {
+            kept.extend(&module[start..reader.current_position()]);
         }
-        rest = after;
     }
     Ok(kept)
-}
-
-/// The unsigned LEB128 number at the beginning, and its width in bytes.
-fn number(bytes: &[u8]) -> Option<(usize, usize)> {
-    let mut value = 0;
-    for (place, &byte) in bytes.iter().take(5).enumerate() {
-        value |= usize::from(byte & 0x7f) << (7 * place);
-        if byte & 0x80 == 0 {
-            return Some((value, place + 1));
-        }
-    }
-    None
 }
 
 #[cfg(test)]

@@ -2,55 +2,18 @@
 
 use std::path::PathBuf;
 
+use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use lightcone_site::Prefix;
 
 use crate::failure::Failure;
 use crate::page::Quality;
 use crate::test::Stage;
 
-/// What `cargo xtask help` prints.
-pub const HELP: &str = "\
-cargo xtask serve [--port N] [--under /PATH/] [--draft|--no-build]
-    installs what is needed, builds the page and serves it on 127.0.0.1
-    (port 8080, or a free one where that is busy; 0 takes any free port);
-    a draft is compiled sooner and runs slower, to look at an edit
-cargo xtask build [--address URL]
-    writes the page to dist/, for any folder of any static host; with
-    --address, other sites can show previews of links to labs
-cargo xtask package [--no-build]
-    writes to target/packages/ what people install: the program with its page,
-    the page for any static host, the npm package, the Quarto extension,
-    and their checksums
-cargo xtask pack FOLDER [--draft|--no-build]
-    builds the page and packs it into FOLDER; to include it in lightcone-cli,
-    build that with LIGHTCONE_PAGE set to the folder's absolute path
-cargo xtask test [fmt|eslint|clippy|native|wasm|page|packages|browser|firefox]...
-                 [--firefox] [--lean]
-    runs every check, or only those named; the firefox stage runs the golden
-    runs and the main stories in Firefox, and --firefox runs all that Chromium
-    does; --lean saves disk space by removing build output that no later stage
-    needs
-cargo xtask test --quick
-    checks what changed since the last commit in a minute or two: its format,
-    clippy on it and on the code that uses it, and its own tests
-cargo xtask size
-    builds the page and measures what its first view transfers
-cargo xtask bench
-    measures how fast runs are, natively and in WebAssembly in turn
-cargo xtask bench-explore
-    measures how fast schedules are explored, natively, in WebAssembly and
-    beside Stateright, and how much memory that takes
-cargo xtask bench-check
-    measures how fast clients' histories are judged, natively, in WebAssembly
-    and beside the straightforward way
-cargo xtask bench-web
-    builds the page and measures its frames in Chromium, beside an empty page";
-
 /// What to do.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Task {
-    /// Print the tasks.
-    Help,
+    /// Print this help.
+    Help(String),
     /// Build the page and serve it.
     Serve {
         /// The port asked for; without one, the usual port or a free one.
@@ -98,101 +61,131 @@ pub enum Task {
     BenchWeb,
 }
 
+/// The tasks that take no arguments.
+const PLAIN: [(&str, Task, &str); 5] = [
+    ("size", Task::Size, "Builds the page and measures what its first view transfers"),
+    ("bench", Task::Bench, "Measures how fast runs are, natively and in WebAssembly in turn"),
+    (
+        "bench-explore",
+        Task::BenchExplore,
+        "Measures the explorer's speed and memory: natively, in WebAssembly and beside Stateright",
+    ),
+    (
+        "bench-check",
+        Task::BenchCheck,
+        "Measures how fast histories are judged: natively, in WebAssembly and beside the straightforward way",
+    ),
+    (
+        "bench-web",
+        Task::BenchWeb,
+        "Builds the page and measures its frames in Chromium, beside an empty page",
+    ),
+];
+
 /// Reads the words after `cargo xtask`.
 pub fn parse(words: impl IntoIterator<Item = String>) -> Result<Task, Failure> {
-    let mut words = words.into_iter();
-    let task = words.next().unwrap_or_else(|| "help".to_owned());
-    match task.as_str() {
-        "help" | "--help" | "-h" => Ok(Task::Help),
-        "serve" => serve(words),
-        "build" => build(words),
-        "pack" => pack(words),
-        "package" => package(words),
-        "test" => test(words),
-        "size" => nothing_more(words, Task::Size),
-        "bench" => nothing_more(words, Task::Bench),
-        "bench-explore" => nothing_more(words, Task::BenchExplore),
-        "bench-check" => nothing_more(words, Task::BenchCheck),
-        "bench-web" => nothing_more(words, Task::BenchWeb),
-        other => Err(Failure::Usage(format!("there is no task `{other}`"))),
-    }
-}
-
-fn nothing_more(mut words: impl Iterator<Item = String>, task: Task) -> Result<Task, Failure> {
-    match words.next() {
-        None => Ok(task),
-        Some(word) => Err(Failure::Usage(format!("`{word}` is one word too many"))),
-    }
-}
-
-fn build(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    match (words.next().as_deref(), words.next()) {
-        (None, _) => Ok(Task::Build { address: None }),
-        (Some("--address"), Some(address)) => nothing_more(words, Task::Build { address: Some(address) }),
-        (Some("--address"), None) => Err(Failure::Usage("--address expects an address".to_owned())),
-        (Some(other), _) => Err(Failure::Usage(format!("build has no option `{other}`"))),
-    }
-}
-
-fn package(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    match words.next().as_deref() {
-        None => Ok(Task::Package { build: true }),
-        Some("--no-build") => nothing_more(words, Task::Package { build: false }),
-        Some(other) => Err(Failure::Usage(format!("package has no option `{other}`"))),
-    }
-}
-
-fn pack(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    let folder = words.next().ok_or_else(|| Failure::Usage("pack expects a folder".to_owned()))?;
-    let build = match words.next().as_deref() {
-        None => Some(Quality::Release),
-        Some("--draft") => Some(Quality::Draft),
-        Some("--no-build") => None,
-        Some(other) => return Err(Failure::Usage(format!("pack has no option `{other}`"))),
+    let matches = match command().try_get_matches_from(words) {
+        Ok(matches) => matches,
+        Err(error) if error.use_stderr() => return Err(Failure::Usage(error.to_string())),
+        Err(help) => return Ok(Task::Help(help.to_string())),
     };
-    nothing_more(words, Task::Pack { folder: folder.into(), build })
+    let task = matches.subcommand().and_then(|(name, options)| task(name, options));
+    Ok(task.unwrap_or_else(|| Task::Help(command().render_help().to_string())))
 }
 
-fn serve(mut words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    let (mut port, mut build, mut under) = (None, Some(Quality::Release), Prefix::root());
-    while let Some(word) = words.next() {
-        match word.as_str() {
-            "--port" => {
-                let value = words.next().unwrap_or_default();
-                let number = value
-                    .parse()
-                    .map_err(|_| Failure::Usage(format!("--port expects 0 to 65535, not `{value}`")))?;
-                port = Some(number);
-            }
-            "--under" => {
-                let value = words.next().unwrap_or_default();
-                under = Prefix::parse(&value).ok_or_else(|| {
-                    Failure::Usage(format!("--under expects a path like /some/where/, not `{value}`"))
-                })?;
-            }
-            "--no-build" => build = None,
-            "--draft" => build = Some(Quality::Draft),
-            other => return Err(Failure::Usage(format!("serve has no option `{other}`"))),
-        }
-    }
-    Ok(Task::Serve { port, build, under })
+fn task(name: &str, options: &ArgMatches) -> Option<Task> {
+    Some(match name {
+        "serve" => Task::Serve {
+            port: options.get_one("port").copied(),
+            build: quality(options),
+            under: options.get_one("under").cloned().unwrap_or_else(Prefix::root),
+        },
+        "build" => Task::Build { address: options.get_one("address").cloned() },
+        "package" => Task::Package { build: !options.get_flag("no-build") },
+        "pack" => Task::Pack { folder: options.get_one("folder").cloned()?, build: quality(options) },
+        "test" if options.get_flag("quick") => Task::TestQuickly,
+        "test" => Task::Test { stages: stages(options), lean: options.get_flag("lean") },
+        _ => PLAIN.into_iter().find(|(plain, ..)| *plain == name)?.1,
+    })
 }
 
-fn test(words: impl Iterator<Item = String>) -> Result<Task, Failure> {
-    let mut words = words.peekable();
-    if words.next_if(|word| word == "--quick").is_some() {
-        return nothing_more(words, Task::TestQuickly);
-    }
-    let (options, names): (Vec<String>, Vec<String>) = words.partition(|word| word == "--lean");
-    let named = names
-        .into_iter()
-        .map(|word| {
-            Stage::named(&word).ok_or_else(|| Failure::Usage(format!("there is no test stage `{word}`")))
-        })
-        .collect::<Result<Vec<_>, _>>()?;
+fn quality(options: &ArgMatches) -> Option<Quality> {
+    let quality = if options.get_flag("draft") { Quality::Draft } else { Quality::Release };
+    (!options.get_flag("no-build")).then_some(quality)
+}
+
+fn stages(options: &ArgMatches) -> Vec<Stage> {
+    let named = options.get_many("stages").unwrap_or_default().copied();
+    let named: Vec<Stage> = named.chain(options.get_flag("firefox").then_some(Stage::WholeFirefox)).collect();
     let wanted = |stage: &Stage| if named.is_empty() { stage.is_usual() } else { named.contains(stage) };
-    let stages = Stage::ALL.into_iter().filter(wanted).collect();
-    Ok(Task::Test { stages, lean: !options.is_empty() })
+    Stage::ALL.into_iter().filter(wanted).collect()
+}
+
+/// Uses clap's builder: its derive macros would have to be compiled before every first start.
+fn command() -> Command {
+    let no_build = flag("no-build", "Uses the page in dist/ as it is");
+    let draft = |help| flag("draft", help).overrides_with("no-build");
+    let prefix = |path: &str| Prefix::parse(path).ok_or("expected a path like /some/where/");
+    let serve = Command::new("serve")
+        .about("Serves the page on 127.0.0.1: a draft as soon as it works, then the optimised page")
+        .args([
+            option("port", "N", "0 takes any free port [default: 8080, or a free one]")
+                .value_parser(value_parser!(u16)),
+            option("under", "/PATH/", "Serves the page below this path").value_parser(prefix),
+            draft("Stays with the draft, and builds it again after each edit"),
+            no_build.clone(),
+        ]);
+    let build = Command::new("build")
+        .about("Writes the page to dist/, for any folder of any static host")
+        .arg(option(
+            "address",
+            "URL",
+            "Where it will be published, so that other sites can preview links to labs",
+        ));
+    let package = Command::new("package")
+        .about("Writes to target/packages/ the program, the page, the npm package, the Quarto extension and checksums")
+        .arg(no_build.clone());
+    let folder = Arg::new("folder").value_name("FOLDER").required(true).value_parser(value_parser!(PathBuf));
+    let pack = Command::new("pack").about("Builds the page and packs it for lightcone-cli").args([
+        folder
+            .help("To include the page in lightcone-cli, set LIGHTCONE_PAGE to this folder's absolute path"),
+        draft("Packs a draft, which is compiled sooner and runs slower"),
+        no_build,
+    ]);
+    Command::new("cargo xtask")
+        .no_binary_name(true)
+        .bin_name("cargo xtask")
+        .flatten_help(true)
+        .args_override_self(true)
+        .subcommands([serve, build, package, pack, test_command()])
+        .subcommands(PLAIN.map(|(name, _, about)| Command::new(name).about(about)))
+}
+
+fn test_command() -> Command {
+    let usual: Vec<String> =
+        Stage::ALL.iter().filter(|stage| stage.is_usual()).map(Stage::to_string).collect();
+    let usual = usual.join(", ");
+    let stages = Arg::new("stages").value_name("STAGE").action(ArgAction::Append).help(&usual);
+    let quick = "Checks what changed since the last commit: its format, clippy on it and its users, and its own tests";
+    Command::new("test").about("Runs every check, or only the stages named").args([
+        stages.value_parser(move |name: &str| {
+            Stage::named(name).ok_or_else(|| format!("the stages are {usual}"))
+        }),
+        flag(
+            "firefox",
+            "Runs all browser tests in Firefox; the stage firefox runs only the golden runs and main stories",
+        ),
+        flag("lean", "Saves disk space by removing build output that no later stage needs"),
+        flag("quick", quick).conflicts_with_all(["stages", "firefox", "lean"]),
+    ])
+}
+
+fn flag(name: &'static str, help: &'static str) -> Arg {
+    Arg::new(name).long(name).action(ArgAction::SetTrue).help(help)
+}
+
+fn option(name: &'static str, value: &'static str, help: &'static str) -> Arg {
+    Arg::new(name).long(name).value_name(value).help(help)
 }
 
 #[cfg(test)]
@@ -213,6 +206,35 @@ mod tests {
         let serve = |build| Task::Serve { port: None, build, under: Prefix::root() };
         assert_eq!(words("serve").unwrap(), serve(Some(Quality::Release)));
         assert_eq!(words("serve --draft").unwrap(), serve(Some(Quality::Draft)));
+        assert_eq!(words("serve --draft --no-build").unwrap(), serve(None));
+        assert_eq!(words("serve --no-build --draft --draft").unwrap(), serve(Some(Quality::Draft)));
+    }
+
+    #[test]
+    fn the_other_tasks_are_read() {
+        let pack = |build| Task::Pack { folder: "here".into(), build };
+        for (line, task) in [
+            ("pack here", pack(Some(Quality::Release))),
+            ("pack here --draft", pack(Some(Quality::Draft))),
+            ("pack here --no-build", pack(None)),
+            ("package", Task::Package { build: true }),
+            ("package --no-build", Task::Package { build: false }),
+            ("size", Task::Size),
+            ("bench", Task::Bench),
+            ("bench-explore", Task::BenchExplore),
+            ("bench-check", Task::BenchCheck),
+            ("bench-web", Task::BenchWeb),
+        ] {
+            assert_eq!(words(line).unwrap(), task, "{line}");
+        }
+    }
+
+    #[test]
+    fn help_is_no_error_and_names_tasks_options_and_stages() {
+        for line in ["", "help", "--help", "-h"] {
+            let Task::Help(help) = words(line).unwrap() else { panic!("help for `{line}`") };
+            assert!(["bench-web", "--under", "clippy"].iter().all(|word| help.contains(word)), "{help}");
+        }
     }
 
     #[test]
@@ -247,11 +269,11 @@ mod tests {
             ("pack here --fast", "--fast"),
             ("package all", "all"),
             ("bench twice", "twice"),
-            ("test --quick fmt", "fmt"),
+            ("test --quick fmt", "--quick"),
             ("bench-web 1000", "1000"),
         ] {
             let message = words(line).unwrap_err().to_string();
-            assert!(message.contains(&format!("`{named}`")), "{line}: {message}");
+            assert!(message.contains(&format!("'{named}'")), "{line}: {message}");
         }
     }
 }

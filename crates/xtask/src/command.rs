@@ -12,6 +12,29 @@ pub fn cargo() -> Command {
     Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
 }
 
+/// A command of cargo's at low priority, so that the browser stays smooth. It prints only warnings and errors.
+pub fn in_background(cargo: &Command) -> Command {
+    let mut command = match on_path("nice").filter(|_| cfg!(unix)) {
+        Some(nice) => {
+            let mut nice = Command::new(nice);
+            nice.arg(cargo.get_program());
+            nice
+        }
+        None => Command::new(cargo.get_program()),
+    };
+    #[cfg(windows)]
+    {
+        const BELOW_NORMAL_PRIORITY_CLASS: u32 = 0x4000;
+        std::os::windows::process::CommandExt::creation_flags(&mut command, BELOW_NORMAL_PRIORITY_CLASS);
+    }
+    command.arg("--quiet").args(cargo.get_args());
+    command.envs(cargo.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    if let Some(folder) = cargo.get_current_dir() {
+        command.current_dir(folder);
+    }
+    command
+}
+
 /// Runs a command to its end, its output going where ours goes.
 pub fn run(command: &mut Command) -> Result<(), Failure> {
     let status = command.status().map_err(|source| not_started(command, source))?;
@@ -94,6 +117,18 @@ mod tests {
         let mut lines = Vec::new();
         run_watched(cargo().arg("--version"), |line| lines.push(line.to_owned())).unwrap();
         assert!(lines.len() == 1 && lines[0].starts_with("cargo "), "{lines:?}");
+    }
+
+    #[test]
+    fn a_command_in_the_background_keeps_its_words_folder_and_variables() {
+        let mut metadata = cargo();
+        metadata
+            .args(["metadata", "--no-deps", "--format-version", "1"])
+            .env("CARGO_TARGET_DIR", "elsewhere");
+        metadata.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
+        let printed: serde_json::Value =
+            serde_json::from_str(&output(&mut in_background(&metadata)).unwrap()).unwrap();
+        assert!(Path::new(printed["target_directory"].as_str().unwrap()).ends_with("src/elsewhere"));
     }
 
     #[test]

@@ -29,15 +29,15 @@ pub fn write(project: &Project) -> Result<(), Failure> {
         fs::write(&path, text).map_err(unwritten)?;
     }
     write_course_path(&dist, &folder)?;
-    name(&dist.join("index.html"), &labs)?;
     // The sandbox shows a lab where others embed one.
     write_course_path(&project.dist(), &format!("labs/{folder}"))
 }
 
 /// Names the labs in their page, which shows their texts before its program has come (web/labs/first.js).
-fn name(page: &Path, labs: &[LabFile]) -> Result<(), Failure> {
+pub fn write_names(project: &Project) -> Result<(), Failure> {
+    let page = &project.dist().join("labs/index.html");
     let failed = |doing| move |source| Failure::File { doing, path: page.to_owned(), source };
-    let ids: Vec<String> = labs.iter().map(|(path, _)| id(path)).collect();
+    let ids: Vec<String> = labs(project)?.iter().map(|(path, _)| id(path)).collect();
     let html = fs::read_to_string(page).map_err(failed("read"))?;
     let named = html.replace(NAMELESS, &format!("data-labs=\"{}\"", ids.join(" ")));
     fs::write(page, named).map_err(failed("write"))

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 /// Why a task could not be done.
 #[derive(Debug)]
 pub enum Failure {
-    /// The command line asks for something that there is not.
+    /// The command line is wrong: clap's message.
     Usage(String),
     /// Something that must be installed is not, and cannot be installed from here.
     Missing {
@@ -50,7 +50,7 @@ pub enum Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Failure::Usage(what) => write!(f, "{what}; `cargo xtask help` lists the tasks."),
+            Failure::Usage(what) => f.write_str(what.trim_start_matches("error: ").trim_end()),
             Failure::Missing { thing, remedy } => write!(f, "{thing} is missing: {remedy}."),
             Failure::NotStarted { command, source } => {
                 write!(f, "`{command}` could not be started: {source}.")

@@ -1,9 +1,14 @@
 //! Puts a page together from its `index.html`: the tags marked `data-trunk` become links to files that carry a hash of their
 //! content in their names. Trunk does the same with the same files, in one piece; here the program comes in chunks as well.
+//!
+//! It reads our own two pages and their Trunk.toml line by line: a marked tag has a line to itself. A parser would be compiled
+//! before every first start: `toml` alone takes some 5 s, for the one line that is read here.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
+
+use flate2::Compression;
 
 use crate::failure::Failure;
 use crate::one;
@@ -18,14 +23,15 @@ const INDEX: &str = "index.html";
 const MARK: &str = "data-trunk";
 
 /// Writes the sandbox and, below it, the labs into an empty folder. They share one program.
-pub fn write(project: &Project, program: &Program, dist: &Path) -> Result<(), Failure> {
+pub fn write(project: &Project, program: &Program, compression: Compression) -> Result<(), Failure> {
+    let dist = &project.dist();
     fs::create_dir_all(dist).map_err(failed("create", dist))?;
     let sandbox = text(&project.root().join(INDEX))?;
     let mut sheet = String::new();
     for tag in sandbox.lines().filter(|line| is_marked(line, "css")) {
         sheet += &text(&project.root().join(attribute(tag, "href")?))?;
     }
-    let (module, one) = (program.module(), one::script(project, program, &sheet)?);
+    let (module, one) = (program.module(), one::script(project, program, &sheet, compression)?);
     let files: Vec<_> = program.files().collect();
     let name = format!("{}-{}", page::NAME, hash(&(&module, &one, &files)));
     for (part, bytes) in files {

@@ -36,7 +36,16 @@ pub fn repository(project: &Project) -> Result<String, Failure> {
     let commit = if edited.trim().is_empty() { "HEAD" } else { edited.trim() };
     let push = ["push", "--quiet", "--no-verify"];
     command::run(git(project.root()).args(push).arg(&folder).arg(format!("{commit}:refs/heads/main")))?;
-    Ok(format!("file://{}", folder.display()))
+    Ok(file_url(&folder.to_string_lossy()))
+}
+
+/// The URL of an absolute path, which on Windows begins with a drive and has backslashes.
+fn file_url(path: &str) -> String {
+    if path.starts_with('/') {
+        format!("file://{path}")
+    } else {
+        format!("file:///{}", path.replace('\\', "/"))
+    }
 }
 
 /// Has cargo install the program from a repository, with the built page inside, and returns it. It is compiled as quickly as can
@@ -58,4 +67,15 @@ pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> 
     install.env("LIGHTCONE_PAGE", package::packed_page(project)?);
     command::run(install.current_dir(env::temp_dir()))?;
     Ok(root.join("bin/lightcone").with_extension(env::consts::EXE_EXTENSION))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_of_unix_and_windows_become_urls() {
+        assert_eq!(file_url("/home/me/packages.git"), "file:///home/me/packages.git");
+        assert_eq!(file_url(r"C:\Users\me\packages.git"), "file:///C:/Users/me/packages.git");
+    }
 }

@@ -26,15 +26,16 @@ mod quarto;
 mod quick;
 #[cfg(test)]
 mod scratch;
+mod serve;
+mod served;
 mod size;
+mod sources;
 mod system;
 mod tally;
 mod test;
 mod tools;
 
 use std::process::ExitCode;
-
-use lightcone_site::{Server, Site};
 
 use args::Task;
 use failure::Failure;
@@ -54,24 +55,14 @@ fn main() -> ExitCode {
 
 fn run() -> Result<ExitCode, Failure> {
     let task = args::parse(std::env::args().skip(1))?;
-    if let Task::Help = task {
-        println!("{}", args::HELP);
+    if let Task::Help(help) = task {
+        print!("{help}");
         return Ok(ExitCode::SUCCESS);
     }
     let project = Project::find()?;
     match task {
-        Task::Help => {}
-        Task::Serve { port, build, under } => {
-            if let Some(quality) = build {
-                page::build(&project, Artist::Quick, quality)?;
-            }
-            let server = Server::start(Site::new(project.built_page()?, under), port)?;
-            if build.is_some() {
-                hosts::cards(&project, Artist::Quick, Some(server.address()))?;
-            }
-            println!("Lightcone is at {}  (Ctrl+C stops it)", server.address());
-            return Err(server.forever().into());
-        }
+        Task::Help(_) => {}
+        Task::Serve { port, build, under } => serve::run(&project, port, under, build)?,
         Task::Build { address } => {
             page::build(&project, Artist::Quick, Quality::Release)?;
             if address.is_some() {

@@ -22,17 +22,29 @@ const PAGE: &str = "index.html";
 /// Where a page is told its build.
 const UNBUILT: &str = "data-build=\"unbuilt\"";
 
+/// What the service worker keeps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Keep {
+    /// The pages and their parts.
+    All,
+    /// Nothing: a browser would store a large draft after each edit.
+    Nothing,
+}
+
 /// Writes dist/sw.js for all that lies in dist/, and into each page there which build it is of.
-pub fn write(project: &Project) -> Result<(), Failure> {
+pub fn write(project: &Project, keep: Keep) -> Result<(), Failure> {
     let dist = project.dist();
     let source = project.read("web/sw.js")?;
     let mut files = Vec::new();
     collect(&dist, "", &mut files)?;
     files.sort();
-    let build = Build::of(&source, &files)?;
+    let mut build = Build::of(&source, &files)?;
     for folder in build.pages.keys() {
         let path = dist.join(folder).join(PAGE);
         put(&path, &stamped(folder, &read(&path)?, &build.version)?)?;
+    }
+    if keep == Keep::Nothing {
+        build.pages.clear();
     }
     put(&dist.join(WORKER), &build.worker(&source))
 }

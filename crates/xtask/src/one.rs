@@ -3,13 +3,12 @@
 //!
 //! Its first line is its hash, by which the policy of such a file lets in this script and no other.
 
-use std::fmt::Write;
-
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 
 use flate2::Compression;
+use serde_json::Value;
 
 use crate::course;
 use crate::failure::Failure;
@@ -23,21 +22,32 @@ pub const ENDING: &str = "-one.js";
 const HEAD: &str = include_str!("one.js");
 
 /// The script of a page with this program and style sheet.
-pub fn script(project: &Project, program: &Program, sheet: &str) -> Result<String, Failure> {
-    let packed = program.files().map(|(name, bytes)| (name.to_owned(), packed(bytes)));
+pub fn script(
+    project: &Project,
+    program: &Program,
+    sheet: &str,
+    compression: Compression,
+) -> Result<String, Failure> {
+    let packed =
+        program.files().map(|(name, bytes)| (name.to_owned(), STANDARD.encode(gzip(bytes, compression))));
     let labs = course::labs(project)?.into_iter().map(|(path, text)| (course::id(&path), text));
     let parts = [
         "(() => {\n\"use strict\";",
-        &format!("const PACKED = {};", object(packed)),
-        &format!("const SHEET = {};", quoted(sheet)),
-        &format!("globalThis.LIGHTCONE_LABS = {};", object(labs)),
+        &format!("const PACKED = {};", literal(&packed.collect())),
+        &format!("const SHEET = {};", literal(&sheet.into())),
+        &format!("globalThis.LIGHTCONE_LABS = {};", literal(&labs.collect())),
         HEAD,
         "globalThis.LIGHTCONE_PAGE = async () => {\nawait ended();",
         &program.classic(),
         "return begin(wasm_bindgen);\n};\n})();",
         &project.read("web/start.js")?,
     ];
-    let script = parts.join("\n");
+    with_hash(&parts.join("\n"))
+}
+
+fn with_hash(script: &str) -> Result<String, Failure> {
+    // Git on Windows checks files out with CRLF. A browser would drop the CR, and the hash would be wrong.
+    let script = script.replace("\r\n", "\n");
     // It stands in a page, where these would end it, or hide its end.
     let lower = script.to_ascii_lowercase();
     if let Some(bad) = ["</script", "<script", "<!--", "\r"].into_iter().find(|bad| lower.contains(bad)) {
@@ -47,33 +57,9 @@ pub fn script(project: &Project, program: &Program, sheet: &str) -> Result<Strin
     Ok(format!("//sha256-{hash}\n{script}"))
 }
 
-fn packed(bytes: &[u8]) -> String {
-    STANDARD.encode(gzip(bytes, Compression::best()))
-}
-
-/// An object of texts, as a script has it.
-fn object(texts: impl Iterator<Item = (String, String)>) -> String {
-    let mut object = "{".to_owned();
-    for (name, text) in texts {
-        // Writing into a string cannot fail.
-        let _ = write!(object, "{}:{},", quoted(&name), quoted(&text));
-    }
-    object + "}"
-}
-
-/// A text as a script has it, and as it may stand in a page: no tag can come of it.
-fn quoted(text: &str) -> String {
-    let mut quoted = "\"".to_owned();
-    for sign in text.chars() {
-        match sign {
-            '"' | '\\' => quoted.extend(['\\', sign]),
-            '<' | '\0'..='\x1f' | '\u{2028}' | '\u{2029}' => {
-                let _ = write!(quoted, "\\u{:04x}", u32::from(sign));
-            }
-            _ => quoted.push(sign),
-        }
-    }
-    quoted + "\""
+/// A value as a script has it, and as it may stand in a page: no tag can come of it.
+fn literal(value: &Value) -> String {
+    value.to_string().replace('<', "\\u003c")
 }
 
 #[cfg(test)]
@@ -82,7 +68,13 @@ mod tests {
 
     #[test]
     fn no_text_ends_the_script_that_it_stands_in() {
-        assert_eq!(quoted("a</script>\n\"\\"), r#""a\u003c/script>\u000a\"\\""#);
-        assert_eq!(object([("a".to_owned(), "<!--".to_owned())].into_iter()), r#"{"a":"\u003c!--",}"#);
+        assert_eq!(literal(&"a</script>\n\"\\".into()), r#""a\u003c/script>\n\"\\""#);
+        assert_eq!(literal(&serde_json::json!({ "a": "<!--" })), r#"{"a":"\u003c!--"}"#);
+        assert!(with_hash("</SCRIPT>").is_err());
+    }
+
+    #[test]
+    fn a_checkout_with_windows_line_ends_gives_the_same_script() {
+        assert_eq!(with_hash("one();\r\ntwo();\r\n").unwrap(), with_hash("one();\ntwo();\n").unwrap());
     }
 }

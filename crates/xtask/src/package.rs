@@ -7,6 +7,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use flate2::Compression;
+use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::command;
@@ -68,10 +69,9 @@ pub fn write(project: &Project, program: &Path) -> Result<(), Failure> {
 
 /// The version of all packages. npm reads it in a file of its own.
 fn version(project: &Project) -> Result<String, Failure> {
-    let manifest = project.read("Cargo.toml")?;
-    let version = manifest.lines().find_map(|line| line.strip_prefix("version = \"")?.strip_suffix('"'));
-    let version = version.unwrap_or_default();
-    if !project.read("package.json")?.contains(&format!("\"version\": \"{version}\"")) {
+    let version = env!("CARGO_PKG_VERSION");
+    let npm: Value = serde_json::from_str(&project.read("package.json")?).unwrap_or_default();
+    if npm["version"] != version {
         return Err(Failure::Missing {
             thing: format!("version {version} in package.json"),
             remedy: "write the version of Cargo.toml there".to_owned(),

@@ -2,7 +2,6 @@
 //! every host that looks for them.
 
 use std::fs;
-use std::io;
 use std::path::Path;
 use std::thread;
 
@@ -16,19 +15,16 @@ use crate::project::Project;
 /// What gets smaller. Pages are left out: they are small, and written anew for each address.
 const KINDS: [&str; 6] = [".js", ".css", ".wasm", ".svg", ".txt", ".json"];
 /// Where pages lie that are parts of another one.
-const TEXTS: &str = "text";
+const TEXTS: &str = "labs/text/";
 /// A smaller file comes in one packet as it is.
 const LEAST: usize = 1_000;
 
 /// Compresses what is in dist/.
 pub fn write(project: &Project) -> Result<(), Failure> {
     let dist = project.dist();
-    let mut files = Vec::new();
-    collect(&dist, &mut files).map_err(|source| Failure::File {
-        doing: "read",
-        path: dist.clone(),
-        source,
-    })?;
+    let unread = |source| Failure::File { doing: "read", path: dist.clone(), source };
+    let names = lightcone_site::list(&dist).map_err(unread)?;
+    let files: Vec<_> = names.iter().filter(|name| is_wanted(name)).map(|name| dist.join(name)).collect();
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let parts = files.chunks(files.len().div_ceil(cores).max(1));
     thread::scope(|scope| {
@@ -38,19 +34,8 @@ pub fn write(project: &Project) -> Result<(), Failure> {
     })
 }
 
-fn collect(folder: &Path, files: &mut Vec<std::path::PathBuf>) -> io::Result<()> {
-    let is_text = folder.components().any(|part| part.as_os_str() == TEXTS);
-    for entry in fs::read_dir(folder)? {
-        let path = entry?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let is_wanted = KINDS.iter().any(|kind| name.ends_with(kind)) || is_text && name.ends_with(".html");
-        if path.is_dir() {
-            collect(&path, files)?;
-        } else if is_wanted && !name.ends_with(one::ENDING) {
-            files.push(path);
-        }
-    }
-    Ok(())
+fn is_wanted(name: &str) -> bool {
+    (KINDS.iter().any(|kind| name.ends_with(kind)) || name.starts_with(TEXTS)) && !name.ends_with(one::ENDING)
 }
 
 fn pack(path: &Path) -> Result<(), Failure> {

@@ -7,15 +7,18 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread;
 
+use flate2::Compression;
+
 use crate::command;
 use crate::course;
 use crate::failure::Failure;
 use crate::hosts::{self, Artist};
 use crate::html;
-use crate::offline;
+use crate::offline::{self, Keep};
 use crate::packed;
 use crate::program::{self, Kind, Program};
 use crate::project::Project;
+use crate::sources;
 use crate::tools::{self, WASM};
 
 /// The page's program, and what its files are called. Both index.html name it for Trunk.
@@ -28,40 +31,62 @@ pub const NAME: &str = "lightcone-web";
 pub enum Quality {
     /// Small and fast, in chunks: to publish.
     Release,
-    /// Compiled in a fraction of the time: to look at an edit.
+    /// Compiled in a fraction of the time: to begin with, and to look at an edit.
     Draft,
 }
 
-/// Builds the page into dist/, with relative addresses throughout.
+/// Builds the whole page into dist/, with relative addresses throughout.
 pub fn build(project: &Project, artist: Artist, quality: Quality) -> Result<(), Failure> {
-    tools::wasm_target()?;
-    println!("{}", quality.time());
-    compile(project, artist, quality)?;
-    println!("Putting the page together (half a minute).");
-    let program = quality.program(project)?;
+    let version = sources::version(project);
+    compile(project, quality, Some(artist))?;
+    println!("Putting the page together, and drawing the labs' figures (about a minute).");
+    write(project, artist, quality, &version)
+}
 
+/// Writes the whole page into dist/. It was compiled from this version of the sources.
+pub fn write(project: &Project, artist: Artist, quality: Quality, version: &str) -> Result<(), Failure> {
+    sources::forget_built(project);
+    write_pages(project, quality)?;
+    course::write_names(project)?;
+    offline::write(project, Keep::All)?;
+    hosts::write(project, artist)?;
+    packed::write(project)?;
+    if quality == Quality::Release { sources::record_built(project, version) } else { Ok(()) }
+}
+
+/// Writes the compiled draft into dist/ for this machine: uncompressed, and without anything that needs the artist.
+pub fn write_draft(project: &Project) -> Result<(), Failure> {
+    write_pages(project, Quality::Draft)?;
+    offline::write(project, Keep::Nothing)?;
+    hosts::scripts(project)?;
+    hosts::placeholders(project)
+}
+
+/// Replaces dist/ with the sandbox, the labs and their program.
+fn write_pages(project: &Project, quality: Quality) -> Result<(), Failure> {
+    let program = quality.program(project)?;
     let dist = project.dist();
     if dist.exists() {
         let failed = |source| Failure::File { doing: "clear", path: dist.clone(), source };
         fs::remove_dir_all(&dist).map_err(failed)?;
     }
-    html::write(project, &program, &dist)?;
-    course::write(project)?;
-    offline::write(project)?;
-    hosts::write(project, artist)?;
-    packed::write(project)
+    let compression = if quality == Quality::Release { Compression::best() } else { Compression::fast() };
+    html::write(project, &program, compression)?;
+    course::write(project)
 }
 
 /// Starts to compile the page in silence, for a build that comes later. That build shows what goes wrong.
 pub fn compile_ahead(project: &Project) -> Option<Child> {
     tools::wasm_target().ok()?;
-    Quality::Release.compile(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
+    Quality::Release.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
-/// Compiles the page and, beside it, what puts it together and draws its figures: the last step of the page keeps one core busy
-/// for minutes.
-fn compile(project: &Project, artist: Artist, quality: Quality) -> Result<(), Failure> {
-    let tools = || std::iter::once(program::compiler_of_bundler(project)).chain(artist.compiler(project));
+/// Compiles the page and, beside it, the bundler and perhaps the artist: the last steps of the page leave a core idle.
+pub fn compile(project: &Project, quality: Quality, artist: Option<Artist>) -> Result<(), Failure> {
+    tools::wasm_target()?;
+    println!("{}", quality.time());
+    let artist = || artist?.compiler(project);
+    let tools = || std::iter::once(program::compiler_of_bundler(project, quality.kind())).chain(artist());
     thread::scope(|scope| {
         // In silence: two progress bars would overwrite each other.
         scope.spawn(|| {
@@ -69,7 +94,7 @@ fn compile(project: &Project, artist: Artist, quality: Quality) -> Result<(), Fa
                 let _ = tool.stdout(Stdio::null()).stderr(Stdio::null()).status();
             });
         });
-        command::run(&mut quality.compile(project))
+        command::run(&mut quality.compiler(project))
     })?;
     // This does nothing for what has been compiled, and otherwise shows why not.
     tools().try_for_each(|mut tool| command::run(&mut tool))
@@ -78,9 +103,11 @@ fn compile(project: &Project, artist: Artist, quality: Quality) -> Result<(), Fa
 impl Quality {
     fn time(self) -> &'static str {
         match self {
-            Quality::Release => "Compiling the page (some 5 minutes the first time, 3 after a change).",
+            Quality::Release => {
+                "Compiling the page (on 2 cores some 7 minutes the first time, 3 after a change)."
+            }
             Quality::Draft => {
-                "Compiling a draft of the page (some 3 minutes the first time, under 1 after a change)."
+                "Compiling a draft of the page (on 2 cores some 3 minutes the first time, under 1 after a change)."
             }
         }
     }
@@ -92,7 +119,8 @@ impl Quality {
         }
     }
 
-    fn compile(self, project: &Project) -> Command {
+    /// The command that compiles the page.
+    pub fn compiler(self, project: &Project) -> Command {
         let mut cargo = command::cargo();
         cargo.args(["build", "--locked", "--profile", self.profile(), "--target", WASM, "-p", PACKAGE]);
         if self == Quality::Release {
@@ -105,12 +133,19 @@ impl Quality {
         cargo
     }
 
+    /// How the bundler treats the page.
+    fn kind(self) -> Kind {
+        if self == Quality::Release { Kind::Split } else { Kind::Whole }
+    }
+
     /// What was compiled, as a browser loads it.
     fn program(self, project: &Project) -> Result<Program, Failure> {
-        let kind = if self == Quality::Release { Kind::Split } else { Kind::Whole };
         let compiled = project.target().join(WASM).join(self.profile()).join(NAME).with_extension("wasm");
         let folder = project.target().join("bundle").join(self.profile());
-        program::bundle(project, kind, &compiled, &folder)?;
+        // An edit of a style sheet or a script leaves the program as it is.
+        if self == Quality::Release || !program::is_bundled(&compiled, &folder) {
+            program::bundle(project, self.kind(), &compiled, &folder)?;
+        }
         Program::read(&folder)
     }
 }

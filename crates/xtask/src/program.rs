@@ -16,11 +16,11 @@ const CHUNKS: &str = include_str!("chunks.js");
 /// Gets a file of the program that lies beside the script.
 const MODULE: &str = include_str!("module.js");
 
-/// How cargo is told of the bundler. It runs for seconds, and unoptimised it compiles in a minute less.
-pub const BUNDLER: [&str; 5] = ["--locked", "--profile", "quick", "-p", "lightcone-bundle"];
+/// How cargo is told of the bundler.
+pub const BUNDLER: [&str; 5] = ["--locked", "--profile", "bundler", "-p", "lightcone-bundle"];
 
 /// How the bundler treats a program.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// For a page, in one piece.
     Whole,
@@ -30,23 +30,37 @@ pub enum Kind {
     Node,
 }
 
-/// What compiles the bundler, unless that has been done.
-pub fn compiler_of_bundler(project: &Project) -> Command {
+/// What compiles the bundler for this kind of program, unless that has been done.
+pub fn compiler_of_bundler(project: &Project, kind: Kind) -> Command {
+    cargo_on_bundler(project, "build", kind)
+}
+
+fn cargo_on_bundler(project: &Project, subcommand: &str, kind: Kind) -> Command {
     let mut cargo = command::cargo();
-    cargo.arg("build").args(BUNDLER).current_dir(project.root());
+    cargo.arg(subcommand).args(BUNDLER);
+    cargo.args((kind != Kind::Split).then_some("--no-default-features")).current_dir(project.root());
     cargo
 }
 
 /// Has a compiled program turned into what a browser or node loads.
 pub fn bundle(project: &Project, kind: Kind, compiled: &Path, folder: &Path) -> Result<(), Failure> {
-    let kind = match kind {
+    let word = match kind {
         Kind::Whole => "whole",
         Kind::Split => "split",
         Kind::Node => "node",
     };
-    let mut bundler = command::cargo();
-    bundler.args(["run", "--quiet"]).args(BUNDLER).args(["--", kind]);
-    command::run(bundler.arg(compiled).arg(folder).current_dir(project.root()))
+    command::run(
+        cargo_on_bundler(project, "run", kind).args(["--quiet", "--", word]).arg(compiled).arg(folder),
+    )
+}
+
+/// Whether a folder holds the bundler's output for a program in one piece, as that was last compiled.
+pub fn is_bundled(compiled: &Path, folder: &Path) -> bool {
+    let modified = |path: &Path| path.metadata().and_then(|about| about.modified()).ok();
+    // The bundler writes the script last.
+    modified(compiled)
+        .zip(modified(&folder.join("program.js")))
+        .is_some_and(|(compiled, bundled)| compiled < bundled)
 }
 
 /// A piece of a chunk: the name of a file, and where in it the piece begins and ends if it is not the whole file.

@@ -3,13 +3,17 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use serde_json::Value;
+
+use crate::command;
 use crate::failure::Failure;
 
 /// The checkout that the task works on.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Project {
     root: PathBuf,
     dist: PathBuf,
+    target: PathBuf,
 }
 
 impl Project {
@@ -21,12 +25,24 @@ impl Project {
             source,
         })?;
         match here.ancestors().find(|folder| folder.join("Cargo.lock").is_file()) {
-            Some(root) => Ok(Project { root: root.to_owned(), dist: root.join("dist") }),
+            Some(root) => Ok(Project::at(root)),
             None => Err(Failure::Missing {
                 thing: "Cargo.lock".to_owned(),
                 remedy: "run this inside a checkout of Lightcone".to_owned(),
             }),
         }
+    }
+
+    /// The checkout in a folder.
+    fn at(root: &Path) -> Project {
+        let target = root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()));
+        Project { root: root.to_owned(), dist: root.join("dist"), target }
+    }
+
+    /// A checkout that writes nothing outside a test's folder.
+    #[cfg(test)]
+    pub fn within(root: &Path) -> Project {
+        Project { target: root.join("target"), ..Project::at(root) }
     }
 
     /// The checkout's own folder.
@@ -35,8 +51,8 @@ impl Project {
     }
 
     /// The same checkout, with another place for the built page.
-    pub fn with_dist(self, dist: PathBuf) -> Project {
-        Project { dist, ..self }
+    pub fn with_dist(&self, dist: PathBuf) -> Project {
+        Project { dist, ..self.clone() }
     }
 
     /// Where the built page goes.
@@ -65,7 +81,7 @@ impl Project {
 
     /// Where cargo builds: the folder that a variable names, or target/.
     pub fn target(&self) -> PathBuf {
-        self.root.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+        self.target.clone()
     }
 
     /// Where the benchmarks of a folder of `tests` are.
@@ -98,32 +114,33 @@ impl Project {
 
     /// The version of a package in Cargo.lock.
     pub fn locked_version(&self, package: &str) -> Result<String, Failure> {
-        let lock = self.read("Cargo.lock")?;
-        version_in_lock(&lock, package).map(str::to_owned).ok_or_else(|| Failure::Missing {
+        let id =
+            command::output(command::cargo().args(["pkgid", "--locked", package]).current_dir(&self.root));
+        let version = id.and_then(|id| Some(id.trim().rsplit_once('@')?.1.to_owned()));
+        version.ok_or_else(|| Failure::Missing {
             thing: format!("the package {package} in Cargo.lock"),
             remedy: "restore the committed Cargo.lock".to_owned(),
         })
     }
 
-    /// The packages with tests for WebAssembly: those whose manifest names wasm-bindgen-test.
+    /// The packages with tests for WebAssembly: those that depend on wasm-bindgen-test.
     pub fn packages_with_wasm_tests(&self) -> Result<Vec<String>, Failure> {
-        let mut folders = vec![self.root.join("web"), self.labs(), self.root.join("tests")];
-        for shelf in ["crates", "tests"].map(|name| self.root.join(name)) {
-            let listed = fs::read_dir(&shelf).map_err(|source| Failure::File {
-                doing: "list",
-                path: shelf.clone(),
-                source,
-            })?;
-            folders.extend(listed.filter_map(|entry| entry.ok().map(|entry| entry.path())));
-        }
-        let manifests =
-            folders.iter().filter_map(|folder| fs::read_to_string(folder.join("Cargo.toml")).ok());
-        let mut packages: Vec<String> = manifests
-            .filter(|manifest| manifest.lines().any(|line| line.starts_with("wasm-bindgen-test")))
-            .filter_map(|manifest| name_in_manifest(&manifest).map(str::to_owned))
-            .collect();
-        packages.sort();
-        Ok(packages)
+        let mut cargo = command::cargo();
+        cargo.args(["metadata", "--no-deps", "--format-version", "1"]).current_dir(&self.root);
+        let metadata = command::output(&mut cargo).and_then(|json| serde_json::from_str::<Value>(&json).ok());
+        let metadata = metadata.ok_or_else(|| Failure::Missing {
+            thing: "the list of packages".to_owned(),
+            remedy: "`cargo metadata --no-deps` says why".to_owned(),
+        })?;
+        let has_tests = |package: &&Value| {
+            let mut dependencies = package["dependencies"].as_array().into_iter().flatten();
+            dependencies.any(|dependency| dependency["name"] == "wasm-bindgen-test")
+        };
+        let packages = metadata["packages"].as_array().into_iter().flatten().filter(has_tests);
+        let mut names: Vec<String> =
+            packages.filter_map(|package| package["name"].as_str()).map(str::to_owned).collect();
+        names.sort();
+        Ok(names)
     }
 
     /// A file of the checkout.
@@ -133,44 +150,22 @@ impl Project {
     }
 }
 
-fn version_in_lock<'lock>(lock: &'lock str, package: &str) -> Option<&'lock str> {
-    let name = format!("name = \"{package}\"");
-    let mut lines = lock.lines().skip_while(|line| *line != name);
-    quoted(lines.find(|line| line.starts_with("version = "))?)
-}
-
-fn name_in_manifest(manifest: &str) -> Option<&str> {
-    quoted(manifest.lines().find(|line| line.starts_with("name = "))?)
-}
-
-fn quoted(line: &str) -> Option<&str> {
-    line.split('"').nth(1)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const LOCK: &str = "
-[[package]]
-name = \"wasm-bindgen\"
-version = \"0.2.129\"
-
-[[package]]
-name = \"wasm-bindgen-macro\"
-version = \"0.2.128\"
-";
-
     #[test]
     fn a_version_is_that_of_exactly_the_named_package() {
-        assert_eq!(version_in_lock(LOCK, "wasm-bindgen"), Some("0.2.129"));
-        assert_eq!(version_in_lock(LOCK, "wasm-bindgen-macro"), Some("0.2.128"));
-        assert_eq!(version_in_lock(LOCK, "wasm"), None);
+        let project = Project::find().unwrap();
+        let version = project.locked_version("wasm-bindgen").unwrap();
+        assert!(project.read("Cargo.toml").unwrap().contains(&format!("wasm-bindgen = \"={version}\"")));
+        assert!(project.locked_version("wasm").unwrap_err().to_string().contains("the package wasm "));
     }
 
     #[test]
-    fn a_package_is_known_by_the_first_name_in_its_manifest() {
-        let manifest = "[package]\nname = \"lightcone-web\"\n\n[[bin]]\nname = \"other\"\n";
-        assert_eq!(name_in_manifest(manifest), Some("lightcone-web"));
+    fn packages_with_tests_for_webassembly_are_found() {
+        let packages = Project::find().unwrap().packages_with_wasm_tests().unwrap();
+        let has = |name: &str| packages.iter().any(|package| package == name);
+        assert!(has("lightcone-web") && has("lightcone-determinism") && !has("xtask"), "{packages:?}");
     }
 }

@@ -29,5 +29,8 @@ pub fn called(project: &Project) -> Option<String> {
 }
 
 fn is_there(folder: &Path) -> bool {
-    command::in_folder(&folder.join("bin"), "quarto").is_some()
+    // Conda installs into the second on Windows.
+    ["bin", "Library/bin"]
+        .iter()
+        .any(|programs| command::in_folder(&folder.join(programs), "quarto").is_some())
 }

@@ -1,0 +1,151 @@
+//! `cargo xtask serve`: serves a draft as soon as it works, and lets the labs' figures and the optimised page follow.
+//!
+//! Compilers are ordinary child processes, so Ctrl+C in the terminal reaches them, too.
+
+use std::sync::mpsc;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use lightcone_site::{Prefix, Server, Site};
+
+use crate::command;
+use crate::failure::Failure;
+use crate::hosts::{self, Artist};
+use crate::page::{self, Quality};
+use crate::program::{self, Kind};
+use crate::project::Project;
+use crate::served::Served;
+use crate::sources;
+
+/// How often `--draft` looks for edits. A look takes some 10 ms, and a library that watches files would slow the first start.
+const POLL: Duration = Duration::from_millis(400);
+
+/// Serves until the program is stopped. `build` is the quality that the page reaches in the end.
+pub fn run(
+    project: &Project,
+    port: Option<u16>,
+    under: Prefix,
+    build: Option<Quality>,
+) -> Result<(), Failure> {
+    let version = sources::version(project);
+    let server = match build {
+        None => start(Site::new(project.built_page()?, under), port)?,
+        Some(Quality::Release) if sources::is_built(project, &version) => {
+            let server = start(Site::new(project.built_page()?, under), port)?;
+            let cards = compile_artist(project)
+                .and_then(|()| hosts::cards(project, Artist::Quick, Some(server.address())));
+            report(cards, "Links to labs have no previews.");
+            server
+        }
+        Some(quality) => {
+            let served = Served::new(project.target().join("serve"), under);
+            served.show_draft(&version, |folder| {
+                page::compile(project, Quality::Draft, None)?;
+                println!("Putting the draft together (some 15 seconds).");
+                page::write_draft(&project.with_dist(folder.to_owned()))
+            })?;
+            let server = start(served.site(), port)?;
+            match quality {
+                Quality::Release => optimise(project, &served, server.address()),
+                Quality::Draft => follow_edits(project, &served, server.address(), version),
+            }
+            server
+        }
+    };
+    Err(server.forever().into())
+}
+
+fn start(site: Site, port: Option<u16>) -> Result<Server, Failure> {
+    let server = Server::start(site, port)?;
+    println!("Lightcone is at {}  (Ctrl+C stops it)", server.address());
+    Ok(server)
+}
+
+/// Draws the figures, builds the optimised page in dist/, and shows each when it is ready.
+fn optimise(project: &Project, served: &Served, address: &str) {
+    println!(
+        "This is a draft: everything works, but long runs and searches are slow. The labs' figures and the optimised page follow in the background \
+         (some 7 minutes on 2 cores)."
+    );
+    let version = sources::version(project);
+    let compiled = thread::scope(|scope| {
+        // The last step of the page keeps one core busy for minutes, so the other one has time.
+        scope.spawn(|| {
+            draw_figures(project, served, address);
+            // If this fails, writing the page shows why.
+            command::succeeds(&mut command::in_background(&program::compiler_of_bundler(
+                project,
+                Kind::Split,
+            )));
+        });
+        command::run(&mut command::in_background(&Quality::Release.compiler(project)))
+    });
+    let built = compiled
+        .and_then(|()| page::write(project, Artist::Quick, Quality::Release, &version))
+        .and_then(|()| hosts::cards(project, Artist::Quick, Some(address)));
+    if report(built, "The draft is still served.") {
+        served.show_optimised(project.dist());
+        println!("The optimised page is ready. Reload to use it: a tab keeps its run.");
+    }
+}
+
+/// Builds another draft after each edit.
+fn follow_edits(project: &Project, served: &Served, address: &str, mut version: String) {
+    println!(
+        "This is a draft, and is built again after each edit. The labs' figures are drawn once, in the background."
+    );
+    let (shown, drafts) = mpsc::channel();
+    thread::scope(|scope| {
+        // An unfinished edit may break the artist's build. The next draft that works starts it again.
+        scope.spawn(move || while !draw_figures(project, served, address) && drafts.recv().is_ok() {});
+        loop {
+            version = next_version(project, &version);
+            println!("Building the draft again.");
+            let start = Instant::now();
+            let built = served.show_draft(&version, |folder| {
+                command::run(&mut Quality::Draft.compiler(project))?;
+                page::write_draft(&project.with_dist(folder.to_owned()))
+            });
+            if report(built, "The draft before this edit is still served.") {
+                println!("The draft is ready after {} s. Reload to see it.", start.elapsed().as_secs());
+                // Nobody listens once the figures are drawn.
+                let _ = shown.send(());
+            }
+        }
+    });
+}
+
+/// Waits until the sources differ from a version and have stopped changing: an editor or git may write many files.
+fn next_version(project: &Project, built: &str) -> String {
+    let mut before = sources::version(project);
+    loop {
+        thread::sleep(POLL);
+        let now = sources::version(project);
+        if now == before && now != built {
+            return now;
+        }
+        before = now;
+    }
+}
+
+/// Adds the labs' figures and cards to the drafts, and returns whether that worked.
+fn draw_figures(project: &Project, served: &Served, address: &str) -> bool {
+    let project = &project.with_dist(served.figures());
+    let drawn = compile_artist(project)
+        .and_then(|()| hosts::figures(project, Artist::Quick))
+        .and_then(|()| hosts::cards(project, Artist::Quick, Some(address)));
+    let is_drawn = report(drawn, "The labs' figures are not drawn.");
+    if is_drawn {
+        println!("The labs' figures are ready.");
+    }
+    is_drawn
+}
+
+fn compile_artist(project: &Project) -> Result<(), Failure> {
+    Artist::Quick.compiler(project).map_or(Ok(()), |cargo| command::run(&mut command::in_background(&cargo)))
+}
+
+/// Returns whether a step worked. A failure is printed with its consequence, and does not stop the server.
+fn report(result: Result<(), Failure>, consequence: &str) -> bool {
+    result.inspect_err(|failure| eprintln!("xtask: {failure} {consequence}")).is_ok()
+}
