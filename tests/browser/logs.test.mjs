@@ -11,7 +11,7 @@ import { open } from "./harness.mjs";
 
 const DESK = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
-const SHARED = join(root, "..", "shared", "data");
+const SHARED = process.env.LIGHTCONE_TEST_DATA ?? join(root, "..", "shared", "data");
 /** A stranger's clone is without these logs. */
 const shared = { skip: !existsSync(SHARED) && "there is no ../shared/data" };
 

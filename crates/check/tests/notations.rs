@@ -1,7 +1,5 @@
 //! Histories as people bring them: in whatever notation, one history is one history.
 
-use std::path::Path;
-
 use lightcone_check::read::{self, Source};
 use lightcone_check::{Data, History, Model, Outcome, Question, judge, runs, write};
 use serde_json::{Value, json};
@@ -380,11 +378,7 @@ fn a_log_of_two_tests_is_not_taken_for_one_history() {
 
 /// A file from outside, which lies beside the repository.
 fn shared(name: &str) -> Option<Source> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/inputs").join(name);
-    if !path.is_file() {
-        println!("skipped: there is no ../shared/data/inputs/{name}");
-        return None;
-    }
+    let path = lightcone_test_data::find(&format!("inputs/{name}"))?;
     let bytes = std::fs::read(path).expect("a file");
     Some(read::open(&bytes, None).unwrap_or_else(|error| panic!("{name}: {error}")))
 }

@@ -1,7 +1,6 @@
 //! Histories from files.
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -11,19 +10,9 @@ use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
 
-/// The histories from outside, where they are.
-fn shared() -> Option<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/histories");
-    if folder.join("index.jsonl").is_file() {
-        return Some(folder);
-    }
-    println!("skipped: there is no ../shared/data/histories here");
-    None
-}
-
 #[test]
 fn every_history_of_the_index_is_read() {
-    let Some(folder) = shared() else { return };
+    let Some(folder) = lightcone_test_data::find("histories") else { return };
     let index = std::fs::read_to_string(folder.join("index.jsonl")).unwrap();
     let mut files = 0;
     for entry in index.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {

@@ -1,7 +1,10 @@
-//! How many tests passed and failed, read from what test programs print.
+//! How many tests passed, failed and were skipped, read from what test programs print.
 
 use std::fmt;
 use std::ops::AddAssign;
+
+/// How `lightcone-test-data` begins the line that reports a skipped test.
+const SKIPPED: &str = "SKIPPED ";
 
 /// A count of tests, or of whole stages where there are no single tests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -10,29 +13,50 @@ pub struct Tally {
     pub passed: u64,
     /// What failed.
     pub failed: u64,
+    /// What did not run.
+    pub skipped: u64,
 }
 
 impl Tally {
     /// One thing that passed.
-    pub const PASS: Tally = Tally { passed: 1, failed: 0 };
+    pub const PASS: Tally = Tally { passed: 1, failed: 0, skipped: 0 };
     /// One thing that failed.
-    pub const FAIL: Tally = Tally { passed: 0, failed: 1 };
+    pub const FAIL: Tally = Tally { passed: 0, failed: 1, skipped: 0 };
+    /// One thing that did not run.
+    pub const SKIP: Tally = Tally { passed: 0, failed: 0, skipped: 1 };
+}
 
-    /// What one line of a test program's output adds: a summary of `cargo test`, of wasm-bindgen's runner, or of node.
-    pub fn of_line(line: &str) -> Tally {
+/// Counts tests in the output of `cargo test`, of wasm-bindgen's runner, or of node.
+#[derive(Debug, Default)]
+pub struct Counter {
+    /// The sum of all summaries so far.
+    pub tally: Tally,
+    /// Tests of the running program that found no data. Its summary will count them as passed.
+    without_data: u64,
+}
+
+impl Counter {
+    /// Takes the next line of the output.
+    pub fn read(&mut self, line: &str) {
         let line = without_colour(line);
         let line = line.trim();
-        if let Some(summary) = line.strip_prefix("test result: ") {
-            return Tally { passed: before(summary, "passed"), failed: before(summary, "failed") };
-        }
-        let Some(summary) = line.strip_prefix("ℹ ").or_else(|| line.strip_prefix("# ")) else {
-            return Tally::default();
-        };
-        match summary.split_once(' ') {
-            Some(("pass", count)) => Tally { passed: number(count), failed: 0 },
-            // A test that node cancels did not show what it should.
-            Some(("fail" | "cancelled", count)) => Tally { passed: 0, failed: number(count) },
-            _ => Tally::default(),
+        if line.starts_with(SKIPPED) {
+            self.without_data += 1;
+        } else if let Some(summary) = line.strip_prefix("test result: ") {
+            let without_data = std::mem::take(&mut self.without_data);
+            self.tally += Tally {
+                passed: before(summary, "passed").saturating_sub(without_data),
+                failed: before(summary, "failed"),
+                skipped: before(summary, "ignored") + without_data,
+            };
+        } else if let Some(summary) = line.strip_prefix("ℹ ").or_else(|| line.strip_prefix("# ")) {
+            match summary.split_once(' ') {
+                Some(("pass", count)) => self.tally.passed += number(count),
+                // A test that node cancels did not show what it should.
+                Some(("fail" | "cancelled", count)) => self.tally.failed += number(count),
+                Some(("skipped" | "todo", count)) => self.tally.skipped += number(count),
+                _ => {}
+            }
         }
     }
 }
@@ -41,12 +65,13 @@ impl AddAssign for Tally {
     fn add_assign(&mut self, other: Tally) {
         self.passed += other.passed;
         self.failed += other.failed;
+        self.skipped += other.skipped;
     }
 }
 
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} passed, {} failed", self.passed, self.failed)
+        write!(f, "{} passed, {} failed, {} skipped", self.passed, self.failed, self.skipped)
     }
 }
 
@@ -78,34 +103,40 @@ fn without_colour(line: &str) -> String {
 mod tests {
     use super::*;
 
-    fn tally(passed: u64, failed: u64) -> Tally {
-        Tally { passed, failed }
+    fn counted(output: &str) -> String {
+        let mut counter = Counter::default();
+        output.lines().for_each(|line| counter.read(line));
+        counter.tally.to_string()
     }
 
     #[test]
     fn summaries_of_cargo_test_are_counted() {
         let line = "test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.01s";
-        assert_eq!(Tally::of_line(line), tally(12, 3));
+        assert_eq!(counted(line), "12 passed, 3 failed, 1 skipped");
         let coloured = "test result: \u{1b}[32mok\u{1b}[0m. 2 passed; 0 failed; 0 ignored; 0 measured";
-        assert_eq!(Tally::of_line(coloured), tally(2, 0));
+        assert_eq!(counted(coloured), "2 passed, 0 failed, 0 skipped");
+    }
+
+    #[test]
+    fn a_test_without_its_data_is_skipped_and_not_passed() {
+        let output = "SKIPPED files::judged: the test data has no histories\n\
+            test files::judged ... ok\n\
+            test result: ok. 5 passed; 0 failed; 1 ignored; 0 measured\n\
+            test result: ok. 2 passed; 0 failed; 0 ignored; 0 measured";
+        assert_eq!(counted(output), "6 passed, 0 failed, 2 skipped");
     }
 
     #[test]
     fn summaries_of_node_are_counted() {
-        let mut sum = Tally::default();
-        for line in
-            ["ℹ tests 7", "ℹ pass 4", "ℹ fail 2", "ℹ cancelled 1", "ℹ skipped 0", "ℹ duration_ms 12.5"]
-        {
-            sum += Tally::of_line(line);
-        }
-        assert_eq!(sum, tally(4, 3));
-        assert_eq!(Tally::of_line("# pass 5"), tally(5, 0));
+        let output =
+            "ℹ tests 12\nℹ pass 4\nℹ fail 2\nℹ cancelled 1\nℹ skipped 3\nℹ todo 2\nℹ duration_ms 12.5";
+        assert_eq!(counted(output), "4 passed, 3 failed, 5 skipped");
+        assert_eq!(counted("# pass 5"), "5 passed, 0 failed, 0 skipped");
     }
 
     #[test]
     fn other_lines_count_nothing() {
-        for line in ["", "running 3 tests", "test a_test ... ok", "3 passed", "# passage 4", "\u{1b}["] {
-            assert_eq!(Tally::of_line(line), Tally::default(), "{line}");
-        }
+        let output = "\nrunning 3 tests\ntest a_test ... ok\n3 passed\n# passage 4\n\u{1b}[";
+        assert_eq!(counted(output), "0 passed, 0 failed, 0 skipped");
     }
 }

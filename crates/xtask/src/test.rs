@@ -19,7 +19,7 @@ use crate::program::BUNDLER;
 use crate::project::Project;
 use crate::quick::Changes;
 use crate::system::{self, BrowserTools, Program};
-use crate::tally::Tally;
+use crate::tally::{Counter, Tally};
 use crate::tools;
 
 /// One kind of check.
@@ -218,8 +218,8 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
     if is_empty && !modules.is_empty() { native_tests(project, &scope) } else { outcome }
 }
 
-/// Runs stages, tells about each, and ends with a line that counts what passed and failed. On a disk with little room a lean
-/// run removes what was compiled for a stage as soon as hardly any later one uses it.
+/// Runs stages, tells about each, and ends with a line that counts what passed, failed and was skipped. On a disk with
+/// little room a lean run removes what was compiled for a stage as soon as hardly any later one uses it.
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
     // Crates wait for each other, so the stages before the page often leave a core idle.
@@ -292,7 +292,10 @@ fn summarise(report: &Report) -> ExitCode {
                 sum += outcome.tally;
                 all_passed &= outcome.passed();
             }
-            None => println!("{stage:<8} not run"),
+            None => {
+                println!("{stage:<8} not run");
+                sum += Tally::SKIP;
+            }
         }
     }
     println!("{sum}");
@@ -357,9 +360,9 @@ fn native_tests(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
 }
 
 fn counted(tests: &mut Command) -> Outcome {
-    let mut tally = Tally::default();
-    let result = command::run_watched(tests, |line| tally += Tally::of_line(line));
-    Outcome::of_tests(tally, result)
+    let mut counter = Counter::default();
+    let result = command::run_watched(tests, |line| counter.read(line));
+    Outcome::of_tests(counter.tally, result)
 }
 
 #[cfg(test)]
@@ -372,16 +375,16 @@ mod tests {
 
     #[test]
     fn what_fails_without_a_failed_test_counts_as_one() {
-        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 0 }, Err(broken()));
-        assert_eq!(outcome.tally, Tally { passed: 3, failed: 1 });
-        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 2 }, Err(broken()));
-        assert_eq!(outcome.tally, Tally { passed: 3, failed: 2 });
+        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 0, skipped: 0 }, Err(broken()));
+        assert_eq!(outcome.tally, Tally { passed: 3, failed: 1, skipped: 0 });
+        let outcome = Outcome::of_tests(Tally { passed: 3, failed: 2, skipped: 0 }, Err(broken()));
+        assert_eq!(outcome.tally, Tally { passed: 3, failed: 2, skipped: 0 });
     }
 
     #[test]
     fn two_steps_of_a_stage_count_as_two() {
         let outcome = Outcome::of_step(Ok(())).and(Outcome::of_step(Err(broken())));
-        assert_eq!(outcome.tally, Tally { passed: 1, failed: 1 });
+        assert_eq!(outcome.tally, Tally { passed: 1, failed: 1, skipped: 0 });
         assert!(!outcome.passed());
     }
 

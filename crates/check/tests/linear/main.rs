@@ -6,8 +6,6 @@ mod definition;
 mod hard;
 mod random;
 
-use std::path::Path;
-
 use definition::{Contents, Part, done, is_before, is_possible, parts};
 use lightcone_check::read;
 use lightcone_check::{Budget, Data, History, Model, Operation, Outcome, Point, Question, Verdict, judge};
@@ -22,11 +20,8 @@ fn verdict(history: &History, data: Data, model: Model, initial: Option<Value>) 
 
 #[test]
 fn published_histories_are_judged_as_published() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/histories");
-    let Ok(index) = std::fs::read_to_string(folder.join("index.jsonl")) else {
-        println!("skipped: the project's data from outside is not here");
-        return;
-    };
+    let Some(folder) = lightcone_test_data::find("histories") else { return };
+    let index = std::fs::read_to_string(folder.join("index.jsonl")).unwrap();
     let mut judged = 0;
     let mut wrong = Vec::new();
     for line in index.lines() {
@@ -43,7 +38,6 @@ fn published_histories_are_judged_as_published() {
                 continue;
             }
             judged += 1;
-            judged += 1;
             let verdict = verdict(&history, data, model, entry.get("initial").cloned());
             if verdict.holds() != expected.as_bool() {
                 wrong.push(format!("{file} {model}: {verdict:?}"));
@@ -51,7 +45,7 @@ fn published_histories_are_judged_as_published() {
         }
     }
     assert!(wrong.is_empty(), "{} of {judged} differ:\n{}", wrong.len(), wrong.join("\n"));
-    assert!(judged > 300, "{judged}");
+    assert!(judged > 150, "{judged}");
 }
 
 /// Holds points to what they claim: an order that is legal, and in which each operation takes effect while it is under way.

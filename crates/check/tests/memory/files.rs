@@ -1,18 +1,14 @@
 //! Histories that others have judged.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use lightcone_check::{Data, Question, judge, read};
 use serde_json::Value;
 
 #[test]
 fn every_verdict_of_others_is_ours_and_every_bad_pattern() {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/histories"));
-    let Ok(index) = std::fs::read_to_string(folder.join("index.jsonl")) else {
-        println!("skipped: there is no {}", folder.display());
-        return;
-    };
+    let Some(folder) = lightcone_test_data::find("histories") else { return };
+    let index = std::fs::read_to_string(folder.join("index.jsonl")).unwrap();
     let (mut files, mut verdicts) = (0, 0);
     for line in index.lines() {
         let entry: Value = serde_json::from_str(line).unwrap();

@@ -1,13 +1,8 @@
 //! The histories with known answers of the project's data from outside, where that is at hand.
 use std::fs;
-use std::path::{Path, PathBuf};
 
 use lightcone_check::{Data, History, Model, Operation, Outcome, Question, judge};
 use serde_json::Value;
-
-fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/histories")
-}
 
 /// Reads a history of JSON lines.
 pub fn read(text: &str) -> History {
@@ -50,16 +45,14 @@ pub fn read(text: &str) -> History {
 
 #[test]
 fn every_judged_history_from_outside_gets_its_verdicts() {
-    let Ok(index) = fs::read_to_string(folder().join("index.jsonl")) else {
-        println!("skipped: no histories from outside here");
-        return;
-    };
+    let Some(folder) = lightcone_test_data::find("histories") else { return };
+    let index = fs::read_to_string(folder.join("index.jsonl")).unwrap();
     let (mut files, mut wrong) = (0, Vec::new());
     for line in index.lines().filter(|line| line.contains("\"txn/")) {
         let row: Value = serde_json::from_str(line).unwrap();
         let file = row["file"].as_str().unwrap();
         let data: Data = row["model"].as_str().unwrap().parse().unwrap();
-        let history = read(&fs::read_to_string(folder().join(file)).unwrap());
+        let history = read(&fs::read_to_string(folder.join(file)).unwrap());
         let report = judge(&history, &Question::all(data)).unwrap();
         files += 1;
         for (name, expected) in row["expect"].as_object().unwrap() {

@@ -1,7 +1,5 @@
 //! Files as people bring them, given to the commands.
 
-use std::path::Path;
-
 use crate::common::{lightcone, lightcone_reading};
 
 const HISTORY: &str = "{\"process\":0,\"type\":\"invoke\",\"f\":\"txn\",\"value\":[[\"append\",\"x\",1]]}\n\
@@ -98,12 +96,8 @@ fn contradictions_are_left_out_if_that_is_wanted_and_their_lines_named() {
 
 #[test]
 fn every_file_that_was_refused_or_misread_gets_its_result() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/inputs");
-    let Ok(files) = std::fs::read_dir(&folder) else {
-        println!("skipped: there is no ../shared/data/inputs");
-        return;
-    };
-    for file in files {
+    let Some(folder) = lightcone_test_data::find("inputs") else { return };
+    for file in std::fs::read_dir(folder).expect("a folder") {
         let file = file.expect("an entry").path();
         let (path, name) =
             (file.to_str().expect("UTF-8"), file.file_name().expect("a name").to_string_lossy());

@@ -7,8 +7,6 @@ mod processes;
 mod spans;
 mod states;
 
-use std::path::Path;
-
 use lightcone_formats::export::{Format, export};
 use lightcone_formats::import::{self, Kind, Opened, Outside, Reading};
 use lightcone_sim::pauses;
@@ -74,7 +72,7 @@ fn details(trace: &Outside, label: &str) -> (Option<u64>, bool, String) {
 
 #[test]
 fn files_like_those_that_were_refused_or_misread_open() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/inputs");
+    let Some(folder) = lightcone_test_data::find("inputs") else { return };
     for (name, expected) in [
         ("p-monitor.json", (2, 2, 1)),
         ("p-assertion.json", (1, 1, 0)),
@@ -99,10 +97,7 @@ fn files_like_those_that_were_refused_or_misread_open() {
         ("terminal-colours.log", (3, 2, 1)),
         ("trailing-spaces.log", (3, 2, 1)),
     ] {
-        let Ok(bytes) = std::fs::read(folder.join(name)) else {
-            println!("skipped: there is no ../shared/data/inputs/{name}");
-            continue;
-        };
+        let bytes = std::fs::read(folder.join(name)).expect(name);
         let text = lightcone_decode::text(&bytes).expect(name).text;
         let trace = read(&text).unwrap_or_else(|why| panic!("{name}: {why}"));
         assert_eq!(extent(&trace), expected, "{name}: {:?}", lines(&trace));

@@ -1,6 +1,6 @@
 //! Logs and traces of real systems, with vector clocks: happens-before matches their clocks.
 //!
-//! They lie beside the repository (`../shared/data`), and where they do not, their test says so and passes.
+//! They lie beside the repository (`../shared/data`), and where they do not, their tests are skipped.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,15 +12,6 @@ use super::trace;
 use flate2::read::MultiGzDecoder;
 use lightcone_formats::import::{self, Kind, Outside, Parser};
 use serde_json::Value;
-
-fn data(folder: &str) -> Option<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data").join(folder);
-    if !root.is_dir() {
-        println!("skipped: there is no ../shared/data/{folder}");
-        return None;
-    }
-    Some(root)
-}
 
 fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
@@ -61,7 +52,7 @@ fn as_clocks_say(trace: &Outside, clock: impl Fn(u32) -> BTreeMap<String, u64>, 
 
 #[test]
 fn every_log_of_shiviz_opens_with_its_expression_and_without() {
-    let Some(folder) = data("shiviz") else { return };
+    let Some(folder) = lightcone_test_data::find("shiviz") else { return };
     let parsers = fs::read_to_string(folder.join("parsers.json")).expect("parsers");
     let parsers: Value = serde_json::from_str(&parsers).expect("JSON");
     for file in files(&folder, ".log") {
@@ -89,7 +80,7 @@ fn every_log_of_shiviz_opens_with_its_expression_and_without() {
 
 #[test]
 fn a_trace_of_the_p_checker_opens() {
-    let Some(folder) = data("traces") else { return };
+    let Some(folder) = lightcone_test_data::find("traces") else { return };
     for file in files(&folder, ".json") {
         let text = fs::read_to_string(&file).expect("text");
         let steps: Vec<Value> = serde_json::from_str(&text).expect("JSON");
@@ -107,7 +98,7 @@ fn a_trace_of_the_p_checker_opens() {
 
 #[test]
 fn the_files_of_a_system_that_pgo_compiled_open_as_one_trace() {
-    let Some(folder) = data("traces") else { return };
+    let Some(folder) = lightcone_test_data::find("traces") else { return };
     let mut text = String::new();
     for file in files(&folder.join("pgo-raftkvs"), ".gz") {
         let file = fs::File::open(file).expect("a file");
