@@ -11,7 +11,6 @@ mod store;
 mod stories;
 
 use std::collections::BTreeMap;
-use std::fs;
 
 use lightcone_check::{Data, Evidence, History, Model, Question, Relation, Verdict, judge};
 
@@ -46,36 +45,37 @@ fn check(history: &History, model: Model, evidence: &Evidence) {
     assert!(missed <= most, "{}", told());
 }
 
-/// The edges of the consistency map between models that are judged here.
-fn implications() -> Vec<(Model, Model)> {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/consistency-map.json");
-    let Ok(text) = fs::read_to_string(path) else {
-        println!("without the consistency map: it is not here");
-        return Vec::new();
-    };
-    let map: serde_json::Value = serde_json::from_str(&text).unwrap();
-    let named = |id: &str| -> Vec<Model> {
-        let names = map["elle"]["canonical_names"].as_object().unwrap();
-        let other = names.iter().filter(|(_, canonical)| *canonical == id).map(|(name, _)| name.as_str());
-        let other = other.chain([if id == "causal-cerone" { "txn-causal" } else { id }]);
-        let models = other.filter_map(|name| name.parse().ok());
-        models.filter(|model| Data::ListAppend.models().contains(model)).collect()
-    };
-    let edges = ["jepsen_map", "elle"].into_iter().flat_map(|of| map[of]["edges"].as_array().unwrap());
-    let edges: Vec<(Model, Model)> = edges
-        .flat_map(|edge| {
-            let (one, other) = (named(edge[0].as_str().unwrap()), named(edge[1].as_str().unwrap()));
-            one.into_iter().flat_map(move |one| other.clone().into_iter().map(move |other| (one, other)))
-        })
-        .collect();
-    assert!(edges.len() > 20, "{edges:?}");
-    edges
-}
+/// A stronger and a weaker model, where both are judged here: the edges of <https://jepsen.io/consistency>, and of `models` in
+/// Elle's `src/elle/consistency_model.clj` (jepsen-io/elle at ccdee6f).
+const IMPLICATIONS: &[(Model, Model)] = &[
+    (Model::ReadCommitted, Model::ReadUncommitted),
+    (Model::MonotonicAtomicView, Model::ReadCommitted),
+    (Model::CursorStability, Model::ReadCommitted),
+    (Model::ConsistentView, Model::CursorStability),
+    (Model::RepeatableRead, Model::MonotonicAtomicView),
+    (Model::RepeatableRead, Model::CursorStability),
+    (Model::SnapshotIsolation, Model::MonotonicAtomicView),
+    (Model::SnapshotIsolation, Model::Prefix),
+    (Model::Serializable, Model::RepeatableRead),
+    (Model::Serializable, Model::SnapshotIsolation),
+    (Model::StrongSessionReadCommitted, Model::ReadCommitted),
+    (Model::StrongSessionSnapshotIsolation, Model::SnapshotIsolation),
+    (Model::StrongSessionSnapshotIsolation, Model::StrongSessionReadCommitted),
+    (Model::StrongSessionSerializable, Model::Serializable),
+    (Model::StrongSessionSerializable, Model::StrongSessionSnapshotIsolation),
+    (Model::StrongSnapshotIsolation, Model::StrongSessionSnapshotIsolation),
+    (Model::StrictSerializable, Model::SnapshotIsolation),
+    (Model::StrictSerializable, Model::Serializable),
+    (Model::StrictSerializable, Model::StrongSessionSerializable),
+    (Model::StrictSerializable, Model::StrongSnapshotIsolation),
+    (Model::ReadAtomic, Model::MonotonicAtomicView),
+    (Model::TxnCausal, Model::ReadAtomic),
+    (Model::Prefix, Model::TxnCausal),
+];
 
 /// Judges random histories, and carries out the definitions on them.
 #[track_caller]
 fn agree(data: Data, seed: u64, count: usize) {
-    let implications = implications();
     let mut source = Source::new(data, seed);
     let mut seen: BTreeMap<&str, [usize; 2]> = BTreeMap::new();
     for number in 0..count {
@@ -92,7 +92,7 @@ fn agree(data: Data, seed: u64, count: usize) {
             }
             judged.insert(*model, holds);
         }
-        for (stronger, weaker) in &implications {
+        for (stronger, weaker) in IMPLICATIONS {
             assert!(!judged[stronger] || judged[weaker], "{stronger} but not {weaker}:\n{}", shown(&history));
         }
     }

@@ -117,65 +117,39 @@ fn what_is_told_of_a_lab_before_it_is_fetched_is_what_stands_in_it() {
     assert!(course().is_sorted_by_key(|lab| place(&lab.chapter)), "in the order of the chapters");
 }
 
-/// Bailis et al. 2014, Table 3, by the rows of the lab's tables: what each is called in the published data.
-const PUBLISHED: &[(&str, &[&str])] = &[
-    ("Read uncommitted", &["read-uncommitted"]),
-    ("Read committed", &["read-committed"]),
-    ("Monotonic atomic view", &["monotonic-atomic-view"]),
-    ("Item cut isolation", &["item-cut-isolation"]),
-    ("Predicate cut isolation", &["predicate-cut-isolation"]),
-    ("Cursor stability", &["cursor-stability"]),
-    ("Snapshot isolation", &["snapshot-isolation"]),
-    ("Repeatable read", &["repeatable-read"]),
-    ("One-copy serializability", &["one-copy-serializability"]),
-    ("Strong one-copy serializability", &["strong-1SR"]),
-    ("Monotonic reads", &["monotonic-reads"]),
-    ("Monotonic writes", &["monotonic-writes"]),
-    ("Writes follow reads", &["writes-follow-reads"]),
-    ("Read your writes", &["read-your-writes"]),
-    ("PRAM", &["PRAM"]),
-    ("Causal", &["causal"]),
-    ("Safe and regular registers", &["safe", "regular"]),
-    ("Linearizability, and any bound on age", &["linearizability", "recency"]),
+/// Bailis et al., *Highly Available Transactions* (VLDB 2014), Table 3, by the rows of the lab's tables.
+const PUBLISHED: &[(&str, &str)] = &[
+    ("Read uncommitted", "available"),
+    ("Read committed", "available"),
+    ("Monotonic atomic view", "available"),
+    ("Item cut isolation", "available"),
+    ("Predicate cut isolation", "available"),
+    ("Cursor stability", "unavailable"),
+    ("Snapshot isolation", "unavailable"),
+    ("Repeatable read", "unavailable"),
+    ("One-copy serializability", "unavailable"),
+    ("Strong one-copy serializability", "unavailable"),
+    ("Monotonic reads", "available"),
+    ("Monotonic writes", "available"),
+    ("Writes follow reads", "available"),
+    ("Read your writes", "sticky"),
+    ("PRAM", "sticky"),
+    ("Causal", "sticky"),
+    ("Safe and regular registers", "unavailable"),
+    ("Linearizability, and any bound on age", "unavailable"),
 ];
 
 /// That each cell is what its run says is checked with all other claims of the labs.
 #[test]
 fn what_can_be_had_in_a_partition_is_what_was_published() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/consistency-map.json");
-    let Ok(text) = std::fs::read_to_string(file) else {
-        return println!("skipped: the published table is not here");
-    };
-    let map: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
-    let class = |name: &str| {
-        let is_in = |class: &str| {
-            let members = map["hat_table3"]["classes"][class].as_array().expect("a class has members");
-            members.iter().any(|member| member == name)
-        };
-        let classes = [
-            ("highly-available", "available"),
-            ("sticky-available", "sticky"),
-            ("unavailable", "unavailable"),
-        ];
-        classes.into_iter().find(|&(class, _)| is_in(class)).expect("each is in a class").1
-    };
     let lab = read("cap/hat", find("cap/hat").expect("it is there"), all()).expect("it reads");
     let tables = lab.steps.iter().flat_map(|step| &step.tables);
     let cells: Vec<_> = tables.flat_map(|table| table.cells()).collect();
     assert_eq!(cells.len(), PUBLISHED.len());
     for (row, _, cell) in cells {
-        let (_, names) = PUBLISHED.iter().find(|(name, _)| *name == row).expect("the row was published");
-        names.iter().for_each(|name| assert_eq!(cell.is, class(name), "{row}: {name}"));
+        let (_, class) = PUBLISHED.iter().find(|(name, _)| *name == row).expect("the row was published");
+        assert_eq!(cell.is, *class, "{row}");
     }
-    let all_of_them: usize = ["highly-available", "sticky-available", "unavailable"]
-        .iter()
-        .map(|class| map["hat_table3"]["classes"][class].as_array().map_or(0, Vec::len))
-        .sum();
-    assert_eq!(
-        PUBLISHED.iter().map(|(_, names)| names.len()).sum::<usize>(),
-        all_of_them,
-        "none is left out"
-    );
 }
 
 /// In the order of the course, each lab comes after those that it needs.
