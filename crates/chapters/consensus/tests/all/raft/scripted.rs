@@ -28,6 +28,9 @@ use lightcone_sim::trace::Cause;
 use super::stage::*;
 use super::tables::in_etcd_words;
 
+
+
+
 /// What each server does, in order: `leader 2`, `votes for 1`.
 type Deeds = BTreeMap<NodeId, Vec<String>>;
 
@@ -379,11 +382,8 @@ impl Follower {
 /// Does what a script says, up to a command if one is given, and tells how much was compared: actions by command, or in the
 /// whole script where a server alone does several things at once.
 fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Option<usize> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/data/etcd-raft/testdata");
-    let Ok(script) = fs::read_to_string(format!("{folder}/{name}.txt")) else {
-        println!("skipped: etcd's scripts are not here");
-        return None;
-    };
+    let file = lightcone_test_data::find(&format!("etcd-raft/testdata/{name}.txt"))?;
+    let script = fs::read_to_string(file).expect("a script is text");
     let mut commands = commands(&script);
     if !end.is_empty() {
         let place = commands.iter().rposition(|command| command.words.join(" ") == end);

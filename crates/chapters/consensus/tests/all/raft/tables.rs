@@ -12,16 +12,14 @@ use lightcone_kit::replicated::{Change, Config, Refused};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/data/etcd-raft");
+
 
 /// A command: its lines, and what it prints.
 type Case = (Vec<String>, Vec<String>);
 
 fn cases(file: &str) -> Option<Vec<Case>> {
-    let Ok(text) = fs::read_to_string(format!("{FOLDER}/{file}")) else {
-        println!("skipped: etcd's tables are not here");
-        return None;
-    };
+    let file = lightcone_test_data::find(&format!("etcd-raft/{file}"))?;
+    let text = fs::read_to_string(file).expect("a table is text");
     let mut lines = text.lines().filter(|line| !line.starts_with('#')).peekable();
     let mut cases = Vec::new();
     while lines.peek().is_some() {
