@@ -3,7 +3,6 @@
 #![allow(missing_docs, clippy::unwrap_used)] // Only tests use it.
 
 pub mod clients;
-pub mod published;
 pub mod shared_log;
 
 use lightcone_kit::chapter::Registered;

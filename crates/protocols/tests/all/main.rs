@@ -13,3 +13,4 @@ mod slow_disk;
 mod transport;
 
 use lightcone_story as story;
+

@@ -9,6 +9,8 @@ use lightcone_sim::time::Ns;
 use crate::open;
 use crate::story::*;
 
+
+
 const END: Ns = Ns::s(1);
 
 /// A process for each digit, with messages that take 10 ms each.
@@ -163,9 +165,6 @@ fn an_adversary_who_sees_everything_loses_to_the_coin_as_soon_as_all_coins_agree
     let runs = 400;
     let rounds: Vec<u64> = (0..runs).map(|seed| adversary(seed, "flip", 60).0.expect("it loses")).collect();
     // All three coins agree in one round of 2^(n - 1) = 4, and the first round has no coins.
-    if let Some(table) = crate::story::published::table("ben_or") {
-        assert_eq!(table["fault-free all-random round ends with prob >= 2^{1-n}"], true);
-    }
     let lab = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs/labs/agree/ben-or.md");
     let lab = std::fs::read_to_string(lab).expect("the lab is there");
     for round in 2..=10 {

@@ -6,7 +6,11 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 
 use crate::open;
-use crate::story::{A, B, C, Story, example, play, published, quiet, with, with_script};
+use crate::story::{A, B, C, Story, example, open, play, published, quiet, with, with_script};
+
+
+
+
 
 fn run(op: &str) -> Action {
     Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(A) }
@@ -39,15 +43,14 @@ fn cost(story: &Story, managers: u16) -> (u64, u64) {
     (messages as u64, delays.expect("all decide"))
 }
 
-/// The formulas of the paper's table, for so many managers (N) and faults (F).
-fn formula(text: &str, n: u64, f: u64) -> u64 {
-    match text {
-        "3N-3" => 3 * n - 3,
-        "(N+1)(F+3)-2" => (n + 1) * (f + 3) - 2,
-        "N(2F+3)" => n * (2 * f + 3),
-        "N(F+3)-3" => n * (f + 3) - 3,
-        "(N-1)(2F+3)" => (n - 1) * (2 * f + 3),
-        _ => panic!("{text} is no formula of this table"),
+/// Messages and message delays for N managers and F faults: Gray and Lamport, *Consensus on Transaction Commit* (2006), §5.
+fn published(n: u64, f: u64, apart: bool, faster: bool) -> (u64, u64) {
+    match (apart, faster) {
+        (false, false) if f == 0 => (3 * n - 3, 3),
+        (false, false) => (n * (f + 3) - 3, 4),
+        (false, true) => ((n - 1) * (2 * f + 3), 3),
+        (true, false) => ((n + 1) * (f + 3) - 2, 5),
+        (true, true) => (n * (2 * f + 3), 4),
     }
 }
 
@@ -57,20 +60,17 @@ fn messages_and_delays_are_those_of_the_papers_table() {
     assert_eq!(cost(&one(5, 0, false, false), 5), (12, 3));
     assert_eq!(cost(&one(5, 1, false, false), 5), (17, 4));
     assert_eq!(cost(&one(5, 1, false, true), 5), (20, 3));
-    let Some(table) = published::table("gray_lamport_commit") else { return };
-    for (place, apart) in [("co-located", false), ("no co-location", true)] {
+    for apart in [false, true] {
         // Two-phase commit on machines of its own would save a message by having the first manager say two things at once.
-        for (column, faster, faults) in
-            [(0, false, 0..=0), (1, false, 1..=2), (2, true, 1..=2)].into_iter().skip(apart.into())
+        for (faster, faults) in [(false, 0..=0), (false, 1..=2), (true, 1..=2)].into_iter().skip(apart.into())
         {
             for (faults, managers) in faults.flat_map(|faults| (5..8).map(move |managers| (faults, managers)))
             {
-                let (messages, delays) = cost(&one(managers, faults, apart, faster), managers);
-                let text = table[place]["messages"][column].as_str().expect("a formula");
-                let published = formula(text, u64::from(managers), u64::from(faults));
-                assert_eq!(messages, published, "{place}, {text}, N = {managers}, F = {faults}");
-                let published = table[place]["message delays"][column].as_u64();
-                assert_eq!(Some(delays), published, "{place}, column {column}");
+                assert_eq!(
+                    cost(&one(managers, faults, apart, faster), managers),
+                    published(managers.into(), faults.into(), apart, faster),
+                    "N = {managers}, F = {faults}, apart: {apart}, faster: {faster}"
+                );
             }
         }
     }

@@ -9,6 +9,8 @@ use lightcone_sim::time::Ns;
 use crate::open;
 use crate::story::{Story, play, quiet, with, with_script};
 
+
+
 fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }
 }
@@ -86,19 +88,17 @@ fn can_write([servers, prepare, accept]: [u64; 3], crashes: usize, with_leader: 
 /// The table of *Flexible Paxos*: N - |Q2| servers may fail while a leader works, and N - |Q1| if it must be replaced.
 #[test]
 fn as_many_servers_may_fail_as_the_quorums_leave_out() {
-    let published = crate::story::published::table("flexible_paxos");
-    let examples = published.map_or_else(
-        || serde_json::json!([[4, 3, 2], [5, 4, 2], [6, 4, 3]]),
-        |table| table["examples"].clone(),
-    );
-    for row in examples.as_array().expect("rows") {
-        let sizes = [0, 1, 2].map(|column| row[column].as_u64().expect("a number"));
+    // N, |Q1| and |Q2|.
+    for sizes in [[4, 3, 2], [5, 4, 2], [6, 4, 3], [10, 9, 2], [10, 8, 3], [20, 19, 2]] {
         for (quorum, with_leader) in [(sizes[2], false), (sizes[1], true)] {
             let most = (sizes[0] - quorum) as usize;
-            assert!(can_write(sizes, most, with_leader), "{row}: {most} crashes, the leader: {with_leader}");
+            assert!(
+                can_write(sizes, most, with_leader),
+                "{sizes:?}: {most} crashes, the leader: {with_leader}"
+            );
             assert!(
                 !can_write(sizes, most + 1, with_leader),
-                "{row}: {most} + 1 crashes, the leader: {with_leader}"
+                "{sizes:?}: {most} + 1 crashes, the leader: {with_leader}"
             );
         }
     }

@@ -14,8 +14,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use serde_json::json;
 
-use crate::story::clients::holds;
 use crate::story::{A, CALM, Story, example, play, quiet, trouble, with};
+use crate::story::clients::holds;
+
+
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -210,26 +212,6 @@ fn every_phenomenon_of_adya_happens_where_it_is_not_proscribed() {
             let expected = if is_forbidden { "no" } else { "yes" };
             assert_eq!(cell(&meetings, level), expected, "{phenomenon} at {name}");
         }
-    }
-}
-
-#[test]
-fn both_tables_are_those_from_outside() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/data/paper_tables.json");
-    let Ok(text) = std::fs::read_to_string(path) else {
-        println!("skipped: there is no ../shared/data/paper_tables.json here");
-        return;
-    };
-    let tables: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
-    let critique_of = &tables["berenson1995_table4"];
-    assert_eq!(critique_of["columns"], serde_json::json!(critique().map(|(column, _)| column)));
-    for (_, name, row) in TABLE_4 {
-        assert_eq!(critique_of["rows"][name], serde_json::json!(row), "{name}");
-    }
-    for (_, name, proscribed) in PROSCRIBED {
-        let row = tables["adya_levels"]["rows"][name].as_array().expect("the level is there");
-        let words = row.iter().filter_map(|cell| cell.as_str()?.split(' ').next());
-        assert!(words.eq(proscribed.iter().copied()), "{name}: {row:?}");
     }
 }
 

@@ -8,9 +8,10 @@ use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_transactions::spanner::Spanner;
 
-use crate::story::clients::answers;
-use crate::story::clients::holds;
 use crate::story::*;
+use crate::story::clients::{answers, holds};
+
+
 
 const EXTERNAL: &str = "external consistency";
 
@@ -99,15 +100,10 @@ fn mean_with(participants: u16) -> f64 {
 /// Table 4: two groups take longer than one, since they have to agree. Each one more adds less and less.
 #[test]
 fn many_participants_take_little_longer_than_two() {
-    let Some(table) = crate::story::published::table("spanner") else { return };
-    let published = table["table4_2pc"]["rows"].as_array().unwrap();
-    let published = |participants: u16| {
-        let row = published.iter().find(|row| row[0].as_u64() == Some(u64::from(participants))).unwrap();
-        row[1].as_f64().unwrap()
-    };
+    // Corbett et al., *Spanner* (OSDI 2012): the mean latency of two-phase commit is 17.0 ms with one participant.
     let one = mean_with(1);
-    for participants in [2, 5, 10] {
-        let (ours, theirs) = (mean_with(participants) / one, published(participants) / published(1));
+    for (participants, published_ms) in [(2, 24.5), (5, 31.5), (10, 30.0)] {
+        let (ours, theirs) = (mean_with(participants) / one, published_ms / 17.0);
         println!("{participants} participants: {ours:.2} times as long as one, published {theirs:.2}");
         assert!((ours / theirs - 1.0).abs() < 0.2, "{participants}: {ours:.2} and {theirs:.2}");
     }
