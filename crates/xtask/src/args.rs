@@ -9,6 +9,9 @@ use crate::failure::Failure;
 use crate::page::Quality;
 use crate::test::Stage;
 
+
+
+
 /// What to do.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Task {
@@ -250,7 +253,7 @@ mod tests {
         let stages = vec![Stage::Fmt, Stage::Page, Stage::Browser];
         assert_eq!(words("test browser page fmt").unwrap(), Task::Test { stages, lean: false });
         let Task::Test { stages, lean: true } = words("test --lean").unwrap() else { panic!("a test") };
-        assert_eq!(stages, Stage::ALL[..9]);
+        assert_eq!(stages, Stage::ALL[..10]);
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);
         let stages = vec![Stage::WholeFirefox];
         assert_eq!(words("test --firefox").unwrap(), Task::Test { stages, lean: false });

@@ -205,15 +205,25 @@ impl BrowserTools {
     }
 }
 
-/// ESLint as tests/browser/package-lock.json pins it, with this project's rules.
+/// ESLint, with this project's rules.
 pub fn eslint(project: &Project) -> Result<Command, Failure> {
+    let mut eslint = node_tool(project, "eslint/bin/eslint.js")?;
+    eslint.arg("--config").arg(project.browser_tests().join("eslint.config.mjs"));
+    Ok(eslint)
+}
+
+/// TypeScript's compiler. It checks the files that tsconfig.json names.
+pub fn tsc(project: &Project) -> Result<Command, Failure> {
+    node_tool(project, "typescript/bin/tsc")
+}
+
+/// A script of a package that tests/browser/package-lock.json pins, to be run in the checkout's folder.
+fn node_tool(project: &Project, script: &str) -> Result<Command, Failure> {
     let [node, npm] = get([Program::Node, Program::Npm])?;
     install_library(project, &npm)?;
-    let mut eslint = Command::new(node);
-    eslint.arg(project.browser_tests().join("node_modules/eslint/bin/eslint.js"));
-    eslint.arg("--config").arg(project.browser_tests().join("eslint.config.mjs"));
-    eslint.current_dir(project.root());
-    Ok(eslint)
+    let mut tool = Command::new(node);
+    tool.arg(project.browser_tests().join("node_modules").join(script)).current_dir(project.root());
+    Ok(tool)
 }
 
 /// Installs what tests/browser/package-lock.json names, unless exactly that is installed already.

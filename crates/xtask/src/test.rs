@@ -29,6 +29,8 @@ pub enum Stage {
     Fmt,
     /// ESLint's findings in the JavaScript.
     Eslint,
+    /// TypeScript's check of the JavaScript's types.
+    Types,
     /// Has clippy anything to say?
     Clippy,
     /// The tests of all crates on this machine, doc tests included.
@@ -60,9 +62,10 @@ const MAIN_STORIES: [&str; 3] = ["keys", "raft", "slides"];
 
 impl Stage {
     /// All stages, in the order in which they run: the quickest answers first.
-    pub const ALL: [Stage; 10] = [
+    pub const ALL: [Stage; 11] = [
         Stage::Fmt,
         Stage::Eslint,
+        Stage::Types,
         Stage::Clippy,
         Stage::Native,
         Stage::Wasm,
@@ -87,6 +90,7 @@ impl Stage {
         match self {
             Stage::Fmt => "fmt",
             Stage::Eslint => "eslint",
+            Stage::Types => "types",
             Stage::Clippy => "clippy",
             Stage::Native => "native",
             Stage::Wasm => "wasm",
@@ -108,6 +112,7 @@ impl Stage {
         Ok(match self {
             Stage::Fmt => fmt_stage(project),
             Stage::Eslint => eslint_stage(project, &[PathBuf::from(".")]),
+            Stage::Types => types_stage(project),
             Stage::Clippy => clippy_stage(project),
             Stage::Native => native_stage(project),
             Stage::Wasm => wasm_stage(project),
@@ -191,6 +196,7 @@ pub fn quick(project: &Project) -> Result<ExitCode, Failure> {
     run(Stage::Fmt, &|| fmt_stage(project));
     if !changes.scripts.is_empty() {
         run(Stage::Eslint, &|| eslint_stage(project, &changes.scripts));
+        run(Stage::Types, &|| types_stage(project));
     }
     let scope = |packages: &mut dyn Iterator<Item = &String>| {
         packages.flat_map(|name| ["-p".to_owned(), name.clone()]).collect::<Vec<_>>()
@@ -316,6 +322,10 @@ fn fmt_stage(project: &Project) -> Outcome {
 fn eslint_stage(project: &Project, files: &[PathBuf]) -> Outcome {
     let eslint = system::eslint(project);
     Outcome::of_step(eslint.and_then(|mut eslint| command::run(eslint.args(files))))
+}
+
+fn types_stage(project: &Project) -> Outcome {
+    Outcome::of_step(system::tsc(project).and_then(|mut tsc| command::run(&mut tsc)))
 }
 
 fn clippy_stage(project: &Project) -> Outcome {
