@@ -6,9 +6,9 @@ import { accessSync, constants, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
 
 import * as firefox from "./firefox.mjs";
+import { chromium } from "./playwright.mjs";
 
 /** The checkout. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), "..", "..");

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { firefox } from "playwright-core";
+import { firefox } from "./playwright.mjs";
 
 /** What Firefox takes from the desktop, and cannot be told for a single context. */
 const LIGHT = 1;

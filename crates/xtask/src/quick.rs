@@ -33,18 +33,10 @@ impl Changes {
         if files.is_empty() {
             files = git(project, &["diff", "--name-only", "-z", "HEAD~1", "HEAD"])?;
         }
-        let mut metadata = command::cargo();
-        metadata.args(["metadata", "--locked", "--no-deps", "--format-version", "1"]);
-        let answer = command::output(metadata.current_dir(project.root())).unwrap_or_default();
-        let metadata: Value = serde_json::from_str(&answer).unwrap_or_default();
-        let packages = Packages::of(project.root(), &metadata);
-        if packages.0.is_empty() {
-            return Err(Failure::Missing {
-                thing: "the list of this project's packages".to_owned(),
-                remedy: "run `cargo metadata`, which says why".to_owned(),
-            });
-        }
-        Ok(packages.changes(&files))
+        let mut changes = Packages::find(project)?.changes(&files);
+        // ESLint fails on the name of a deleted file.
+        changes.scripts.retain(|script| project.root().join(script).is_file());
+        Ok(changes)
     }
 }
 
@@ -66,9 +58,31 @@ struct Package {
 
 /// This project's packages by name.
 #[derive(Debug)]
-struct Packages(BTreeMap<String, Package>);
+pub struct Packages(BTreeMap<String, Package>);
 
 impl Packages {
+    /// Asks cargo for them.
+    pub fn find(project: &Project) -> Result<Packages, Failure> {
+        let mut metadata = command::cargo();
+        metadata.args(["metadata", "--locked", "--no-deps", "--format-version", "1"]);
+        let answer = command::output(metadata.current_dir(project.root())).unwrap_or_default();
+        let metadata: Value = serde_json::from_str(&answer).unwrap_or_default();
+        let packages = Packages::of(project.root(), &metadata);
+        if packages.0.is_empty() {
+            return Err(Failure::Missing {
+                thing: "the list of this project's packages".to_owned(),
+                remedy: "run `cargo metadata`, which says why".to_owned(),
+            });
+        }
+        Ok(packages)
+    }
+
+    /// A package and those of this project that it uses, directly or not, for more than its tests.
+    pub fn used_by(&self, name: &str) -> BTreeSet<&str> {
+        let Some((name, package)) = self.0.get_key_value(name) else { return BTreeSet::new() };
+        package.uses.iter().flat_map(|used| self.used_by(used)).chain([name.as_str()]).collect()
+    }
+
     fn of(root: &Path, metadata: &Value) -> Packages {
         let package = |package: &Value| {
             let manifest = Path::new(package["manifest_path"].as_str()?);
@@ -158,7 +172,8 @@ mod tests {
         };
         let metadata = json!({ "packages": [
             package("sim", "crates/sim", &["rand"]),
-            package("protocols", "crates/protocols", &["sim"]),
+            package("consensus", "crates/chapters/consensus", &["sim"]),
+            package("protocols", "crates/protocols", &["consensus"]),
             package("labs", "crates/labs", &["protocols"]),
             package("cli", "crates/cli", &["labs"]),
             package("check", "crates/check", &["dev protocols"]),
@@ -181,5 +196,10 @@ mod tests {
         assert_eq!(Vec::from_iter(&changes.dependents), ["cli", "labs"]);
         assert_eq!(Vec::from_iter(&changes.page), ["lightcone-web"]);
         assert_eq!(changes.scripts, [PathBuf::from("tests/bench/run.cjs")]);
+
+        let changes = packages.changes(&[PathBuf::from("crates/chapters/consensus/src/raft/mod.rs")]);
+        assert_eq!(Vec::from_iter(&changes.modules["consensus"]), ["raft"]);
+        assert_eq!(Vec::from_iter(&changes.dependents), ["cli", "labs", "protocols"]);
+        assert_eq!(Vec::from_iter(packages.used_by("labs")), ["consensus", "labs", "protocols", "sim"]);
     }
 }

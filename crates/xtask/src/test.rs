@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::fmt;
 use std::path::PathBuf;
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
+use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use self::browsers::{browser_stage, firefox_stage, packages, packages_stage, wasm_stage};
+use self::browsers::{browser_stage, firefox_stage, packages, packages_stage, tests_for_wasm, wasm_stage};
 use crate::command;
 use crate::disk;
 use crate::failure::Failure;
@@ -228,9 +229,7 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
 /// little room a lean run removes what was compiled for a stage as soon as hardly any later one uses it.
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
-    // Crates wait for each other, so the stages before the page often leave a core idle.
-    let has_time = stages.contains(&Stage::Native) && stages.contains(&Stage::Page);
-    let mut compiler = has_time.then(|| page::compile_ahead(project)).flatten();
+    let mut compiler = compile_ahead(project, stages);
     for &stage in stages {
         println!("\n=== {stage} ===");
         let page_failed = report.iter().any(|(stage, outcome, _)| {
@@ -243,8 +242,8 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
             continue;
         }
         let start = Instant::now();
-        if let Some(mut compiler) = compiler.take_if(|_| stage == Stage::Page) {
-            let _ = compiler.wait();
+        if let Some(compiler) = compiler.take_if(|_| stage == Stage::Page) {
+            let _ = compiler.join();
         }
         let is_tested = report.iter().any(|(stage, ..)| *stage == Stage::Native);
         let is_there = is_tested && Artist::tested(project).is_file();
@@ -270,17 +269,33 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     summarise(&report)
 }
 
+/// Compiles the page and then the tests for WebAssembly, in silence, while earlier stages run. Those often leave a core idle:
+/// crates wait for each other, and a test program waits for its longest test. Errors show in the stage that they belong to.
+fn compile_ahead(project: &Project, stages: &[Stage]) -> Option<JoinHandle<()>> {
+    if !(stages.contains(&Stage::Native) && stages.contains(&Stage::Page)) {
+        return None;
+    }
+    let mut page = page::compile_ahead(project)?;
+    let tests = stages.contains(&Stage::Wasm).then(|| tests_for_wasm(project).ok()).flatten();
+    Some(thread::spawn(move || {
+        let _ = page.wait();
+        if let Some(mut tests) = tests {
+            let _ = tests.arg("--no-run").stdout(Stdio::null()).stderr(Stdio::null()).status();
+        }
+    }))
+}
+
 /// Removes what was compiled for a stage and is used by no later one.
 fn tidy(project: &Project, stage: Stage) {
     let native = project.target().join("debug");
     match stage {
-        // What macros and build scripts were compiled to serves the next stage as well, and the page's figures are drawn natively.
+        // The page's figures are drawn natively.
         Stage::Native => disk::remove_programs(&native.join("deps")),
-        Stage::Wasm => disk::remove([project.target().join(tools::WASM).join("debug")]),
-        Stage::Page | Stage::Firefox | Stage::WholeFirefox => {
-            let parts = ["deps", "build", "examples", "incremental"].map(|part| native.join(part));
-            let wasm = project.target().join(tools::WASM).join("debug");
-            disk::remove(parts.into_iter().chain([wasm]));
+        Stage::Page => {
+            disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
+        }
+        Stage::Firefox | Stage::WholeFirefox => {
+            disk::remove([project.target().join(tools::WASM).join("quick")])
         }
         _ => {}
     }
@@ -345,7 +360,9 @@ fn clippy_stage(project: &Project) -> Outcome {
 fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
     Outcome::of_step(tools::component("clippy", "clippy").and_then(|()| {
         let mut clippy = command::cargo();
-        clippy.args(["clippy", "--locked", "--all-targets"]).args(scope).args(["--", "-D", "warnings"]);
+        // With this profile it shares compiled macros and build scripts with the tests for WebAssembly.
+        clippy.args(["clippy", "--locked", "--profile", "quick", "--all-targets"]);
+        clippy.args(scope).args(["--", "-D", "warnings"]);
         command::run(clippy.current_dir(project.root()))
     }))
 }

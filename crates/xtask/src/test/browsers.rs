@@ -6,9 +6,10 @@ use std::process::Command;
 
 use lightcone_site::{Prefix, Server, Site};
 
-use super::{Outcome, counted};
+use super::{DETERMINISM, Outcome, counted};
 use crate::failure::Failure;
 use crate::project::Project;
+use crate::quick::Packages;
 use crate::system::{self, BrowserTools, Program};
 use crate::{command, installed, package, quarto, tools};
 
@@ -29,10 +30,9 @@ pub(super) fn wasm_stage(project: &Project) -> Outcome {
 }
 
 fn wasm_tests(project: &Project) -> Result<Command, Failure> {
-    let packages = project.packages_with_wasm_tests()?;
     let runner = tools::wasm_test_runner(project)?;
     let [_, chromedriver] = system::get([Program::Chromium, Program::Chromedriver])?;
-    let mut tests = tests_for_wasm(project, &packages);
+    let mut tests = tests_for_wasm(project)?;
     tests.env(WASM_RUNNER, runner).env("CHROMEDRIVER", chromedriver);
     // Tests that do not say where they run go where the page does.
     tests.env("WASM_BINDGEN_USE_BROWSER", "1");
@@ -41,16 +41,22 @@ fn wasm_tests(project: &Project) -> Result<Command, Failure> {
     Ok(tests)
 }
 
-/// The tests of these packages, compiled to WebAssembly.
-fn tests_for_wasm(project: &Project, packages: &[String]) -> Command {
+/// The tests that run as WebAssembly. Most run for less time than it takes to optimise them, so only the code of the golden runs
+/// is optimised.
+pub(super) fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
     let mut tests = command::cargo();
-    tests.args(["test", "--locked", "--no-fail-fast", "--target", tools::WASM]);
-    // They run for seconds, and what goes through every protocol is long to optimise.
-    for (part, level) in [("protocols", 1), ("models", 0), ("explore", 0), ("check", 0)] {
-        tests.args(["--config", &format!("profile.dev.package.lightcone-{part}.opt-level={level}")]);
+    tests.args(["test", "--locked", "--no-fail-fast", "--profile", "quick", "--target", tools::WASM]);
+    let packages = Packages::find(project)?;
+    let ours = packages.used_by(DETERMINISM).into_iter().map(|package| (package, 1));
+    for (package, level) in ours.chain([("libm", 3), ("sha2", 3)]) {
+        // Fewer codegen units allow more inlining.
+        for setting in [format!("opt-level={level}"), "codegen-units=2".to_owned()] {
+            tests.arg("--config").arg(format!("profile.quick.package.{package}.{setting}"));
+        }
     }
-    tests.args(packages.iter().flat_map(|package| ["-p", package])).current_dir(project.root());
-    tests
+    tests.args(project.packages_with_wasm_tests()?.iter().flat_map(|package| ["-p", package]));
+    tests.current_dir(project.root());
+    Ok(tests)
 }
 
 /// What hashes came to on this machine and in Chromium they come to in Firefox. Its driver for the runner of wasm-bindgen is
@@ -60,18 +66,17 @@ pub(super) fn firefox_stage(
     tools: BrowserTools,
     wanted: impl Fn(&str) -> bool,
 ) -> Outcome {
-    let packages = project.packages_with_wasm_tests();
-    let hashes = match packages.and_then(|packages| Ok((packages, tools::wasm_test_runner(project)?))) {
-        Ok((packages, runner)) => {
-            // The same packages as for Chromium: what was compiled for that serves here, too.
-            let mut tests = tests_for_wasm(project, &packages);
-            tests.args(["--test", HASHES]);
-            // Cargo runs tests in their package's folder.
-            tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
-            counted(tools.configure(&mut tests))
-        }
-        Err(failure) => Outcome::of_step(Err(failure)),
-    };
+    // The same command as for Chromium: what was compiled for that serves here, too.
+    let hashes =
+        match tests_for_wasm(project).and_then(|tests| Ok((tests, tools::wasm_test_runner(project)?))) {
+            Ok((mut tests, runner)) => {
+                tests.args(["--test", HASHES]);
+                // Cargo runs tests in their package's folder.
+                tests.env(WASM_RUNNER, "node ../browser/wasm-runner.mjs").env("WASM_TEST_SERVER", runner);
+                counted(tools.configure(&mut tests))
+            }
+            Err(failure) => Outcome::of_step(Err(failure)),
+        };
     hashes.and(browser_stage(project, Ok(tools), wanted))
 }
 
