@@ -1,0 +1,28 @@
+# Runs every check.
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # As root on Debian, xtask installs the browsers and tools itself. The version is fixed, because each Rust brings more lints.
+    container:
+      image: rust:1.95-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+      # Debian's node is too old.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      # The checkout belongs to another user, and the tests install from it with git.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
