@@ -151,7 +151,7 @@ mod tests {
             fs::read(folder.join(format!("{name}.tar.gz"))).unwrap()
         };
         let first = made("one", "program");
-        fs::File::open(&file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        fs::File::options().write(true).open(&file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
         assert_eq!(made("one", "program"), first);
         assert_ne!(made("one", "another"), first);
         checksums(&folder).unwrap();

@@ -43,13 +43,19 @@ impl Program {
             Program::Chromium => browser(
                 "CHROMIUM",
                 &["chromium", "chromium-browser", "google-chrome-stable", "google-chrome", "chrome"],
-                "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+                [
+                    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+                    r"C:\Program Files\Google\Chrome\Application\chrome.exe",
+                ],
             ),
             Program::HeadlessShell => chosen("CHROMIUM").or_else(|| command::on_path(HEADLESS_SHELL)),
             Program::Firefox => browser(
                 "FIREFOX",
                 &["firefox-esr", "firefox"],
-                "/Applications/Firefox.app/Contents/MacOS/firefox",
+                [
+                    "/Applications/Firefox.app/Contents/MacOS/firefox",
+                    r"C:\Program Files\Mozilla Firefox\firefox.exe",
+                ],
             ),
             Program::Chromedriver => chosen("CHROMEDRIVER").or_else(|| command::on_path("chromedriver")),
             Program::Node => command::on_path("node").filter(|node| is_recent(node)),
@@ -124,12 +130,12 @@ fn not_installed(program: Program) -> Failure {
     }
 }
 
-/// A browser: the one that a variable names, else one on PATH, else the one where macOS keeps programs.
-fn browser(variable: &str, names: &[&str], bundle: &str) -> Option<PathBuf> {
+/// A browser: the one that a variable names, else one on PATH, else the one where macOS or Windows keeps programs.
+fn browser(variable: &str, names: &[&str], places: [&str; 2]) -> Option<PathBuf> {
     let on_path = || names.iter().find_map(|name| command::on_path(name));
     chosen(variable)
         .or_else(on_path)
-        .or_else(|| Some(PathBuf::from(bundle)).filter(|program| program.is_file()))
+        .or_else(|| places.map(PathBuf::from).into_iter().find(|program| program.is_file()))
 }
 
 /// A program that a variable names.
