@@ -151,6 +151,10 @@ impl Step<'_, '_> {
                 return self.read_by_index(request);
             }
             Role::Leader { .. } => match self.executed(request) {
+                None if self.is_in_backlog(request) => {
+                    let me = self.me();
+                    return self.ctx.note(|| format!("{me} has this request in its log already, and waits."));
+                }
                 None => return self.accept(from, request),
                 Some(outcome) => {
                     self.note_repetition(request, &outcome);
@@ -174,6 +178,18 @@ impl Step<'_, '_> {
     fn executed(&self, request: &Request) -> Option<Outcome> {
         // The deviation: there are no sessions, and every request is a new one.
         if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
+    }
+
+    /// Whether a request already waits among more uncommitted entries than one message carries. The paper appends each repetition
+    /// (§8). But then impatient clients can lengthen the log as fast as followers catch up, and nothing is ever committed.
+    fn is_in_backlog(&self, request: &Arc<Request>) -> bool {
+        let (log, committed) = (self.log(), self.server.commit_index);
+        let is_same = |index| matches!(log.get(Index(index)), Some(Entry { command: Command::Client(other), .. }) if other == request);
+        // Entries of earlier terms are committed only by one of this term (§5.4.2).
+        log.last_term() == self.term()
+            && log.last_index().0.saturating_sub(committed.0) > u64::from(self.raft.params.max_entries)
+            && !self.raft.is(Variant::NoSessions)
+            && (committed.0 + 1..=log.last_index().0).rev().any(is_same)
     }
 
     fn note_repetition(&mut self, request: &Request, outcome: &Outcome) {

@@ -78,3 +78,19 @@ fn a_leader_that_restarts_during_its_removal_is_elected_again() {
     assert_eq!(answers(&story), ["ok"; 4]);
     assert_eq!(story.field(A, Ns::s(8), "servers"), ["A"]);
 }
+
+/// C, D and E fall behind, and catch up by one entry a round trip. Four clients repeat their requests at the same rate, and no
+/// leader stays for long.
+#[test]
+fn repeated_requests_do_not_outgrow_the_followers() {
+    let mut script = Script::new("raft", 5).set("max_entries", 1).set("transfer_after", Ns::ms(700).0);
+    script = script.set("client_timeout", Ns::ms(100).0);
+    script.0.network.latency = Latency::Constant(Ns::ms(20));
+    let workload = &mut script.0.workload;
+    (workload.clients, workload.every) = (4, Ns::ms(10));
+    workload.ops = vec![lightcone_sim::scenario::WeightedOp { op: "put x {c}.{n}".to_owned(), weight: 1 }];
+    script.restart(100, D, 4_000);
+    script.restart(100, E, 4_000);
+    script.restart(4_000, C, 6_000);
+    assert_eq!(lightcone_hunt::judge(script.play(16_000).session()).failure, None);
+}
