@@ -9,6 +9,8 @@ use lightcone_sim::time::Ns;
 
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
 
+
+
 /// What a crash takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
@@ -178,11 +180,13 @@ impl Step<'_, '_> {
         }
         if !self.disk().is_complete {
             self.ctx.note(|| "I have all that my predecessor has.".to_owned());
-            self.ctx.persist(|disk| disk.is_complete = true);
         }
         let fresh = updates.iter().filter(|update| update.number > last).cloned().collect_vec();
         if !fresh.is_empty() {
             return self.add(fresh);
+        }
+        if !self.disk().is_complete {
+            self.ctx.persist(|disk| disk.is_complete = true);
         }
         // It heard this before: what it can acknowledge may have been lost.
         self.settle();
@@ -195,7 +199,11 @@ impl Step<'_, '_> {
     /// Adds updates, and hands them on or, at the tail, answers them.
     fn add(&mut self, updates: Vec<Update>) {
         let before = self.disk().history.last();
-        self.ctx.persist(|disk| updates.iter().for_each(|update| disk.history.append(update.clone())));
+        // One write: a crash must not leave a new tail complete without its history.
+        self.ctx.persist(|disk| {
+            updates.iter().for_each(|update| disk.history.append(update.clone()));
+            disk.is_complete = true;
+        });
         match self.config().successor(self.ctx.me()) {
             Some(successor) => {
                 let epoch = self.config().epoch;

@@ -48,3 +48,28 @@ fn the_tail_names_no_version_to_a_server_that_was_removed() {
     script.release(800, question);
     assert_eq!(answers(&script.play(1_500)), ["ok", "no answer", "no answer", "no answer", "ok"]);
 }
+
+/// C returns as the new tail, and crashes while it stores B's history.
+#[test]
+fn a_new_tail_is_complete_only_with_its_history() {
+    for after in 1..=3 {
+        let mut script = chain();
+        script.op(100, C1, "put x 1", A);
+        script.restart(250, C, 800);
+        let story = script.play(1_000);
+        let trace = story.session().trace();
+        let is_copying = |&event: &_| {
+            story
+                .session()
+                .explain(event)
+                .is_some_and(|told| told.notes.iter().any(|note| note.contains("all that my")))
+        };
+        let event = trace.order().iter().copied().find(is_copying).unwrap();
+        script.act(801, Action::CrashInside { event, after });
+        // Only C's own disk can answer.
+        script.cut(860, B, C, 9_000);
+        script.act(870, Action::Recover { node: C });
+        script.op(900, C2, "get x", C);
+        assert_eq!(answers(&script.play(1_500)), ["ok", "1"], "after {after} effects");
+    }
+}
