@@ -485,7 +485,7 @@ impl Monitor<Lease> for OneHolder {
         match self.greatest {
             Some((greatest, other, event)) if token < greatest => {
                 let text = format!(
-                    "{from} writes with token {token}, and {other} has written with {greatest}: both act as the holder."
+                    "{from} writes under lease {token}, although {other} has already written under the later lease {greatest}."
                 );
                 report.violated(text, [event]);
             }

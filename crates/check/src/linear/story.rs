@@ -172,7 +172,7 @@ impl Story<'_> {
         } else if self.writers(read).next().is_some() {
             format!("nobody can have written {} again", self.shown(&read.told))
         } else {
-            format!("that is what {object} held at the beginning")
+            format!("no write can have restored that initial value of {object}")
         };
         Some((name, format!("{client} read {} after {after}, and {again}.", self.found(read))))
     }

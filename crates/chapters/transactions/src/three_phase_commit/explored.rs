@@ -23,7 +23,8 @@ impl Explored for ThreePhaseCommit {
         let decided = local.stable.phases.iter().filter(|(_, phase)| phase.is_final());
         let milestone = |(txn, phase): (&super::Txn, &Phase)| {
             let is_committed = *phase == Phase::Committed;
-            let text = format!("{me} has {} {txn}", if is_committed { "committed" } else { "aborted" });
+            let text =
+                format!("{me} has {} transaction {txn}", if is_committed { "committed" } else { "aborted" });
             let about = u64::from(txn.by.number()) << 32 | u64::from(txn.number);
             Milestone { property: ATOMICITY, about, is: u64::from(is_committed), text }
         };
