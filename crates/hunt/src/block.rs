@@ -66,6 +66,14 @@ struct Link {
     situation: Option<Situation>,
 }
 
+impl Link {
+    /// Whether the attempt to mislead at its situation has many choices. Then runs that only pass by do not make it less rare, and
+    /// a chain tries it several times.
+    fn needs_many_tries(&self) -> bool {
+        matches!(self.situation, Some(Situation::Rejoined(_) | Situation::TwoLeaders(_)))
+    }
+}
+
 /// How a drawn run fits into its chain.
 struct Plan {
     mix: Mix,
@@ -75,6 +83,8 @@ struct Plan {
     left: u64,
     /// Whether it only prepares a stale answer, which the next run is to ask for.
     is_prepared: bool,
+    /// The link from which the next run tries again.
+    again: Option<Link>,
 }
 
 /// A situation that the block has reached.
@@ -88,7 +98,7 @@ struct Reached {
 
 impl Reached {
     fn add(&mut self, link: Link, dice: &mut Dice) {
-        self.visits += 1;
+        self.visits += u64::from(!link.needs_many_tries());
         let (seed, count) = (link.trial.scenario.seed, self.links.len());
         match self.links.iter_mut().find(|other| other.trial.scenario.seed == seed) {
             Some(other) if link.from <= other.from + LATER => *other = link,
@@ -148,6 +158,7 @@ impl Block {
         let may_storm = self.chain.is_none() && !self.hunt.is_sparing && self.tally.runs >= CALM_RUNS;
         let is_storm = may_storm && dice.percent(25);
         let chain = self.chain.take().or_else(|| if is_storm { None } else { self.rare_situation(dice) });
+        let again = chain.as_ref().map(|(link, _)| link).filter(|link| link.needs_many_tries()).cloned();
         let Some((Link { trial, moments, mix, from, situation }, left)) = chain else {
             let (mut scenario, mix) = draw::system(&self.hunt, seed, self.tally.runs == 0, dice);
             if is_storm {
@@ -156,19 +167,19 @@ impl Block {
             // Some faults matter only once counters and logs have grown.
             let calm = dice.one_of([Ns::ZERO, Ns::ZERO, Ns::ZERO, scenario.until.min(Ns::s(1))]);
             let left = if is_storm { 0 } else { dice.between(2, 8) };
-            return (scenario, Plan { mix, times: [Ns::ZERO, calm], left, is_prepared: false });
+            return (scenario, Plan { mix, times: [Ns::ZERO, calm], left, is_prepared: false, again });
         };
         let misled = draw::mislead(&trial, &moments, &mix, (from, situation), dice);
         let is_prepared = misled.is_some()
             && matches!(situation, Some(Situation::Reelected { .. } | Situation::Overtaken(_)));
         let (scenario, times) =
             misled.unwrap_or_else(|| draw::more_faults(&trial, &moments, &mix, from, dice));
-        (scenario, Plan { mix, times, left: left - 1, is_prepared })
+        (scenario, Plan { mix, times, left: left - 1, is_prepared, again })
     }
 
     /// Notes the situations of a run that did not fail, and how its chain goes on.
     fn learn(&mut self, trial: Trial, plan: Plan, dice: &mut Dice) {
-        let Plan { mix, times: [first, last], left, is_prepared } = plan;
+        let Plan { mix, times: [first, last], left, is_prepared, again } = plan;
         let mut moments = Moments::of(&*trial.session, first);
         let situations = std::mem::take(&mut moments.situations);
         let link =
@@ -186,6 +197,8 @@ impl Block {
                 is_answer: true,
             };
             link.moments.has_rival_answer(last).then_some((Link { situation: Some(answer), ..link }, 1))
+        } else if let Some(again) = again {
+            (left > 0).then_some((again, left))
         } else {
             (left > 0 && is_short(last)).then_some((link, left))
         };
@@ -202,9 +215,9 @@ impl Block {
             let factor: u64 = match situation {
                 Situation::Receipt { is_from_last_reign: false, .. } => 1,
                 Situation::Receipt { .. } => 5,
-                Situation::Logs { .. } | Situation::Rivals { .. } => 12,
+                Situation::Logs { .. } | Situation::Rivals { .. } | Situation::Rejoined(_) => 12,
                 Situation::Reelected { are_many: false, .. } => 5,
-                Situation::Reelected { .. } | Situation::Overtaken(_) => 20,
+                Situation::Reelected { .. } | Situation::Overtaken(_) | Situation::TwoLeaders(_) => 20,
             };
             (factor << 20) / (reached.visits + 10)
         };
@@ -219,6 +232,8 @@ impl Block {
         link.mix.draw_kinds(dice);
         // After old messages have got through, the deposed leader soon learns of its successor.
         let is_last = matches!(link.situation, Some(Situation::Rivals { old_message: Some(_), .. }));
-        Some((link, if is_last { 1 } else { dice.between(1, 3) }))
+        let length = if is_last { 1 } else { dice.between(1, 3) };
+        let length = if link.needs_many_tries() { 2 * length } else { length };
+        Some((link, length))
     }
 }

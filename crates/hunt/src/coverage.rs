@@ -51,6 +51,10 @@ pub(crate) enum Situation {
     },
     /// A server begins to lead, although another one led a moment ago, and has sent messages of this kind.
     Overtaken(&'static str),
+    /// A message of this kind makes a server leave the role in which it has restarted.
+    Rejoined(&'static str),
+    /// Among so many servers, one begins to lead while a deposed one leads on, and the protocol has rare operations.
+    TwoLeaders(u16),
     /// A server begins to lead, or a client is answered, while a server of an older epoch still leads.
     Rivals {
         /// Whether another server is still in that older epoch.
@@ -78,6 +82,8 @@ pub(crate) struct Moments {
     pub returns: Vec<Moment>,
     /// A server began to lead or a client was answered, while a deposed leader did not know of its successor.
     pub rivals: Vec<Moment>,
+    /// A server left the role in which it had restarted.
+    pub rejoins: Vec<Moment>,
     /// A message arrived, by its kind. A draw by kind finds the rare ones.
     pub receipts: BTreeMap<&'static str, Vec<Moment>>,
     /// The situations of the part of the run that is its own, each with its first moment.
@@ -89,6 +95,7 @@ impl Moments {
     pub fn of(session: &dyn Session, from: Ns) -> Moments {
         let trace = session.trace();
         let (mut moments, mut sent_by_kind) = (Moments::default(), SentByKind::new());
+        let has_rare_ops = session.promises().is_some_and(|promises| !promises.rare_ops.is_empty());
         for &id in trace.order() {
             let Some(event) = trace.event(id) else { continue };
             let (moment, is_own) = ((event.at(), id), event.at() >= from);
@@ -129,6 +136,9 @@ impl Moments {
             {
                 moments.rivals.push(moment);
                 situations.extend(rivals(trace, leader, (event.key, !is_elected), &sent_by_kind));
+                if is_elected && has_rare_ops {
+                    situations.push(Situation::TwoLeaders(trace.nodes().servers));
+                }
             }
             if let Cause::Message(message) = event.cause
                 && let Some(view) = session.message(message)
@@ -137,6 +147,10 @@ impl Moments {
                 let first = || Sent { first: trace.sender(message).map_or(0, |event| event.index), count: 0 };
                 sent_by_kind.entry((message.node, view.kind)).or_insert_with(first).count += 1;
                 situations.extend(is_own.then(|| receipt(trace, id, message, view.kind)).flatten());
+                if is_own && change.is_some() && has_rejoined(trace, id) {
+                    moments.rejoins.push(moment);
+                    situations.push(Situation::Rejoined(view.kind));
+                }
             }
             for situation in situations {
                 moments.situations.entry(situation).or_insert(moment);
@@ -161,6 +175,24 @@ pub(crate) fn leads(status: Option<Status>) -> bool {
 
 pub(crate) fn servers(trace: &Trace) -> impl Iterator<Item = NodeId> + use<> {
     (0..trace.nodes().servers).map(NodeId::server)
+}
+
+/// The clients that wait for no answer at a time.
+pub(crate) fn idle_clients(trace: &Trace, at: Ns) -> Vec<NodeId> {
+    let is_idle = |&client: &NodeId| {
+        let now = trace.node_count_until(client, Key::end_of(at));
+        trace.lane(client).is_some_and(|lane| {
+            lane.ops.iter().all(|op| op.invoked > now || op.returned.is_some_and(|end| end <= now))
+        })
+    };
+    (0..trace.nodes().clients).map(NodeId::client).filter(is_idle).collect()
+}
+
+/// Whether the node's status at this event is its second since it was down, and has another role than the first.
+fn has_rejoined(trace: &Trace, event: EventId) -> bool {
+    let statuses = trace.lane(event.node).map_or(&[][..], |lane| &lane.statuses);
+    let so_far = &statuses[..statuses.partition_point(|&(from, _)| from <= event.index)];
+    matches!(so_far, [.., (_, Some(_)), (_, None), (_, Some(first)), (_, Some(now))] if first.role != now.role)
 }
 
 /// A server that leads, although another one leads in a newer epoch.

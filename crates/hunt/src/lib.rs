@@ -6,7 +6,7 @@
 //! | what to hunt | [`Hunt`] |
 //! | draw a system, then add faults at moments of its run | `draw` |
 //! | go on from runs that reached something new | [`Block`], `coverage` |
-//! | judge invariants, clients' history, and service after healing | [`judge`] |
+//! | judge invariants, clients' history, convergence, and service after healing | [`judge`] |
 //! | remove all that the failure does not need | [`Shrinker`] |
 //! | tell it | [`story`] |
 //!
@@ -16,6 +16,7 @@
 //! Each run has its own mix of faults (Groce et al., *Swarm Testing*, ISSTA 2012).
 
 mod block;
+mod convergence;
 mod coverage;
 mod dice;
 mod draw;
@@ -29,6 +30,7 @@ mod story;
 mod trial;
 
 pub use block::{BLOCK, Block, Tally};
+pub use draw::setting_value;
 pub use hunt::{Fixed, Hunt};
 pub use script::count_faults;
 pub use search::Outcome;

@@ -53,7 +53,7 @@ pub(crate) fn are_all_served(session: &dyn Session, since: Ns) -> bool {
 }
 
 /// Whether no fault is left from this time on.
-fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
+pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
     // A crash inside a step can come later than its entry says.
     let is_steady = |node: NodeId| {
         let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{BadScenario, MAX_UNTIL};
 
 use crate::hunt::Hunt;
-use crate::{history, script, service};
+use crate::{convergence, history, script, service};
 
 /// A run is given up after so many events.
 const MOST_EVENTS: u64 = 200_000;
@@ -132,12 +132,23 @@ impl Case<'_> {
             .any(|one| one.guarantee == Guarantee::Service && self.is_judged(one.guarantee, one.under, scope))
     }
 
+    /// The field on which servers must converge, if that is judged.
+    fn converging_field(&self, scope: Scope) -> Option<&'static str> {
+        let mut judged =
+            self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope));
+        judged.find_map(|one| convergence::field(one.guarantee))
+    }
+
     fn judge(&self, scope: Scope) -> Judgement {
         let mut judgement = Judgement { failure: self.broken_invariant(scope), unjudged: None };
         for promise in self.promises.list.iter().filter(|one| self.is_judged(one.guarantee, one.under, scope))
         {
+            let field = convergence::field(promise.guarantee);
             let evidence = match promise.guarantee {
                 _ if judgement.failure.is_some() => break,
+                _ if field.is_some() => field.and_then(|field| {
+                    convergence::violation(self.session, self.scenario, self.promises, field)
+                }),
                 Guarantee::Model(model) => history::violation(self.session, model, self.scenario.until)
                     .unwrap_or_else(|why| {
                         judgement.unjudged = Some(format!("{model}: {why}"));
@@ -211,7 +222,7 @@ impl Trial {
         Ok(Trial::start(hunt, scenario)?.play(scope, |_, _| false))
     }
 
-    /// Plays a scenario to its end, and further until all faults are over and all clients have been served.
+    /// Plays a scenario to its end, and further until all faults are over, all clients have been served, and servers have converged.
     pub fn until_served(hunt: &Hunt, scenario: Scenario) -> Result<(Trial, Judgement), BadScenario> {
         Trial::until_served_in(hunt, scenario, hunt.scope)
     }
@@ -224,14 +235,22 @@ impl Trial {
         let calm = script::last_fault(&scenario);
         let least = scenario.until.max(calm + AFTERMATH).min(MAX_UNTIL);
         let until = least.max(calm + service::GRACE).min(MAX_UNTIL);
+        // Convergence is due only after the last call, and the workload may go on after the last fault.
+        let converges = hunt.promises.list.iter().any(|one| convergence::field(one.guarantee).is_some());
+        let until = if converges { (until + service::GRACE).min(MAX_UNTIL) } else { until };
         let trial = Trial::start(hunt, Scenario { until, ..scenario })?;
+        let field = trial.case().converging_field(scope);
         let waits = trial.case().is_service_judged(scope);
         let network = trial.promises.hazards_of_network(&trial.scenario.network);
-        let is_unserved = |trial: &Trial| waits && !service::are_all_served(&*trial.session, calm);
+        let is_unsettled = |Trial { session, .. }: &Trial| {
+            let differ =
+                |field| convergence::difference(&**session, field, session.trace().reached()).is_some();
+            waits && !service::are_all_served(&**session, calm) || field.is_some_and(differ)
+        };
         let most = if network == Hazards::NONE { until } else { calm + PATIENCE };
         let (trial, judgement) =
-            trial.play(scope, |trial, now| now >= least && (now >= most || !is_unserved(trial)));
-        if judgement.failure.is_none() && network != Hazards::NONE && is_unserved(&trial) {
+            trial.play(scope, |trial, now| now >= least && (now >= most || !is_unsettled(trial)));
+        if judgement.failure.is_none() && network != Hazards::NONE && is_unsettled(&trial) {
             // Chance never heals. So write what it did into the script, up to the last fault.
             let pinned = script::pin_chance(&*trial.session, &trial.scenario, calm);
             let rest = trial.promises.hazards_of_network(&pinned.network);

@@ -49,5 +49,13 @@ pub const TRANSACTIONS: &[&str] = &[
     "txn r x, r y",
 ];
 
+/// The same lists, with readers that keep their snapshot while writers commit.
+pub const SLOW_READERS: &[&str] = &[
+    "txn append x {c}{n}, append y {c}{n}",
+    "txn append y {c}{n}, append x {c}{n}",
+    "txn r x, wait 100ms, r y",
+    "txn r y, wait 100ms, r x",
+];
+
 /// Transactions that each touch one list.
 pub const ONE_ITEM: &[&str] = &["txn r x, append x {c}{n}", "txn r y, append y {c}{n}", "txn r x", "txn r y"];

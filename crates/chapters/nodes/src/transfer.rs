@@ -22,7 +22,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::promise::Promises;
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogItem, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
@@ -399,7 +399,10 @@ impl Protocol for Transfer {
     }
 
     fn promises(&self) -> Promises {
-        Promises::default().option(&["guard=signature"])
+        // Corruption includes rewriting on purpose, and a forger can rewrite a checksum, too.
+        let altered: &[Hazard] =
+            if self.params.guard == Guard::Signature { &[Hazard::Corruption] } else { &[] };
+        Promises::invariants(Hazards::ASYNCHRONOUS.with(altered)).option(&["guard=signature"])
     }
 }
 

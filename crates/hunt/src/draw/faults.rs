@@ -184,21 +184,15 @@ impl<'a> Aim<'a> {
         if self.dice.percent(25) { self.dice.ms(1, 40) } else { self.dice.ms(span / 4, 2 * span) }
     }
 
-    fn server(&mut self) -> NodeId {
+    pub fn server(&mut self) -> NodeId {
         NodeId::server(self.dice.place(self.trace().nodes().servers.into()) as u16)
     }
 
     /// The client of the moment, or one that waits for no answer then, or any.
     fn client(&mut self) -> Option<NodeId> {
         let (trace, (at, event)) = (self.trace(), self.moment);
-        let is_idle = |&client: &NodeId| {
-            let now = trace.node_count_until(client, Key::end_of(at));
-            trace.lane(client).is_some_and(|lane| {
-                lane.ops.iter().all(|op| op.invoked > now || op.returned.is_some_and(|end| end <= now))
-            })
-        };
         let all: Vec<NodeId> = (0..trace.nodes().clients).map(NodeId::client).collect();
-        let idle: Vec<NodeId> = all.iter().copied().filter(is_idle).collect();
+        let idle = coverage::idle_clients(trace, at);
         let own = Some(event.node).filter(|node| node.is_client());
         own.or_else(|| self.dice.pick(if idle.is_empty() { &all } else { &idle }).copied())
     }
@@ -308,6 +302,10 @@ impl<'a> Aim<'a> {
 
     pub fn call_of(&mut self, template: &str, writer: &Writer<'_>, node: NodeId) -> Option<Action> {
         let client = self.client()?;
+        Some(self.call_by(client, template, writer, node))
+    }
+
+    fn call_by(&mut self, client: NodeId, template: &str, writer: &Writer<'_>, node: NodeId) -> Action {
         // The workload counts from 1, so these values are still each written once.
         let mut op = template
             .replace("{n}", &(9_000 + writer.next_id()).to_string())
@@ -315,7 +313,33 @@ impl<'a> Aim<'a> {
         while op.contains("{s}") {
             op = op.replacen("{s}", &self.server().to_string(), 1);
         }
-        Some(Action::Op { client, op, node: Some(node) })
+        Action::Op { client, op, node: Some(node) }
+    }
+
+    /// The new leader and the deposed one each get a rare call, and the other servers are split between them.
+    pub fn split_brain(&mut self, scenario: &mut Scenario) -> Option<()> {
+        let (trace, (now, event), at) = (self.trace(), self.moment, self.next_millisecond());
+        let leaders =
+            [event.node, coverage::deposed_leader(trace, Key::end_of(now)).filter(|&old| old != event.node)?];
+        let mut sides = leaders.map(|leader| vec![leader]);
+        for node in coverage::servers(trace).filter(|node| !leaders.contains(node)) {
+            sides[self.dice.place(2)].push(node);
+        }
+        sides.iter_mut().for_each(|side| side.sort());
+        self.end_faults(scenario, at, true, false);
+        let (mut writer, until) = (Writer::new(scenario), Some(at + Ns::ms(600) + self.duration()));
+        writer.push(at, Action::Partition { groups: sides.into(), until, one_way: false });
+        let idle = coverage::idle_clients(trace, now);
+        for (client, leader) in (0..trace.nodes().clients).map(NodeId::client).zip(leaders) {
+            // A call would wait behind the one under way, which a restart drops.
+            if !idle.contains(&client) {
+                writer.push(at, Action::Crash { node: client });
+                writer.push(at + Ns::us(1), Action::Recover { node: client });
+            }
+            let template = self.dice.pick(&self.mix.ops[1])?;
+            writer.push(at + Ns::us(2), self.call_by(client, template, &writer, leader));
+        }
+        Some(())
     }
 
     /// Ends the cuts that are under way, and unless `only_cuts`, some of the other faults. With `is_brief`, the

@@ -109,9 +109,7 @@ impl Aim<'_> {
         writer.push(at, call);
         // The deposed leader must not hear of its successor meanwhile.
         if answered.is_none() && self.mix.hazards.has(Hazard::Partition) {
-            let groups =
-                vec![vec![deposed], coverage::servers(trace).filter(|&node| node != deposed).collect()];
-            writer.push(at, Action::Partition { groups, until: Some(at + Ns::ms(300)), one_way: false });
+            writer.push(at, isolate(trace, deposed, at + Ns::ms(300)));
         }
         Some(())
     }
@@ -133,6 +131,36 @@ impl Aim<'_> {
         }
         Some(())
     }
+
+    /// A server restarts once more, and gets the messages that ended its last recovery. Perhaps another server has fallen behind
+    /// in between, and perhaps the leader is cut off afterwards.
+    pub fn mislead_restarted_server(&mut self, scenario: &mut Scenario, kind: &'static str) -> Option<()> {
+        let (now, node) = (self.next_millisecond(), self.moment.1.node);
+        let old = self.old_messages(self.moments.receipts.get(kind)?, now, |event, _| event.node == node);
+        let (crash, mut writer) = (now + self.dice.ms(30, 300), Writer::new(scenario));
+        let back = crash + Ns::ms(1);
+        let may_split = self.mix.hazards.has(Hazard::Partition);
+        let other = self.server();
+        if may_split && other != node {
+            writer.push(now, isolate(self.trace(), other, back));
+        }
+        writer.push(crash, Action::Crash { node });
+        writer.push(back, Action::Recover { node });
+        self.repeat_some(&mut writer, &old, back + Ns::ms(1))?;
+        let leader = coverage::servers(self.trace())
+            .find(|&server| coverage::leads(self.trace().status(server, Key::end_of(now))));
+        if let Some(leader) = leader.filter(|_| may_split && self.dice.percent(70)) {
+            writer
+                .push(back + Ns::ms(2), isolate(self.trace(), leader, back + Ns::ms(400) + self.duration()));
+        }
+        Some(())
+    }
+}
+
+/// Cuts a server off from the other servers.
+fn isolate(trace: &Trace, server: NodeId, until: Ns) -> Action {
+    let groups = vec![vec![server], coverage::servers(trace).filter(|&node| node != server).collect()];
+    Action::Partition { groups, until: Some(until), one_way: false }
 }
 
 /// The message that an event handles, as its sender sent it.

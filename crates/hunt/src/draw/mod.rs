@@ -11,6 +11,7 @@ use lightcone_sim::time::Ns;
 
 use self::faults::{Aim, Kind};
 pub(crate) use self::storm::storm;
+pub use self::system::setting_value;
 pub(crate) use self::system::system;
 use crate::coverage::{Moment, Moments, Situation};
 use crate::dice::Dice;
@@ -96,7 +97,8 @@ impl Mix {
     }
 }
 
-/// The same run with an attempt to mislead a leader that is deposed or re-elected, soon after `from`. `None`: there is none, or the dice say no.
+/// The same run with an attempt to mislead a leader that is deposed or re-elected, or a server that has restarted, soon after `from`.
+/// `None`: there is none, or the dice say no.
 pub(crate) fn mislead(
     parent: &Trial,
     moments: &Moments,
@@ -112,10 +114,11 @@ pub(crate) fn mislead(
             .collect()
     };
     let moment = match situation.filter(|_| dice.percent(85)) {
-        Some(Situation::Reelected { .. } | Situation::Overtaken(_)) => {
+        Some(Situation::Reelected { .. } | Situation::Overtaken(_) | Situation::TwoLeaders(_)) => {
             *soon(&moments.leads, false).first()?
         }
         Some(Situation::Rivals { is_answer, .. }) => *dice.pick(&soon(&moments.rivals, is_answer))?,
+        Some(Situation::Rejoined(_)) => *soon(&moments.rejoins, false).first()?,
         _ => return None,
     };
     let mut scenario = Scenario { until: moment.0 + LOOK_AHEAD, ..parent.scenario.clone() };
@@ -124,6 +127,8 @@ pub(crate) fn mislead(
     match situation? {
         Situation::Reelected { kind, .. } => aim.mislead_reelected_leader(&mut scenario, kind),
         Situation::Rivals { old_message, .. } => aim.mislead_deposed_leader(&mut scenario, old_message),
+        Situation::Rejoined(kind) => aim.mislead_restarted_server(&mut scenario, kind),
+        Situation::TwoLeaders(_) => aim.split_brain(&mut scenario),
         _ => aim.mislead_deposed_leader(&mut scenario, None),
     }?;
     parent.promises.hazards(&scenario).is_within(mix.hazards).then_some((scenario, [moment.0 + Ns(1); 2]))

@@ -12,6 +12,10 @@ use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::script;
 
+/// Most systems first run for at most so long, and all for at most [`LONG_RUN`].
+const SHORT_RUN: Ns = Ns::s(5);
+const LONG_RUN: Ns = Ns::s(20);
+
 /// A variation of the hunted scenario, and its mix. The first one of a block is a person's own scenario as it is.
 pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) -> (Scenario, Mix) {
     let is_first = is_first && hunt.is_own;
@@ -20,6 +24,7 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
     scenario.seed = seed;
     let hazards =
         if is_first && hunt.scope.is_beyond { Hazards::ALL } else { hazards(hunt, &promises, dice) };
+    let mut long_span = None;
     if !is_first {
         scenario.faults.clear();
         // A scenario's own faults are a place to start from, but they must not be in every run.
@@ -36,7 +41,10 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
             (network.loss_ppm, network.duplicate_ppm, network.reorder) = (0, 0, None);
         }
         clocks(&mut scenario, &promises, hazards, dice);
-        scenario.until = if serves && !hunt.fixed.workload { Ns::s(1) } else { scenario.until.min(Ns::s(5)) };
+        let usual = if serves && !hunt.fixed.workload { Ns::s(1) } else { scenario.until };
+        // A long scenario hints at long time-outs, which only long faults outlast.
+        long_span = (usual > SHORT_RUN && dice.percent(30)).then_some(usual.min(LONG_RUN));
+        scenario.until = long_span.unwrap_or(usual.min(SHORT_RUN));
     }
     confine(&mut scenario, &promises, hazards);
     let ops = scenario.workload.ops.iter().map(|op| op.op.clone()).collect();
@@ -47,7 +55,7 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
         kinds: Vec::new(),
         favourite: Occasion::Any,
         calls: dice.one_of([0, 0, 2, 4, 8]),
-        span: Ns::ms(dice.one_of([100, 300, 500, 500, 800, 1_500])),
+        span: long_span.unwrap_or_else(|| Ns::ms(dice.one_of([100, 300, 500, 500, 800, 1_500]))),
         ops: [ops, rare_ops],
         first_entry: scenario.next_entry().0,
     };
@@ -72,7 +80,9 @@ fn configured(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
             dice.pick(alternatives)?.split(' ').filter_map(|setting| setting.split_once('=')).collect();
         let is_free = settings.iter().all(|(key, _)| !hunt.fixed.params.iter().any(|fixed| fixed == key));
         if is_free && dice.percent(share) {
-            scenario.params.extend(settings.into_iter().map(|(key, text)| (key.to_owned(), value(text))));
+            scenario
+                .params
+                .extend(settings.into_iter().map(|(key, text)| (key.to_owned(), setting_value(text))));
         }
     }
     let promises =
@@ -80,9 +90,9 @@ fn configured(hunt: &Hunt, dice: &mut Dice) -> Option<(Scenario, Promises)> {
     Some((scenario, promises))
 }
 
-/// JSON, a time with its unit, or plain text.
-fn value(text: &str) -> Value {
-    let time = || text.parse::<Ns>().ok().filter(|_| text.ends_with('s')).map(|time| Value::from(time.0));
+/// Reads the value of a `KEY=VALUE` setting: JSON, a time with its unit, or plain text.
+pub fn setting_value(text: &str) -> Value {
+    let time = || text.parse::<Ns>().ok().map(|time| Value::from(time.0));
     serde_json::from_str(text).ok().or_else(time).unwrap_or_else(|| text.into())
 }
 

@@ -19,8 +19,8 @@ use crate::coverage::Moments;
 use crate::dice::Dice;
 use crate::draw::Mix;
 use crate::hunt::Hunt;
-use crate::script;
 use crate::trial::{Failure, Finding, Judgement, Scope, Trial};
+use crate::{convergence, script};
 
 /// The shrinker stops trying its luck after so many events, and stops altogether after three times as many.
 const EVENTS: u64 = 2_000_000;
@@ -146,7 +146,9 @@ impl Shrinker {
             return true;
         };
         if let Some(mut scenario) = edited {
-            if best.failure.guarantee != Guarantee::Service {
+            // These two fail at the end of a run, however long it is.
+            let guarantee = best.failure.guarantee;
+            if guarantee != Guarantee::Service && convergence::field(guarantee).is_none() {
                 scenario.until = scenario.until.max(best.failure.at + SLACK);
             }
             self.attempt(scenario, is_random);

@@ -33,7 +33,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::Promises;
+use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
@@ -361,7 +361,9 @@ impl Protocol for Crdt {
             data::Type::Rga | data::Type::Logoot | data::Type::Fugue => TYPING,
             _ => &["write {c}{n}", "read"],
         };
+        let convergence = if ops == TYPING { "convergence of text" } else { "convergence of value" };
         Promises::default()
+            .model(convergence, Hazards::ASYNCHRONOUS)
             .option(&["form=operations", "form=deltas"])
             .option(&[
                 "type=two-phase",

@@ -21,7 +21,7 @@ use ecow::EcoString;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::Promises;
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
@@ -345,6 +345,12 @@ impl Protocol for Plumtree {
     }
 
     fn promises(&self) -> Promises {
-        Promises::default().sizes(&[5, 8]).option(&["threshold=1"]).workload(hunted::NEWS)
+        // Nothing is sent twice, and neighbours that fail are not replaced.
+        let failures = [Hazard::Loss, Hazard::Partition, Hazard::Crash, Hazard::ManyCrashes, Hazard::Restart];
+        Promises::default()
+            .model("convergence of message", Hazards::ASYNCHRONOUS.without(&failures))
+            .sizes(&[5, 8])
+            .option(&["threshold=1"])
+            .workload(hunted::NEWS)
     }
 }

@@ -251,5 +251,6 @@ impl Protocol for Spanner {
             .sizes(&[3, 6, 6])
             .option(&["behind=200ms", "idle=500ms", "idle=500ms"])
             .workload(hunted::TRANSACTIONS)
+            .workload(hunted::SLOW_READERS)
     }
 }
