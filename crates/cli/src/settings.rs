@@ -2,7 +2,6 @@
 
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
 use crate::args::{SourceArgs, Transport};
@@ -35,7 +34,7 @@ pub(crate) fn apply(
                 known(&usual)
             ));
         }
-        scenario.params.insert(key.to_owned(), value_of(value));
+        scenario.params.insert(key.to_owned(), lightcone_hunt::setting_value(value));
     }
     Ok(())
 }
@@ -91,11 +90,4 @@ fn known(params: &Map<String, Value>) -> String {
     }
     let names: Vec<&str> = params.keys().map(String::as_str).collect();
     format!("has the parameters {}", names.join(", "))
-}
-
-/// JSON, or a time with its unit, or plain text.
-fn value_of(text: &str) -> Value {
-    serde_json::from_str(text)
-        .or_else(|_| text.parse::<Ns>().map(|time| Value::from(time.0)))
-        .unwrap_or_else(|_| Value::from(text))
 }
