@@ -9,9 +9,6 @@ use crate::failure::Failure;
 use crate::page::Quality;
 use crate::test::Stage;
 
-
-
-
 /// What to do.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Task {

@@ -1,15 +1,13 @@
 //! Reproduces an install from a git URL: copies this checkout to its own repository, and has cargo build the program
 //! outside any checkout.
 
-use std::{env, fs};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
-use crate::{command, package};
 use crate::failure::Failure;
 use crate::project::Project;
-
-
+use crate::{command, package};
 
 /// Writes the checkout, as it stands, to a repository, and returns its URL. Files that git does not know are left out.
 pub fn repository(project: &Project) -> Result<String, Failure> {

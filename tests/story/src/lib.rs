@@ -181,26 +181,10 @@ pub fn trouble(seed: u64, usual: Scenario, until: Ns) -> Scenario {
     scenario
 }
 
-/// The same with clocks that all run at one speed, as leases need them.
-pub fn with_good_clocks(mut scenario: Scenario) -> Scenario {
-    scenario.script.retain(|entry| !matches!(entry.action, Action::Clock { .. }));
-    scenario
-}
-
 /// Puts servers up again for two seconds more. A crash inside a step waits for that step, and a server that has little to do takes few.
 pub fn with_late_recoveries(mut scenario: Scenario) -> Scenario {
     for (node, at) in (0..scenario.nodes).flat_map(|node| (0..5).map(move |at| (node, at))) {
         scenario.push(CALM + Ns::ms(at * 500), Action::Recover { node: NodeId::server(node) });
-    }
-    scenario
-}
-
-/// The same trouble, but every crash takes the disk with it: nothing is promised any more, but that nothing panics.
-pub fn with_amnesia(mut scenario: Scenario) -> Scenario {
-    for entry in &mut scenario.script {
-        if let Action::Crash { node } = entry.action {
-            entry.action = Action::Amnesia { node };
-        }
     }
     scenario
 }

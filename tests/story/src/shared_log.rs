@@ -28,7 +28,7 @@ pub fn served_at_last<P: Registered>(story: &Story) -> usize {
 }
 
 /// Three times as long, with recoveries: a crash inside a step can come late.
-pub fn longer(scenario: &Scenario) -> Scenario {
+fn longer(scenario: &Scenario) -> Scenario {
     let mut longer = Scenario { until: Ns(scenario.until.0 * 3), ..scenario.clone() };
     for second in scenario.until.0 / 1_000_000_000..longer.until.0 / 1_000_000_000 {
         for node in (0..scenario.nodes).map(NodeId::server) {

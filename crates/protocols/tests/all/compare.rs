@@ -8,8 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 #[test]
 fn a_run_is_the_same_as_itself() {

@@ -1,21 +1,33 @@
 //! A seeded sample of `lightcone hunt`: each protocol keeps its promises, and each rule that a variant leaves out is missed.
 
-use lightcone_hunt::{Fixed, Hunt, story};
+use lightcone_hunt::{Finding, Fixed, Hunt, story};
 use lightcone_protocols::{all, find};
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
-
-use crate::story::{seeds, with};
+use lightcone_sim::scenario::Scenario;
+use lightcone_story::{seeds, with};
 
 /// A hunt of a protocol's usual scenario, with this variant unless it is empty.
 fn hunt(protocol: &str, variant: &str) -> Hunt {
-    let entry = find(protocol).unwrap();
-    let usual = (entry.scenario)(None);
-    let scenario = if variant.is_empty() { usual } else { with(usual, "variant", variant) };
-    Hunt::new(entry, scenario, Fixed { params: vec!["variant".to_owned()], ..Fixed::default() }).unwrap()
+    let usual = (find(protocol).unwrap().scenario)(None);
+    hunt_of(if variant.is_empty() { usual } else { with(usual, "variant", variant) }, &["variant"])
 }
 
-fn keeps_its_promises(protocol: &str, runs: u64) {
-    let hunt = hunt(protocol, "");
+/// A hunt that keeps these parameters of a scenario.
+pub fn hunt_of(scenario: Scenario, params: &[&str]) -> Hunt {
+    let params = params.iter().map(|&name| name.to_owned()).collect();
+    Hunt::new(find(&scenario.protocol).unwrap(), scenario, Fixed { params, ..Fixed::default() }).unwrap()
+}
+
+/// The first run of a hunt that breaks this promise.
+pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
+    let outcome = hunt.only(guarantee).search(20_000, 1, &mut |_| true);
+    println!("{guarantee}: {} runs", outcome.tally.runs);
+    let Finding { scenario, failure, .. } = outcome.finding?;
+    assert!(failure.guarantee == guarantee && failure.is_promised(), "{failure:?}");
+    Some(scenario)
+}
+
+pub fn keeps_its_promises(protocol: &str, hunt: Hunt, runs: u64) {
     let outcome = hunt.search(seeds(runs), 1, &mut |_| true);
     if let Some(finding) = outcome.finding.map(|finding| hunt.shrink(finding)) {
         let mut run = (find(protocol).unwrap().start)(finding.scenario.clone()).unwrap();
@@ -28,13 +40,25 @@ fn keeps_its_promises(protocol: &str, runs: u64) {
 
 #[test]
 fn every_protocol_keeps_its_promises() {
-    all().iter().filter(|entry| entry.name != "raft").for_each(|entry| keeps_its_promises(entry.name, 120));
+    for entry in all().iter().filter(|entry| !["raft", "crdt"].contains(&entry.name)) {
+        keeps_its_promises(entry.name, hunt(entry.name, ""), 120);
+    }
 }
 
 /// It has more options than any other.
 #[test]
 fn raft_keeps_its_promises() {
-    keeps_its_promises("raft", 2_000);
+    keeps_its_promises("raft", hunt("raft", ""), 2_000);
+}
+
+#[test]
+fn each_crdt_converges_in_each_form() {
+    for (name, ..) in crate::crdt::LAWFUL {
+        for form in crate::crdt::FORMS {
+            let usual = with(with((find("crdt").unwrap().scenario)(None), "type", name), "form", form);
+            keeps_its_promises("crdt", hunt_of(usual, &["type", "form"]), 10);
+        }
+    }
 }
 
 #[test]
@@ -80,16 +104,21 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
     ("percolator", "early-commit-timestamp", Invariant("snapshot")),
     ("percolator", "forgetful-oracle", Invariant("snapshot")),
     ("saga", "forget-undone", Invariant("all or nothing in the end")),
+    ("shards", "run-twice", Invariant("run once")),
+    ("spanner", "ignore-prepared", Invariant("snapshot")),
     ("spanner", "read-past-prepared", Invariant("snapshot")),
     ("cockroach", "no-timestamp-cache", Invariant("as if at one moment")),
     ("cockroach", "no-refresh", Invariant("as if at one moment")),
-    ("cockroach", "no-uncertainty", Model("strict-serializable by key")),
     ("calvin", "as-they-come", Invariant("one order")),
     ("cerberus", "unchecked", Invariant("no effect without its cause")),
     ("cerberus", "forget-readers", Invariant("no write behind a reader's back")),
     ("chain", "no-resend", Invariant("update propagation")),
     ("chain", "tail-before-copy", Invariant("no stale read")),
     ("chain", "dirty-reads", Invariant("no stale read")),
+    ("vr", "no-nonce", Invariant("nothing executed is lost")),
+    ("pbft", "no-commit", Invariant("one command a slot")),
+    ("plumtree", "no-announcements", Model("convergence of message")),
+    ("swim", "same-life", Invariant("no living member is declared dead")),
     ("crdt", "any-order", Invariant("strong convergence")),
     ("crdt", "count-twice", Invariant("strong convergence")),
     ("ramp", "one-round", Invariant("atomic reads")),
@@ -100,11 +129,8 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
 #[test]
 fn each_rule_is_needed() {
     for &(protocol, variant, guarantee) in MISSING_RULES {
-        let outcome = hunt(protocol, variant).only(guarantee).search(20_000, 1, &mut |_| true);
-        println!("{protocol} {variant}: {} runs", outcome.tally.runs);
-        let failure =
-            outcome.finding.unwrap_or_else(|| panic!("{protocol} {variant} keeps “{guarantee}”")).failure;
-        assert!(failure.guarantee == guarantee && failure.is_promised(), "{protocol} {variant}: {failure:?}");
+        let found = breaking(hunt(protocol, variant), guarantee);
+        assert!(found.is_some(), "{protocol} {variant} keeps “{guarantee}”");
     }
 }
 

@@ -8,8 +8,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, Trace};
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// Raft whose first leader crashes at 2 s.
 fn two_leaders() -> (Story, NodeId) {

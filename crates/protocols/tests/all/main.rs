@@ -11,6 +11,3 @@ mod names;
 mod reference;
 mod slow_disk;
 mod transport;
-
-use lightcone_story as story;
-

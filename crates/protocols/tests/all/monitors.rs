@@ -9,8 +9,7 @@ use lightcone_sim::protocol::{Ctx, Event, Protocol};
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// Nodes that do nothing but wake up, and a monitor that tells who can talk to whom.
 #[derive(Debug)]

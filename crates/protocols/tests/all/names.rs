@@ -8,8 +8,7 @@ use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 #[test]
 fn what_is_told_of_a_node_is_told_by_its_name() {

@@ -8,8 +8,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WorkloadMode};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
-
-use crate::story::*;
+use lightcone_story::*;
 
 const CLIENT: NodeId = NodeId::client(0);
 

@@ -1,13 +1,13 @@
 //! Protocols that a scenario carries over connections: what their papers promise still holds, what connections are can be
 //! seen, and nothing is known at one end before its own time-out.
 
-use crate::story::*;
 use lightcone_protocols::{all, find};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Reorder, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
+use lightcone_story::*;
 
 fn open(scenario: Scenario) -> Result<Story, String> {
     open_with(find(&scenario.protocol).unwrap(), scenario)

@@ -6,8 +6,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 fn say(ms: u64, text: &str) -> (Ns, Action) {
     (Ns::ms(ms), Action::Op { client: NodeId::client(0), op: text.to_owned(), node: Some(A) })

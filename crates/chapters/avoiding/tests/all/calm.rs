@@ -5,8 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const ONE_ANSWER: &str = "one answer";
 const MINIMUM: &str = "minimum balance";
@@ -118,6 +117,6 @@ fn a_late_answer_to_an_earlier_read_takes_no_conclusion_back() {
         (Ns::ms(1_205), Action::Deliver { message }),
     ];
     let scenario = Scenario { until: Ns::s(2), ..with(quiet::<Calm>(), "program", "reachable") };
-    let answers = crate::story::clients::answers(&play::<Calm>(with_script(scenario, script)));
+    let answers = lightcone_story::clients::answers(&play::<Calm>(with_script(scenario, script)));
     assert_eq!(answers, ["nothing", "ok", "a"]);
 }

@@ -8,16 +8,15 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const CONVERGENCE: &str = "strong convergence";
-const FORMS: [&str; 3] = ["states", "deltas", "operations"];
+pub const FORMS: [&str; 3] = ["states", "deltas", "operations"];
 
 const TYPING: &[&str] = &["type 0 ab", "type 1 xyz", "type 9 q", "erase 0 1", "erase 1 2"];
 
 /// The types that keep the laws, with operations of each.
-const LAWFUL: [(&str, Type, &[&str]); 10] = [
+pub const LAWFUL: [(&str, Type, &[&str]); 10] = [
     ("add-wins", Type::AddWins, &["add x", "add y", "remove x", "remove y"]),
     ("two-phase", Type::TwoPhase, &["add x", "add y", "add z", "remove x"]),
     ("multi-value", Type::MultiValue, &["write x", "write y", "write z"]),
@@ -73,22 +72,6 @@ fn all_forms_give_the_same_values_for_the_same_operations() {
             (values(&story), story.answers())
         });
         assert!(all[0] == all[1] && all[1] == all[2], "{name}: {all:?}");
-    }
-}
-
-#[test]
-fn after_all_trouble_all_replicas_agree() {
-    for seed in 0..seeds(90) {
-        let (name, _, ops) = LAWFUL[seed as usize % LAWFUL.len()];
-        let form = FORMS[seed as usize / LAWFUL.len() % 3];
-        let scenario = trouble(seed, with(with(Crdt::scenario(None), "type", name), "form", form), Ns::s(12));
-        let story = play::<Crdt>(with_calls(scenario, seed, ops));
-        assert!(story.broken().is_empty(), "{seed} {name} {form}: {:?}", story.findings());
-        let values = values(&story);
-        assert!(
-            values.len() == 3 && values.iter().all(|value| *value == values[0]),
-            "{seed} {name} {form}: {values:?}"
-        );
     }
 }
 
@@ -262,5 +245,5 @@ fn a_call_that_comes_twice_counts_once() {
     let copy = (Ns::ms(105), Action::Duplicate { message: lightcone_sim::ids::MsgId::new(c1, 1) });
     let scenario =
         with_script(with(quiet::<Crdt>(), "type", "counter"), [call(100, "add 2"), copy, call(900, "read")]);
-    assert_eq!(crate::story::clients::answers(&play::<Crdt>(scenario)), ["ok", "2"]);
+    assert_eq!(lightcone_story::clients::answers(&play::<Crdt>(scenario)), ["ok", "2"]);
 }

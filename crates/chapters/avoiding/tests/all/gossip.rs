@@ -7,8 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 #[test]
 fn a_rumour_reaches_everybody() {

@@ -10,5 +10,3 @@ mod gossip;
 mod push_sum;
 mod ramp;
 mod swim;
-
-use lightcone_story as story;

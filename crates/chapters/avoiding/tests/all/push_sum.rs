@@ -7,8 +7,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::{Cursor, Run};
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// What all nodes take for the answer at a moment, as far as they know one.
 fn estimates(run: &Run<PushSum>, at: Ns) -> Vec<f64> {

@@ -4,9 +4,8 @@ use lightcone_avoiding::ramp::Ramp;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::clients::answers;
-use crate::story::*;
+use lightcone_story::clients::answers;
+use lightcone_story::*;
 
 const ATOMIC_READS: &str = "atomic reads";
 const BETWEEN: &str = "A read comes between two commits";

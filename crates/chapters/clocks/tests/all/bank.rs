@@ -11,9 +11,8 @@ use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Trace};
+use lightcone_story::*;
 use serde_json::json;
-
-use crate::story::*;
 
 fn naive(scenario: Scenario) -> Scenario {
     with(scenario, "snapshot", "naive")

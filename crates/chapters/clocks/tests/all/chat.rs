@@ -5,8 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::{A, B, C, Story, example, play};
+use lightcone_story::{A, B, C, Story, example, play};
 
 #[allow(dead_code, reason = "each file tells its own stories with what they share")]
 use lightcone_kit::chapter::Registered;
@@ -76,7 +75,8 @@ fn a_phone_keeps_its_lines_in_a_crash_and_forgets_what_it_thought_about() {
 #[test]
 fn times_that_make_no_sense_are_refused() {
     for (least, most, says) in [(2, 1, "at most the second"), (0, u64::MAX, "an hour")] {
-        let scenario = crate::story::with(crate::story::with(quiet(), "think_min", least), "think_max", most);
+        let scenario =
+            lightcone_story::with(lightcone_story::with(quiet(), "think_min", least), "think_max", most);
         let refused = Chat::start_run(scenario).err().expect("it is refused").to_string();
         assert!(refused.contains(says), "{refused}");
     }

@@ -9,8 +9,7 @@ use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
-
-use crate::story::*;
+use lightcone_story::*;
 
 // Cristian's algorithm.
 

@@ -9,8 +9,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::OpRecord;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);

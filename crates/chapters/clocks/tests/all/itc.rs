@@ -5,8 +5,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// Five homes whose processes only do as they are told; a message takes 10 ms.
 fn quiet() -> Scenario {

@@ -9,5 +9,3 @@ mod clocks;
 mod itc;
 mod mutex;
 mod versions;
-
-use lightcone_story as story;

@@ -6,9 +6,8 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 use serde_json::json;
-
-use crate::story::*;
 
 /// From when to when each node was inside, in order of entering.
 fn visits(story: &Story) -> Vec<(NodeId, Ns, Ns)> {

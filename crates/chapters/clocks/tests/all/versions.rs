@@ -6,8 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);

@@ -9,8 +9,6 @@ use lightcone_sim::time::Ns;
 
 use super::{BEAT, Chain, Config, History, Msg, RESEND, Stable, Timer, Update, Variant};
 
-
-
 /// What a crash takes away.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {

@@ -4,9 +4,8 @@ use lightcone_consensus::chain::Chain;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::clients::{answers, cut, op};
-use crate::story::*;
+use lightcone_story::clients::{answers, cut, op};
+use lightcone_story::*;
 
 const D: NodeId = NodeId::server(3);
 const C1: NodeId = NodeId::client(0);

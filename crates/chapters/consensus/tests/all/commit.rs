@@ -4,13 +4,9 @@ use lightcone_consensus::commit::Commit;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::{A, B, C, Story, example, open, play, published, quiet, with, with_script};
 
 use crate::open;
-use crate::story::{A, B, C, Story, example, open, play, published, quiet, with, with_script};
-
-
-
-
 
 fn run(op: &str) -> Action {
     Action::Op { client: NodeId::client(0), op: op.to_owned(), node: Some(A) }

@@ -4,13 +4,9 @@ use lightcone_consensus::fast::Fast;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::{Story, example, open, play, published, quiet, with, with_script};
 
 use crate::open;
-use crate::story::{Story, example, open, play, published, quiet, with, with_script};
-
-
-
-
 
 fn propose(client: u16, value: &str) -> Action {
     Action::Op { client: NodeId::client(client), op: format!("propose {value}"), node: None }

@@ -4,8 +4,7 @@ use lightcone_consensus::generalized::Generalized;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
-
-use crate::story::{A, Story, example, play, with};
+use lightcone_story::{A, Story, example, play, with};
 
 const TWO_KEYS: &str = "Two keys: nothing collides";
 const ONE_KEY: &str = "One key: two writes collide";

@@ -19,10 +19,9 @@ mod vr;
 mod zab;
 
 use lightcone_sim::scenario::Scenario;
-use lightcone_story as story;
 
 /// Runs a scenario of a protocol of this chapter to its end, or says what is wrong with it.
-fn open(scenario: Scenario) -> Result<story::Story, String> {
+fn open(scenario: Scenario) -> Result<lightcone_story::Story, String> {
     let line = lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == scenario.protocol);
-    story::open_with(&line.unwrap().entry, scenario)
+    lightcone_story::open_with(&line.unwrap().entry, scenario)
 }

@@ -5,11 +5,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::{Story, play, quiet, with, with_script};
 
 use crate::open;
-use crate::story::{Story, play, quiet, with, with_script};
-
-
 
 fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }

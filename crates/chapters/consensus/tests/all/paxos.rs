@@ -10,8 +10,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::PendingWhat;
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 fn learned(story: &Story, node: NodeId, at: Ns) -> String {
     story.field(node, at, "learned").join(" ")

@@ -5,9 +5,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use crate::open;
-use crate::story::*;
 
 const END: Ns = Ns::s(1);
 

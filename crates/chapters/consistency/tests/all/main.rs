@@ -5,5 +5,3 @@
 mod registers;
 mod stores;
 mod transactions;
-
-use lightcone_story as story;

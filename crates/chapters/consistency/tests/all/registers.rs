@@ -1,6 +1,6 @@
 //! Tests four register systems: their guarantees, checked on client histories, and the anomalies that weaker ones allow.
 
-use lightcone_check::Model;
+use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_consistency::abd::Abd;
 use lightcone_consistency::backup::Backup;
 use lightcone_consistency::session::Session;
@@ -9,9 +9,10 @@ use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, cut, is, op};
+use lightcone_story::*;
 
-use crate::story::clients::{answers, cut, is, op};
-use crate::story::*;
+use crate::hunted::{hunt_of, keeps_its_promises};
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -172,24 +173,16 @@ const GUARANTEES: [(&str, Model, &[Model]); 4] = [
 ];
 
 /// All guarantees but this one.
-fn without(guarantee: Option<&str>, seed: u64) -> Story {
-    let on = GUARANTEES.iter().filter(|(name, ..)| Some(*name) != guarantee);
+fn without(guarantee: &str, seed: u64) -> Story {
+    let on = GUARANTEES.iter().filter(|(name, ..)| *name != guarantee);
     play::<Session>(on.fold(troubled::<Session>(seed), |scenario, (name, ..)| with(scenario, name, true)))
 }
 
 #[test]
 fn with_all_four_guarantees_a_session_sees_what_fits_together() {
-    let mut answered = 0;
-    let run = |seed| {
-        let story = without(None, seed);
-        assert_eq!(story.findings(), [""; 0], "seed {seed}");
-        story
-    };
-    assert_eq!(violated(500, Model::MrMwRywWfr, run), NONE);
-    for answer in answers(&without(None, 1)) {
-        answered += usize::from(answer != "no answer" && !answer.starts_with("refused"));
-    }
-    assert!(answered > 30);
+    let names = GUARANTEES.map(|(name, ..)| name);
+    let all = names.iter().fold(Session::scenario(None), |scenario, name| with(scenario, name, true));
+    keeps_its_promises("session", hunt_of(all, &names), 300);
 }
 
 #[test]
@@ -197,7 +190,7 @@ fn each_guarantee_that_is_off_is_violated_and_the_checker_names_it() {
     for (guarantee, model, others) in GUARANTEES {
         let (mut broken, mut named) = (0, 0);
         for seed in 0..100 {
-            let story = without(Some(guarantee), seed);
+            let story = without(guarantee, seed);
             let name = guarantee.replace('_', " ");
             assert!(
                 story.broken().iter().all(|broken| *broken == name),

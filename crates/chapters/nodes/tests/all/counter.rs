@@ -6,8 +6,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// c1 adds 3 and c2 adds 2, and both messages arrive at the same instant.
 fn two_at_once() -> Scenario {

@@ -9,8 +9,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario, Timing};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const NODES: u16 = 4;
 

@@ -9,5 +9,3 @@ mod network;
 mod oral;
 mod stream;
 mod transfer;
-
-use lightcone_story as story;

@@ -6,8 +6,7 @@ use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Entry, Latency, LinkSpec, Reorder, Scenario, Timing};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind, MessageRecord};
-
-use crate::story::*;
+use lightcone_story::*;
 
 /// A asks B, over a link that takes ten milliseconds each way.
 fn calm() -> Scenario {

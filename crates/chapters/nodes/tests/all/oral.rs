@@ -6,8 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, How, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const D: NodeId = NodeId::server(3);
 const END: Ns = Ns::ms(800);

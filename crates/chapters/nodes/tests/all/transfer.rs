@@ -6,8 +6,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, How, Scenario};
 use lightcone_sim::time::Ns;
-
-use crate::story::*;
+use lightcone_story::*;
 
 const C1: NodeId = NodeId::client(0);
 const END: Ns = Ns::s(3);

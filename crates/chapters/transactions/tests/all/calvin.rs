@@ -3,10 +3,9 @@
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::answers;
+use lightcone_story::*;
 use lightcone_transactions::calvin::Calvin;
-
-use crate::story::clients::answers;
-use crate::story::*;
 
 /// How long the last transaction took.
 fn took(story: &Story) -> Ns {

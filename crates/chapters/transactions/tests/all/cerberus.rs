@@ -3,36 +3,17 @@
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::*;
 use lightcone_transactions::cerberus::Cerberus;
-
-use crate::story::clients::answers;
-use crate::story::clients::holds;
-use crate::story::*;
 
 const POSTS: &str = "Ann blocks somebody who is just looking, and then posts";
 const LOOKS: &str = "Ann looks, and whoever she has blocked wants to write";
 
 fn last(story: &Story) -> String {
     answers(story).pop().unwrap()
-}
-
-/// Transactions about one entity, in trouble of all kinds. Every element is appended once.
-fn troubled(seed: u64, variant: &str) -> Scenario {
-    let mut usual = with(Cerberus::scenario(None), "variant", variant);
-    usual.workload.clients = 4;
-    usual.workload.every = Ns::ms(120);
-    let ops = [
-        "txn r a1, append a2 {c}{n}",
-        "txn r a2, append a1 {c}{n}",
-        "txn append a1 {c}{n}",
-        "txn r a1, r a2",
-    ];
-    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-    let mut scenario = with_late_recoveries(trouble(seed, usual, Ns::s(8)));
-    scenario.push(Ns::ms(1_000), Action::Crash { node: NodeId::client(3) });
-    scenario
 }
 
 #[test]
@@ -76,18 +57,7 @@ fn a_transaction_is_about_one_entity_and_writes_one_item() {
 }
 
 #[test]
-fn whatever_happens_causes_come_first_and_that_is_not_serializable() {
-    let mut skewed = 0;
-    for seed in 0..seeds(100) {
-        let story = play::<Cerberus>(troubled(seed, "correct"));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        if seed % 4 == 0 {
-            assert_eq!(holds(&story, Data::ListAppend, Model::TransactionalCausal), Some(true), "{seed}");
-            skewed += u32::from(holds(&story, Data::ListAppend, Model::Serializable) == Some(false));
-        }
-        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
-        assert!(last > 0, "{seed}: nobody reads any more");
-    }
-    println!("{skewed} runs are not serializable");
-    assert!(skewed > 0);
+fn causal_order_is_not_serializable() {
+    let ops = ["txn r a1, append a2 {c}{n}", "txn r a2, append a1 {c}{n}", "txn r a1, r a2"];
+    assert!(can_violate::<Cerberus>(Cerberus::scenario(None), &ops, Model::Serializable));
 }

@@ -2,42 +2,16 @@
 
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::{MsgId, NodeId};
-use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario, WeightedOp};
+use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, holds};
+use lightcone_story::shared_log::longer;
+use lightcone_story::*;
 use lightcone_transactions::cockroach::Cockroach;
 
 use crate::spanner::{chosen_late, cut_off};
-use crate::story::clients::answers;
-use crate::story::clients::holds;
-use crate::story::shared_log::longer;
-use crate::story::*;
 
 const SERIAL: &str = "as if at one moment";
-const ACROSS: &[&str] = &[
-    "txn r x, append y {c}{n}",
-    "txn r y, append x {c}{n}",
-    "txn append x {c}{n}, append y {c}{n}",
-    "txn r x, r y",
-];
-const ALONE: &[&str] = &["txn r x, append x {c}{n}", "txn r y, append y {c}{n}", "txn r x", "txn r y"];
-
-/// Transactions in trouble of all kinds, with clocks that run at one speed and are wrong by at most so much. Every element is appended
-/// once.
-fn troubled(seed: u64, variant: &str, wrong: u64, ops: &[&str]) -> Scenario {
-    let mut usual = with(Cockroach::scenario(None), "variant", variant);
-    usual.workload.clients = 4;
-    usual.workload.every = Ns::ms(120);
-    usual.workload.ops = ops.iter().map(|&op| WeightedOp { op: op.to_owned(), weight: 1 }).collect();
-    let mut scenario = with_good_clocks(with_late_recoveries(trouble(seed, usual, Ns::s(8))));
-    let mut dice = Dice::new(seed ^ 0xc1);
-    for node in (0..scenario.nodes).map(NodeId::server).chain((0..4).map(NodeId::client)) {
-        let offset = dice.around_zero(wrong);
-        scenario.clocks.insert(node, ClockSpec { offset, ..ClockSpec::default() });
-    }
-    scenario.push(Ns::ms(300 + dice.roll(2_000)), Action::Crash { node: NodeId::client(3) });
-    scenario
-}
 
 #[test]
 fn the_examples_show_what_their_titles_say() {
@@ -55,18 +29,7 @@ fn the_examples_show_what_their_titles_say() {
 }
 
 #[test]
-fn whatever_happens_it_is_serializable_and_it_need_not_be_strictly_so() {
-    for seed in 0..seeds(100) {
-        let story = play::<Cockroach>(troubled(seed, "correct", 25_000_000, ACROSS));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        if seed % 4 == 0 {
-            assert_eq!(holds(&story, Data::ListAppend, Model::Serializable), Some(true), "{seed}");
-        }
-        // They are often in each other's way, and then it takes a while.
-        let reads = |story: &Story| answers(story).iter().rev().take(12).any(|answer| answer.contains("r "));
-        let goes_on = reads(&story) || reads(&play::<Cockroach>(longer(story.session().scenario())));
-        assert!(goes_on, "{seed}: nobody reads any more");
-    }
+fn it_need_not_be_strictly_serializable() {
     // The causal reverse takes clocks that differ, and three clients at the right moments.
     let reverse = play::<Cockroach>(example::<Cockroach>("The later one is seen, the earlier one is not"));
     assert_eq!(holds(&reverse, Data::RwRegister, Model::Serializable), Some(true));
@@ -74,17 +37,10 @@ fn whatever_happens_it_is_serializable_and_it_need_not_be_strictly_so() {
 }
 
 #[test]
-fn each_item_alone_is_linearizable_while_clocks_keep_to_their_bound() {
-    let strict = |seed, wrong| {
-        let story = play::<Cockroach>(troubled(seed, "correct", wrong, ALONE));
-        holds(&story, Data::ListAppend, Model::StrictSerializable)
-    };
-    for seed in 0..seeds(24) {
-        assert_eq!(strict(seed, 25_000_000), Some(true), "{seed}");
-    }
-    let beyond = (0..100).find(|&seed| strict(seed, 300_000_000) == Some(false));
-    println!("clocks beyond the bound: {beyond:?}");
-    assert!(beyond.is_some());
+fn a_read_is_stale_beyond_the_clock_bound_or_without_uncertainty() {
+    let beyond =
+        play::<Cockroach>(example::<Cockroach>("A clock that is wrong by more than that: a stale read"));
+    assert_eq!(holds(&beyond, Data::RwRegister, Model::StrictSerializable), Some(false));
     let late = example::<Cockroach>("Uncertain: the reader's clock is behind");
     assert_eq!(answers(&play::<Cockroach>(with(late, "variant", "no-uncertainty"))), ["w x 1", "r x nil"]);
 }

@@ -12,5 +12,3 @@ mod single_writer;
 mod spanner;
 mod three_phase_commit;
 mod two_phase_commit;
-
-use lightcone_story as story;

@@ -3,31 +3,11 @@
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::*;
 use lightcone_transactions::percolator::Percolator;
-
-use crate::story::clients::answers;
-use crate::story::clients::holds;
-use crate::story::*;
-
-/// Transactions in trouble of all kinds, and clients that crash for good. Every element is appended once.
-fn troubled(seed: u64, variant: &str) -> Scenario {
-    let mut usual = with(Percolator::scenario(None), "variant", variant);
-    usual.workload.clients = 4;
-    usual.workload.every = Ns::ms(120);
-    let ops = [
-        "txn r x, append y {c}{n}",
-        "txn r y, append x {c}{n}",
-        "txn append x {c}{n}, append y {c}{n}",
-        "txn r x, r y",
-    ];
-    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-    let mut scenario = with_late_recoveries(trouble(seed, usual, Ns::s(8)));
-    let mut dice = Dice::new(seed ^ 0xc1);
-    scenario.push(Ns::ms(300 + dice.roll(2_000)), Action::Crash { node: NodeId::client(3) });
-    scenario
-}
 
 #[test]
 fn a_forgotten_transaction_is_rolled_back_before_its_commit_point_and_forward_after_it() {
@@ -56,19 +36,7 @@ fn a_transaction_costs_as_many_requests_as_the_paper_counts() {
 }
 
 #[test]
-fn whatever_happens_it_is_snapshot_isolation_and_sometimes_no_more() {
-    let (mut judged, mut skewed) = (0, 0);
-    for seed in 0..seeds(150) {
-        let story = play::<Percolator>(troubled(seed, "correct"));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        if seed % 5 == 0 {
-            assert_eq!(holds(&story, Data::ListAppend, Model::SnapshotIsolation), Some(true), "{seed}");
-            judged += 1;
-            skewed += u32::from(holds(&story, Data::ListAppend, Model::Serializable) == Some(false));
-        }
-        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
-        assert!(last > 0, "{seed}: nobody reads any more");
-    }
-    println!("{skewed} of {judged} are not serializable");
-    assert!(skewed > 0);
+fn snapshot_isolation_is_not_serializable() {
+    let ops = ["txn r x, append y {c}{n}", "txn r y, append x {c}{n}", "txn r x, r y"];
+    assert!(can_violate::<Percolator>(Percolator::scenario(None), &ops, Model::Serializable));
 }

@@ -4,10 +4,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::answers;
+use lightcone_story::*;
 use lightcone_transactions::saga::Saga;
-
-use crate::story::clients::answers;
-use crate::story::*;
 
 const ATOMICITY: &str = "all or nothing in the end";
 

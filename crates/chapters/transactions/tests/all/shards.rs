@@ -3,25 +3,11 @@
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::*;
 use lightcone_transactions::shards::Shards;
-
-use crate::story::clients::answers;
-use crate::story::clients::holds;
-use crate::story::*;
-
-/// These transactions, in trouble of all kinds. Every element is appended once.
-fn troubled(seed: u64, variant: &str, ops: &[&str]) -> Scenario {
-    let mut usual = with(Shards::scenario(None), "variant", variant);
-    usual.workload.clients = 4;
-    usual.workload.every = Ns::ms(120);
-    usual.workload.ops = ops.iter().map(|&op| WeightedOp { op: op.to_owned(), weight: 1 }).collect();
-    with_late_recoveries(trouble(seed, usual, Ns::s(8)))
-}
-
-const ALONE: &[&str] = &["txn r x, append x {c}{n}", "txn r y, append y {c}{n}", "txn r x", "txn r y"];
-const ACROSS: &[&str] = &["txn append x {c}{n}, append y {c}{n}", "txn r x, r y"];
 
 #[test]
 fn a_transfer_between_two_shards_is_torn() {
@@ -63,21 +49,9 @@ fn a_shard_goes_on_when_its_leader_crashes_and_the_other_shard_does_not_notice()
 }
 
 #[test]
-fn what_stays_on_one_shard_is_strictly_serializable_whatever_happens_and_the_rest_is_not() {
-    let mut torn = 0;
-    for seed in 0..seeds(40) {
-        let story = play::<Shards>(troubled(seed, "correct", ALONE));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        if seed % 5 == 0 {
-            assert_eq!(holds(&story, Data::ListAppend, Model::StrictSerializable), Some(true), "{seed}");
-            let across = play::<Shards>(troubled(seed, "correct", ACROSS));
-            torn += u32::from(holds(&across, Data::ListAppend, Model::Serializable) == Some(false));
-        }
-        let last = answers(&story).into_iter().rev().take(12).filter(|answer| answer.contains("r ")).count();
-        assert!(last > 0, "{seed}: nobody reads any more");
-    }
-    println!("{torn} are torn");
-    assert!(torn > 0);
+fn transactions_across_shards_are_not_serializable() {
+    let ops = ["txn append x {c}{n}, append y {c}{n}", "txn r x, r y"];
+    assert!(can_violate::<Shards>(Shards::scenario(None), &ops, Model::Serializable));
 }
 
 /// A leads x, and is cut off from B and C. A client that still reaches it reads, after another one has written elsewhere.
@@ -99,11 +73,7 @@ fn read_from_the_old_leader(variant: &str) -> Vec<String> {
 }
 
 #[test]
-fn each_rule_is_needed() {
-    let twice = (0..200)
-        .find(|&seed| play::<Shards>(troubled(seed, "run-twice", ALONE)).broken().contains(&"run once"));
-    println!("run-twice: {twice:?}");
-    assert!(twice.is_some());
+fn a_deposed_leader_must_not_read_at_once() {
     assert_eq!(read_from_the_old_leader("correct"), ["w x 1", "r x 2", "w x 2"]);
     assert_eq!(read_from_the_old_leader("read-at-once"), ["w x 1", "r x 1", "w x 2"]);
 }

@@ -3,13 +3,11 @@
 use lightcone_check::{Data, Model};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
+use lightcone_sim::scenario::{Action, WeightedOp};
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, can_violate, cut, holds};
+use lightcone_story::*;
 use lightcone_transactions::single_writer::SingleWriter;
-
-use crate::story::clients::holds;
-use crate::story::clients::{answers, cut};
-use crate::story::*;
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -26,20 +24,6 @@ fn delays(story: &Story) -> Vec<Ns> {
         Some(at(call.id.client, call.returned?)?.since(at(call.id.client, call.invoked)?))
     };
     trace.ops().filter_map(delay).collect()
-}
-
-/// Transactions in trouble of all kinds. Every element is appended once.
-fn troubled(seed: u64, sync: bool) -> Scenario {
-    let mut usual = with(SingleWriter::scenario(None), "sync", sync);
-    usual.workload.every = Ns::ms(60);
-    let ops = [
-        "txn r x, append y {c}{n}",
-        "txn r y, append x {c}{n}",
-        "txn append x {c}{n}, abort",
-        "txn r x, r y",
-    ];
-    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-    with_late_recoveries(trouble(seed, usual, Ns::s(6)))
 }
 
 #[test]
@@ -80,20 +64,9 @@ fn more_clients_do_not_make_the_writer_faster() {
 }
 
 #[test]
-fn whatever_happens_there_is_one_history_and_readers_may_be_behind() {
-    let (mut judged, mut old) = (0, 0);
-    for seed in 0..seeds(300) {
-        let story = play::<SingleWriter>(troubled(seed, false));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        if seed % 5 == 0 {
-            let is = |model| holds(&story, Data::ListAppend, model);
-            assert_eq!(is(Model::StrongSessionSerializable), Some(true), "{seed}");
-            judged += 1;
-            old += u32::from(is(Model::StrictSerializable) == Some(false));
-        }
-    }
-    println!("{old} of {judged} are not strict");
-    assert!(old > 0);
+fn readers_may_be_behind() {
+    let ops = ["txn r x, append y {c}{n}", "txn r y, append x {c}{n}", "txn r x, r y"];
+    assert!(can_violate::<SingleWriter>(SingleWriter::scenario(None), &ops, Model::StrictSerializable));
 }
 
 #[test]

@@ -4,41 +4,15 @@ use lightcone_check::{Data, Model};
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario, WeightedOp};
+use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::*;
 use lightcone_transactions::spanner::Spanner;
 
-use crate::story::*;
-use crate::story::clients::{answers, holds};
-
-
+use crate::hunted::{hunt_of, keeps_its_promises};
 
 const EXTERNAL: &str = "external consistency";
-
-/// Transactions in trouble of all kinds, but with clocks that run at one speed, and are wrong by at most so much more than they
-/// believe. Every element is appended once.
-fn troubled(seed: u64, lie: u64) -> Scenario {
-    let mut usual = Spanner::scenario(None);
-    usual.workload.clients = 4;
-    usual.workload.every = Ns::ms(120);
-    let ops = [
-        "txn r x, append y {c}{n}",
-        "txn r y, append x {c}{n}",
-        "txn append x {c}{n}, append y {c}{n}",
-        "txn r x, r y",
-    ];
-    usual.workload.ops = ops.map(|op| WeightedOp { op: op.to_owned(), weight: 1 }).to_vec();
-    let mut scenario = with_good_clocks(with_late_recoveries(trouble(seed, usual, Ns::s(8))));
-    let mut dice = Dice::new(seed ^ 0xc1);
-    let all = (0..scenario.nodes).map(NodeId::server).chain((0..4).map(NodeId::client));
-    for node in all {
-        let bound = dice.roll(20_000_000);
-        let offset = dice.around_zero(bound + lie);
-        scenario.clocks.insert(node, ClockSpec { offset, uncertainty: Ns(bound), ..ClockSpec::default() });
-    }
-    scenario.push(Ns::ms(300 + dice.roll(2_000)), Action::Crash { node: NodeId::client(3) });
-    scenario
-}
 
 #[test]
 fn a_transfer_is_seen_as_a_whole() {
@@ -110,16 +84,19 @@ fn many_participants_take_little_longer_than_two() {
 }
 
 #[test]
-fn reads_in_the_past_are_serializable_and_can_be_old() {
-    let mut old = 0;
-    for seed in 0..seeds(24) {
-        let story = play::<Spanner>(with(troubled(seed, 0), "behind", 200_000_000));
-        assert!(story.broken().is_empty(), "{seed}: {:?}", story.findings());
-        assert_eq!(holds(&story, Data::ListAppend, Model::Serializable), Some(true), "{seed}");
-        old += u32::from(holds(&story, Data::ListAppend, Model::StrictSerializable) == Some(false));
-    }
-    println!("{old} runs have old reads");
-    assert!(old > 0);
+fn reads_in_the_past_are_serializable() {
+    let behind = with(Spanner::scenario(None), "behind", 200_000_000);
+    keeps_its_promises("spanner", hunt_of(behind, &["behind"]), 40);
+}
+
+#[test]
+fn reads_in_the_past_can_be_old() {
+    let ops = ["txn r x, append y {c}{n}", "txn r y, append x {c}{n}", "txn r x, r y"];
+    assert!(can_violate::<Spanner>(
+        with(Spanner::scenario(None), "behind", 200_000_000),
+        &ops,
+        Model::StrictSerializable
+    ));
 }
 
 /// Two transactions, one after the other, by the leaders of two groups: one clock is 80 ms fast, the other as much slow.

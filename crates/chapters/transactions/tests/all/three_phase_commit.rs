@@ -4,9 +4,8 @@ use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 use lightcone_transactions::three_phase_commit::ThreePhaseCommit;
-
-use crate::story::*;
 
 const ATOMICITY: &str = "atomicity";
 const D: NodeId = NodeId::server(3);

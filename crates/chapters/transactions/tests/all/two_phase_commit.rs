@@ -6,9 +6,8 @@ use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 use lightcone_transactions::two_phase_commit::TwoPhaseCommit;
-
-use crate::story::*;
 
 fn story_of(title: &str) -> Story {
     play::<TwoPhaseCommit>(example::<TwoPhaseCommit>(title))

@@ -11,10 +11,10 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::PendingWhat;
 use lightcone_sim::time::Ns;
+use lightcone_story::{A, B, C, Story, with};
 use serde_json::Value;
 
 use crate::open;
-use crate::story::{A, B, C, Story, with};
 
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);

@@ -1,14 +1,11 @@
-//! Raft tests: given this scenario, this happens. And in thousands of random ones: nothing bad ever happens,
-//! except where a rule was left out.
+//! Raft tests: given this scenario, this happens. And a hunt finds what each rule is for.
 
 mod clients;
 mod elections;
 mod examples;
-mod extensions;
 mod membership;
 mod prevote;
 mod published;
-mod random;
 mod reads;
 mod replication;
 mod scripted;

@@ -11,9 +11,9 @@ use lightcone_kit::chapter::Registered;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::{Dice, seeds};
 
 use super::stage::*;
-use crate::story::{Dice, seeds};
 
 /// How long a message takes one way, on average.
 const WAY: Ns = Ns::us(2_750);

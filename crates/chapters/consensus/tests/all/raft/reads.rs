@@ -1,15 +1,24 @@
 //! Reads in three ways (dissertation, §6.4): what each costs, and what a leader answers that was deposed and does not know it.
 
+use lightcone_check::{Budget, Data, Model, Question, judge, runs};
 use lightcone_consensus::raft::{Params, Variant};
 use lightcone_kit::replicated::Index;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 
-use super::extensions::is_linearizable;
 use super::stage::*;
 
 const C2: NodeId = NodeId::client(1);
+
+/// Whether what clients were told is linearizable; `None`: it takes too long to find out.
+fn is_linearizable(stage: &Stage) -> Option<bool> {
+    let told = runs::history_of(&stage.run, Key::end_of(stage.run.scenario().until));
+    let budget = Budget { steps: 200_000, ..Budget::default() };
+    let question = Question { models: vec![Model::Linearizable], budget, ..Question::all(Data::Kv) };
+    judge(&told.history, &question).expect("its words are those of histories").verdicts[0].1.holds()
+}
 
 /// x is 1, and at 1 s the first client reads it at the leader.
 fn one_read() -> Scenario {

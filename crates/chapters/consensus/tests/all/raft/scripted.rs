@@ -28,9 +28,6 @@ use lightcone_sim::trace::Cause;
 use super::stage::*;
 use super::tables::in_etcd_words;
 
-
-
-
 /// What each server does, in order: `leader 2`, `votes for 1`.
 type Deeds = BTreeMap<NodeId, Vec<String>>;
 

@@ -12,8 +12,6 @@ use lightcone_kit::replicated::{Change, Config, Refused};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Set;
 
-
-
 /// A command: its lines, and what it prints.
 type Case = (Vec<String>, Vec<String>);
 

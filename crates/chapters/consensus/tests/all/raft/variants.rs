@@ -4,32 +4,36 @@ use std::collections::BTreeSet;
 
 use lightcone_consensus::raft::{Params, Variant};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::monitor::Violation;
-use lightcone_sim::scenario::{Action, Latency, Scenario};
+use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
+use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story;
+use lightcone_story::Dice;
+use serde_json::{Value, json};
 
-use super::extensions::{is_linearizable, troubled, with_changes};
-use super::random::trouble;
 use super::stage::*;
-use crate::story::Dice;
+use crate::hunted::{breaking, hunt_of};
 
-/// The first of many random runs of a variant that breaks this property.
-fn breaks(variant: Variant, noop: bool, property: &str, seeds: u64) -> Violation {
-    breaks_with(variant, property, seeds, move |params| params.noop = noop)
+/// The first run of a hunt in which a variant breaks this promise. The hunt keeps these parameters, and draws the others.
+fn hunt(variant: Variant, guarantee: Guarantee, params: &[(&str, Value)]) -> Scenario {
+    let mut scenario = lightcone_story::with(usual(5), "variant", json!(variant));
+    scenario.params.extend(params.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
+    let names: Vec<&str> = params.iter().map(|&(name, _)| name).chain(["variant"]).collect();
+    breaking(hunt_of(scenario, &names), guarantee)
+        .unwrap_or_else(|| panic!("{variant:?} keeps “{guarantee}”"))
 }
 
-/// The same with other parameters.
-fn breaks_with(variant: Variant, property: &str, seeds: u64, change: impl Fn(&mut Params)) -> Violation {
-    breaks_in(variant, property, seeds, |seed| {
-        trouble(seed, |params| {
-            params.variant = variant;
-            change(params);
-        })
-    })
+fn breaks(variant: Variant, property: &'static str) {
+    breaks_with(variant, property, &[]);
 }
 
-/// The first of these runs that breaks this property.
-fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64) -> Scenario) -> Violation {
+fn breaks_with(variant: Variant, property: &'static str, params: &[(&str, Value)]) {
+    let found = hunt(variant, Invariant(property), params);
+    breaks_in(variant, property, 1, |_| found.clone());
+}
+
+/// One of these runs breaks this property, and each violation is told once, after its evidence.
+fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64) -> Scenario) {
     for seed in 1..=seeds {
         let stage = play(scenario(seed));
         let violations = stage.run.trace().violations();
@@ -43,7 +47,7 @@ fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64
         }
         if let Some(violation) = violations.iter().find(|violation| violation.monitor == property) {
             println!("{variant:?}, seed {seed}: {}", violation.text);
-            return violation.clone();
+            return;
         }
     }
     panic!("{seeds} runs of {variant:?} never broke {property}");
@@ -51,98 +55,74 @@ fn breaks_in(variant: Variant, property: &str, seeds: u64, scenario: impl Fn(u64
 
 #[test]
 fn without_votes_on_disk_two_lead_in_one_term() {
-    breaks(Variant::VoteNotPersisted, true, "election safety", 10_000);
+    breaks(Variant::VoteNotPersisted, "election safety");
 }
 
 #[test]
 fn a_leader_that_truncates_is_seen_at_it_and_loses_what_is_committed() {
-    breaks(Variant::LeaderTruncates, true, "leader append-only", 100);
-    breaks(Variant::LeaderTruncates, true, "leader completeness", 100);
+    breaks(Variant::LeaderTruncates, "leader append-only");
+    breaks(Variant::LeaderTruncates, "leader completeness");
 }
 
 #[test]
 fn without_the_consistency_check_logs_do_not_match() {
-    breaks(Variant::NoConsistencyCheck, true, "log matching", 100);
+    breaks(Variant::NoConsistencyCheck, "log matching");
 }
 
 #[test]
 fn without_comparing_logs_before_voting_leaders_lack_what_is_committed() {
-    breaks(Variant::VoteWithoutLogCheck, true, "leader completeness", 100);
+    breaks(Variant::VoteWithoutLogCheck, "leader completeness");
 }
 
 #[test]
 fn counting_entries_of_older_terms_as_committed_makes_leaders_incomplete() {
-    breaks(Variant::CommitOlderTerm, false, "leader completeness", 10_000);
+    breaks_with(Variant::CommitOlderTerm, "leader completeness", &[("noop", json!(false))]);
 }
 
 #[test]
 fn executing_what_is_not_committed_makes_state_machines_part_ways() {
-    breaks(Variant::ApplyUncommitted, true, "state machine safety", 100);
+    breaks(Variant::ApplyUncommitted, "state machine safety");
 }
 
 #[test]
 fn entering_the_term_of_a_pre_vote_deposes_leaders_for_a_question() {
-    breaks_with(Variant::PreVoteBeginsTerm, "no needless term", 100, |params| params.pre_vote = true);
+    breaks(Variant::PreVoteBeginsTerm, "no needless term");
 }
 
 /// §8: "The state machine tracks the latest serial number processed for each client." Without that, copies and repetitions count.
 #[test]
 fn without_sessions_a_request_that_is_sent_again_is_executed_again() {
-    breaks(Variant::NoSessions, true, "executed once", 100);
-    let is_seen_by_clients = |seed| {
-        let stage = play(troubled(seed, |params| params.variant = Variant::NoSessions));
-        is_linearizable(&stage) == Some(false)
-    };
-    assert!(
-        (0..100).any(is_seen_by_clients),
-        "an order of their calls always explains what clients were told"
-    );
+    breaks(Variant::NoSessions, "executed once");
+    hunt(Variant::NoSessions, Model("linearizable"), &[]);
 }
 
-/// Dissertation, §6.4, steps 3 and 1. Impatient clients soon find the next leader, while others still ask the one before.
+/// Dissertation, §6.4, steps 3 and 1.
 #[test]
 fn a_leader_that_reads_without_asking_or_before_it_knows_answers_from_the_past() {
-    for variant in [Variant::ReadUnconfirmed, Variant::ReadTooEarly] {
-        let impatient =
-            |params: &mut Params| (params.read_index, params.client_timeout) = (true, Ns::ms(100));
-        breaks_with(variant, "no stale read", 10_000, impatient);
-    }
+    breaks(Variant::ReadUnconfirmed, "no stale read");
+    breaks(Variant::ReadTooEarly, "no stale read");
 }
 
-/// Dissertation, §6.4.1: "A leader would need to expire its lease before transferring leadership." With good clocks, or any
-/// lease would break; and with a quick network, so that a successor is elected before a lease ends.
+/// Dissertation, §6.4.1: "A leader would need to expire its lease before transferring leadership."
 #[test]
 fn a_leader_that_serves_while_it_hands_over_answers_from_the_past() {
-    let variant = Variant::ServeWhileTransferring;
-    breaks_in(variant, "no stale read", 10_000, |seed| {
-        let mut scenario = crate::story::with_good_clocks(trouble(seed, |params| {
-            params.variant = variant;
-            (params.lease, params.client_timeout) = (Ns::ms(140), Ns::ms(20));
-            params.transfer_after = Ns::ms(200);
-        }));
-        scenario.network.latency = Latency::Uniform { min: Ns::ms(1), max: Ns::ms(4) };
-        scenario.workload.every = Ns::ms(10);
-        scenario
-    });
+    let params = [("lease", json!(Ns::ms(140).0)), ("transfer_after", json!(Ns::ms(200).0))];
+    breaks_with(Variant::ServeWhileTransferring, "no stale read", &params);
 }
 
 /// Dissertation, §5.1: "State machines must also serialize the information they keep for providing linearizability to clients."
 #[test]
 fn a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
-    let often = |params: &mut Params| params.snapshot_after = 2;
-    breaks_with(Variant::SnapshotWithoutSessions, "same state", 1_000, often);
+    breaks_with(Variant::SnapshotWithoutSessions, "same state", &[("snapshot_after", json!(2))]);
 }
 
 /// Dissertation, §4.1 and §4.2.2, and Ongaro's message of 2015.
 #[test]
 fn without_one_of_their_rules_changes_of_members_lose_what_is_committed() {
-    for (variant, property) in [
-        (Variant::SeveralChangesAtOnce, "quorums meet"),
-        (Variant::RemovedLeaderCounts, "leader completeness"),
-    ] {
-        let changed = |seed| with_changes(trouble(seed, |params| params.variant = variant));
-        breaks_in(variant, property, 3_000, changed);
-    }
+    breaks_with(Variant::SeveralChangesAtOnce, "quorums meet", &[("members", json!(3))]);
+    // A hunt takes thousands of runs for this one.
+    let variant = Variant::RemovedLeaderCounts;
+    breaks_in(variant, "leader completeness", 3_000, |seed| cut_apart(seed, variant));
 }
 
 /// Four servers that are cut apart again and again, and nothing to do but changes: so new leaders have committed nothing when they

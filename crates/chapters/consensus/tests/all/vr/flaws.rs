@@ -3,9 +3,7 @@
 use lightcone_consensus::vr::Vr;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::shared_log;
-use crate::story::{A, B, C, with};
+use lightcone_story::{A, B, C, shared_log, with};
 
 type Stage = shared_log::Stage<Vr>;
 

@@ -6,8 +6,7 @@ use lightcone_consensus::vr::Vr;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::{A, B, C, example, play, quiet, with_script};
+use lightcone_story::{A, B, C, example, play, quiet, with_script};
 
 fn op(text: &str) -> Action {
     Action::Op { client: NodeId::client(0), op: text.to_owned(), node: None }

@@ -3,9 +3,7 @@
 use lightcone_consensus::zab::Zab;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::shared_log;
-use crate::story::{A, B, C, Story};
+use lightcone_story::{A, B, C, Story, shared_log};
 
 type Stage = shared_log::Stage<Zab>;
 

@@ -6,8 +6,7 @@ use lightcone_consensus::zab::Zab;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-
-use crate::story::{A, B, C, Story, play, quiet, with_script};
+use lightcone_story::{A, B, C, Story, play, quiet, with_script};
 
 fn op(client: u16, text: &str, node: NodeId) -> Action {
     Action::Op { client: NodeId::client(client), op: text.to_owned(), node: Some(node) }

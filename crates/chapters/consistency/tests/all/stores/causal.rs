@@ -5,9 +5,9 @@ use lightcone_consistency::causal::Causal;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use super::{ask, history};
-use crate::story::*;
 
 const SEEDS: u64 = 500;
 

@@ -9,9 +9,9 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use super::{C1, C2, D, E, ask, cut_off, history};
-use crate::story::*;
 
 /// N servers of five keep x, and so many answer.
 fn quorums(scenario: Scenario, (n, r, w): (u16, u16, u16), sloppy: bool) -> Scenario {

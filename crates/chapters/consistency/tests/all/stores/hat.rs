@@ -5,9 +5,9 @@ use lightcone_consistency::hat::Hat;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use super::{C1, C2, ask, cut_off, history};
-use crate::story::*;
 
 const SEEDS: u64 = 200;
 

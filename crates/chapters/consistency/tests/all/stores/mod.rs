@@ -6,13 +6,13 @@ mod hat;
 mod pbs;
 mod search;
 
-use crate::story::Story;
 use lightcone_check::History;
 use lightcone_check::runs::history_of;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::Story;
 
 const D: NodeId = NodeId::server(3);
 const E: NodeId = NodeId::server(4);

@@ -9,9 +9,9 @@ use lightcone_consistency::dynamo::coordinator::ring;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use super::{C1, ask};
-use crate::story::*;
 
 /// Writes, each followed by a read, for one figure.
 const TRIALS: u64 = 10_000;

@@ -5,9 +5,9 @@ use lightcone_consistency::search::Search;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
+use lightcone_story::*;
 
 use super::history;
-use crate::story::*;
 
 #[test]
 fn without_the_whole_there_is_part_of_an_answer_or_none() {
