@@ -62,10 +62,10 @@ fn find(
     streams: &mut Streams<'_>,
 ) -> Result<(Draft, String), Failure> {
     let text = args.scenario.as_str();
-    let named = |name: &str| registry.iter().find(|entry| entry.name == name);
+    let called = |name: &str| registry.iter().find(|entry| entry.name == name);
     // A file that is called like another spelling of a protocol is still that file.
-    let respelled = || named(&lightcone_protocols::one_name(text)).filter(|_| !Path::new(text).exists());
-    if let Some(entry) = named(text).or_else(respelled) {
+    let respelled = || called(&lightcone_protocols::one_name(text)).filter(|_| !Path::new(text).exists());
+    if let Some(entry) = called(text).or_else(respelled) {
         if let Some(more) = args.more.first() {
             return Failure::bad(format!("unexpected `{more}`: only logs can consist of several files"));
         }

@@ -1,14 +1,16 @@
 //! One measurement.
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::NoParams;
 use lightcone_protocols::reference::two_phase::TwoPhase;
 use lightcone_sim::explored::Explored;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::protocol::Protocol;
 use serde::{Deserialize, Serialize};
+
+
 
 /// What is gone through; where all of it does not fit into memory, to a depth.
 pub const CASES: &[&str] = &[

@@ -135,9 +135,10 @@ fn print_row(name: &str, figures: &Figures, first: &Figures) {
 
 /// What a run of a million events keeps in memory, as the process grows.
 fn memory() -> Result<(), String> {
-    let mut run =
-        lightcone_sim::run::Run::<lightcone_protocols::raft::Raft>::start(lightcone_bench::scenario())
-            .map_err(|error| error.to_string())?;
+    let mut run = lightcone_sim::run::Run::<lightcone_protocols::consensus::raft::Raft>::start(
+        lightcone_bench::scenario(),
+    )
+    .map_err(|error| error.to_string())?;
     let before = resident_bytes();
     run.run_until(lightcone_sim::time::Ns::s(3_600), 1_000_000);
     if let (Some(before), Some(after)) = (before, resident_bytes()) {

@@ -1,8 +1,8 @@
 //! What the explorer's benchmark goes through.
 
 use lightcone_explore::{Assumptions, Budgets, Limits, Network, Progress, Search, Space, Watched};
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::reference::NoParams;
 use lightcone_protocols::reference::two_phase::TwoPhase;
 use lightcone_sim::explored::Explored;

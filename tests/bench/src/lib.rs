@@ -1,6 +1,6 @@
 //! The benchmark's work, the same natively and in wasm; only the clock comes from outside.
 
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;
 use lightcone_sim::faults::{Fault, What};
 use lightcone_sim::ids::{EntryId, NodeId};

@@ -3,6 +3,7 @@
 #![allow(missing_docs, clippy::unwrap_used)] // Only tests use it.
 
 pub mod clients;
+pub mod hunted;
 pub mod shared_log;
 
 use lightcone_kit::chapter::Registered;

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_protocols::connection::Pair;
 use lightcone_protocols::find;
-use lightcone_protocols::stream::Stream;
+use lightcone_protocols::kit::connection::Pair;
+use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::Cursor;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;

@@ -1,11 +1,11 @@
 //! A layer that does nothing changes nothing: over datagrams, a protocol inside [`Connected`] takes the same steps as
 //! alone, event for event, crashes inside activations included. And one over connections keeps its promises.
 
-use lightcone_protocols::connection::Connected;
+use lightcone_protocols::avoiding_consensus::gossip::Gossip;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::find;
-use lightcone_protocols::gossip::Gossip;
-use lightcone_protocols::raft::Raft;
-use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
+use lightcone_protocols::kit::connection::Connected;
+use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;

@@ -1,6 +1,6 @@
 //! The test of the light-cone law is worth something: engines with the flaws of other simulators are caught by it.
 
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::planted::Flaw;
 use lightcone_sim::run::Run;

@@ -4,7 +4,7 @@ use lightcone_protocols::find;
 use lightcone_sim::order::Key;
 
 const PAGE: &str = include_str!("../../../docs/protocols.md");
-const MODULE: &str = include_str!("../../../crates/protocols/src/avoiding_consensus/gossip.rs");
+const MODULE: &str = include_str!("../../../crates/chapters/avoiding/src/gossip.rs");
 
 /// The page's block of Rust that begins like this.
 fn block(beginning: &str) -> Option<&'static str> {
@@ -18,7 +18,7 @@ fn the_page_shows_the_module_that_is_compiled() {
     assert_eq!(
         block("//! Gossip"),
         Some(MODULE),
-        "docs/protocols.md and crates/protocols/src/avoiding_consensus/gossip.rs differ"
+        "docs/protocols.md and crates/chapters/avoiding/src/gossip.rs differ"
     );
 }
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_protocols::find;
-use lightcone_protocols::raft::Raft;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;

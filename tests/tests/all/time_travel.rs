@@ -1,8 +1,8 @@
 //! A node's past, derived again, is what the node was when the run passed there.
 
 use lightcone_protocols::Registered;
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;
 use lightcone_sim::order::Key;
 use lightcone_sim::run::Run;

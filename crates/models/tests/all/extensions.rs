@@ -3,7 +3,7 @@
 use lightcone_explore::{Found, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
 
 fn ask(set: &[(&str, u64)]) -> Query {
     ask_to_depth(u32::MAX, set)

@@ -3,7 +3,7 @@
 use lightcone_explore::valency::{Adversary, Schedule, Stop, Valency};
 use lightcone_explore::{Assumptions, Budgets, Network, Space, Watched, story};
 use lightcone_protocols::Registered;
-use lightcone_protocols::ben_or::{BenOr, Coin, Params};
+use lightcone_protocols::consensus::ben_or::{BenOr, Coin, Params};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;

@@ -4,9 +4,8 @@ use lightcone_explore::{
     ASKED_FOR, Budgets, Limits, Network, Progress, ROLE, Report, Shown, Strategy, Watched,
 };
 use lightcone_models::{Query, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
-use lightcone_protocols::Registered;
-use lightcone_protocols::find;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::{Registered, find};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;

@@ -4,8 +4,8 @@ use lightcone_explore::linear::{ClientEvent, first_unexplained, history};
 use lightcone_explore::{Limits, Progress, Report};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::explored::Explored;
 use lightcone_sim::protocol::Protocol;
 

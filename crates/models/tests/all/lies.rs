@@ -3,8 +3,8 @@
 use lightcone_explore::{Intervention, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
-use lightcone_protocols::raft::Raft;
-use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
+use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::scenario::Action;
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>, depth: u32) -> Query {

@@ -5,10 +5,11 @@
 use lightcone_explore::{Limits, Network, Order, Progress, Report, Strategy};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
-use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
-use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::reference::paxos_tla::PaxosTla;
+use lightcone_protocols::reference::tcommit::TCommit;
+use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 
 /// A system: its model, what is set, and its network if not the model's own.
 type System = (&'static str, &'static [(&'static str, u64)], Option<Network>);

@@ -4,10 +4,11 @@ use lightcone_explore::{Found, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
-use lightcone_protocols::paxos::Paxos;
-use lightcone_protocols::raft::Raft;
-use lightcone_protocols::reference::{paxos_tla::PaxosTla, tcommit::TCommit};
-use lightcone_protocols::two_phase_commit::TwoPhaseCommit;
+use lightcone_protocols::consensus::paxos::Paxos;
+use lightcone_protocols::consensus::raft::Raft;
+use lightcone_protocols::reference::paxos_tla::PaxosTla;
+use lightcone_protocols::reference::tcommit::TCommit;
+use lightcone_protocols::transactions::two_phase_commit::TwoPhaseCommit;
 use lightcone_sim::scenario::Scenario;
 
 fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {

@@ -4,61 +4,30 @@ use lightcone_hunt::{Finding, Fixed, Hunt, story};
 use lightcone_protocols::{all, find};
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
 use lightcone_sim::scenario::Scenario;
+use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
 use lightcone_story::{seeds, with};
 
 /// A hunt of a protocol's usual scenario, with this variant unless it is empty.
 fn hunt(protocol: &str, variant: &str) -> Hunt {
     let usual = (find(protocol).unwrap().scenario)(None);
-    hunt_of(if variant.is_empty() { usual } else { with(usual, "variant", variant) }, &["variant"])
-}
-
-/// A hunt that keeps these parameters of a scenario.
-pub fn hunt_of(scenario: Scenario, params: &[&str]) -> Hunt {
-    let params = params.iter().map(|&name| name.to_owned()).collect();
-    Hunt::new(find(&scenario.protocol).unwrap(), scenario, Fixed { params, ..Fixed::default() }).unwrap()
-}
-
-/// The first run of a hunt that breaks this promise.
-pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
-    let outcome = hunt.only(guarantee).search(20_000, 1, &mut |_| true);
-    println!("{guarantee}: {} runs", outcome.tally.runs);
-    let Finding { scenario, failure, .. } = outcome.finding?;
-    assert!(failure.guarantee == guarantee && failure.is_promised(), "{failure:?}");
-    Some(scenario)
-}
-
-pub fn keeps_its_promises(protocol: &str, hunt: Hunt, runs: u64) {
-    let outcome = hunt.search(seeds(runs), 1, &mut |_| true);
-    if let Some(finding) = outcome.finding.map(|finding| hunt.shrink(finding)) {
-        let mut run = (find(protocol).unwrap().start)(finding.scenario.clone()).unwrap();
-        run.run_until(finding.scenario.until, u64::MAX);
-        panic!("{protocol}: {:?}\n{:#?}", finding.failure, story(&*run, &finding.failure));
-    }
-    let unjudged: u64 = outcome.tally.unjudged.values().sum();
-    assert!(unjudged * 20 <= outcome.tally.runs, "{protocol}: {:?}", outcome.tally);
+    hunt_of(
+        find(protocol).unwrap(),
+        if variant.is_empty() { usual } else { with(usual, "variant", variant) },
+        &["variant"],
+    )
 }
 
 #[test]
 fn every_protocol_keeps_its_promises() {
     for entry in all().iter().filter(|entry| !["raft", "crdt"].contains(&entry.name)) {
-        keeps_its_promises(entry.name, hunt(entry.name, ""), 120);
+        keeps_its_promises(entry, hunt(entry.name, ""), 120);
     }
 }
 
 /// It has more options than any other.
 #[test]
 fn raft_keeps_its_promises() {
-    keeps_its_promises("raft", hunt("raft", ""), 2_000);
-}
-
-#[test]
-fn each_crdt_converges_in_each_form() {
-    for (name, ..) in crate::crdt::LAWFUL {
-        for form in crate::crdt::FORMS {
-            let usual = with(with((find("crdt").unwrap().scenario)(None), "type", name), "form", form);
-            keeps_its_promises("crdt", hunt_of(usual, &["type", "form"]), 10);
-        }
-    }
+    keeps_its_promises(find("raft").unwrap(), hunt("raft", ""), 2_000);
 }
 
 #[test]

@@ -5,18 +5,20 @@ use lightcone_avoiding::crdt::replica::Replica;
 use lightcone_avoiding::crdt::{Crdt, Op, Params};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
+use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;
 
 const CONVERGENCE: &str = "strong convergence";
-pub const FORMS: [&str; 3] = ["states", "deltas", "operations"];
+const FORMS: [&str; 3] = ["states", "deltas", "operations"];
 
 const TYPING: &[&str] = &["type 0 ab", "type 1 xyz", "type 9 q", "erase 0 1", "erase 1 2"];
 
 /// The types that keep the laws, with operations of each.
-pub const LAWFUL: [(&str, Type, &[&str]); 10] = [
+const LAWFUL: [(&str, Type, &[&str]); 10] = [
     ("add-wins", Type::AddWins, &["add x", "add y", "remove x", "remove y"]),
     ("two-phase", Type::TwoPhase, &["add x", "add y", "add z", "remove x"]),
     ("multi-value", Type::MultiValue, &["write x", "write y", "write z"]),
@@ -246,4 +248,18 @@ fn a_call_that_comes_twice_counts_once() {
     let scenario =
         with_script(with(quiet::<Crdt>(), "type", "counter"), [call(100, "add 2"), copy, call(900, "read")]);
     assert_eq!(lightcone_story::clients::answers(&play::<Crdt>(scenario)), ["ok", "2"]);
+}
+
+#[test]
+fn each_crdt_converges_in_each_form() {
+    for (name, ..) in LAWFUL {
+        for form in FORMS {
+            let usual = with(with(Crdt::scenario(None), "type", name), "form", form);
+            keeps_its_promises(
+                &ProtocolEntry::of::<Crdt>(),
+                hunt_of(&ProtocolEntry::of::<Crdt>(), usual, &["type", "form"]),
+                10,
+            );
+        }
+    }
 }

@@ -4,7 +4,7 @@ use lightcone_consensus::commit::Commit;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{A, B, C, Story, example, open, play, published, quiet, with, with_script};
+use lightcone_story::{A, B, C, Story, example, play, quiet, with, with_script};
 
 use crate::open;
 

@@ -4,7 +4,7 @@ use lightcone_consensus::fast::Fast;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::{Story, example, open, play, published, quiet, with, with_script};
+use lightcone_story::{Story, example, play, quiet, with, with_script};
 
 use crate::open;
 

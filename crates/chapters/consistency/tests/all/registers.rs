@@ -1,18 +1,18 @@
 //! Tests four register systems: their guarantees, checked on client histories, and the anomalies that weaker ones allow.
 
-use lightcone_check::{Budget, Data, Model, Question, judge, runs};
+use lightcone_check::Model;
 use lightcone_consistency::abd::Abd;
 use lightcone_consistency::backup::Backup;
 use lightcone_consistency::session::Session;
 use lightcone_consistency::single::Single;
 use lightcone_sim::ids::{MsgId, NodeId, TimerId};
 use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{answers, cut, is, op};
+use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;
-
-use crate::hunted::{hunt_of, keeps_its_promises};
 
 const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
@@ -182,7 +182,11 @@ fn without(guarantee: &str, seed: u64) -> Story {
 fn with_all_four_guarantees_a_session_sees_what_fits_together() {
     let names = GUARANTEES.map(|(name, ..)| name);
     let all = names.iter().fold(Session::scenario(None), |scenario, name| with(scenario, name, true));
-    keeps_its_promises("session", hunt_of(all, &names), 300);
+    keeps_its_promises(
+        &ProtocolEntry::of::<Session>(),
+        hunt_of(&ProtocolEntry::of::<Session>(), all, &names),
+        300,
+    );
 }
 
 #[test]

@@ -10,7 +10,7 @@ use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
-use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
+use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::holds;
 use lightcone_story::{A, CALM, Story, example, play, quiet, trouble, with};

@@ -25,18 +25,16 @@
 
 use lightcone_consensus::multi;
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::groups::asking::GroupMsg;
-use crate::groups::{self, Grouped, Groups, Logged};
+use crate::groups::{self, Groups, Logged, scaffold};
 use client::Client;
 use schedule::Schedule;
 use server::{Answer, Question, Server};
@@ -120,13 +118,7 @@ pub enum Timer {
 }
 
 /// A node's memory.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum State {
-    /// Of a server.
-    Server(Box<Server>),
-    /// Of a client.
-    Client(Box<Client>),
-}
+pub type State = scaffold::Node<Server, Client>;
 
 impl Calvin {
     /// The group that orders a client's transaction, and answers: one whose first leader is in the client's place. The first client
@@ -157,32 +149,13 @@ impl Logged for Disk {
     }
 }
 
-impl Grouped for Calvin {
-    fn groups(&self) -> &Groups {
-        &self.groups
-    }
-
-    fn patience(&self) -> Ns {
-        self.params.patience
-    }
-
-    fn log_timer(timer: multi::Timer) -> Timer {
-        Timer::Log(timer)
-    }
-}
+scaffold::grouped!(Calvin);
 
 impl Protocol for Calvin {
-    type Params = Params;
-    type State = State;
-    type Stable = Disk;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Op = Op;
-    type Ret = Ret;
+    scaffold::protocol_items!(servers: 6);
 
     const NAME: &'static str = "calvin";
     const TITLE: &'static str = "Calvin";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "Servers first agree on the order of transactions, then run them in that order. No commit protocol is needed";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replicas", "how many servers keep each item"),
@@ -200,14 +173,6 @@ impl Protocol for Calvin {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
         waits::check(&[("patience", params.patience), ("epoch", params.epoch)])?;
         Ok(Calvin { params, groups })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(6))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Calvin>) -> State {
@@ -228,27 +193,13 @@ impl Protocol for Calvin {
         describe::status(state)
     }
 
-    /// Each transaction has the colour of its client.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
-        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
-    }
-
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe(&self.groups, describe::question, describe::answer)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Log(multi::Timer::Leader) => "no leader heard",
-            Timer::Log(_) => "heartbeat",
+            Timer::Log(timer) => scaffold::timer_name(timer),
             Timer::Epoch => "the epoch ends",
             Timer::Patience => "no answer",
         }

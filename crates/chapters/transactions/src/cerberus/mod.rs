@@ -22,18 +22,15 @@
 //! - One group keeps all GVVs. Therefore transactions see more order than causes alone would give: all see the same sequence of states.
 
 use lightcone_consensus::multi;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::waits;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::groups::{self, Disk, Grouped, Groups};
+use crate::groups::{Disk, Groups, scaffold};
 use crate::runner;
 use client::Client;
 use server::{Msg, Server};
@@ -95,40 +92,15 @@ pub enum Timer {
 }
 
 /// A node's memory.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum State {
-    /// Of a server.
-    Server(Box<Server>),
-    /// Of a client.
-    Client(Box<Client>),
-}
+pub type State = scaffold::Node<Server, Client>;
 
-impl Grouped for Cerberus {
-    fn groups(&self) -> &Groups {
-        &self.groups
-    }
-
-    fn patience(&self) -> Ns {
-        self.params.patience
-    }
-
-    fn log_timer(timer: multi::Timer) -> Timer {
-        Timer::Log(timer)
-    }
-}
+scaffold::grouped!(Cerberus);
 
 impl Protocol for Cerberus {
-    type Params = Params;
-    type State = State;
-    type Stable = Disk;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Op = Op;
-    type Ret = Ret;
+    scaffold::protocol_items!(servers: 3);
 
     const NAME: &'static str = "cerberus";
     const TITLE: &'static str = "Cerberus";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "An entity has parts in several stores. A reader that sees an effect in one store sees its cause in the others";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
@@ -145,14 +117,6 @@ impl Protocol for Cerberus {
             0 | 1 => Err("there must be somebody who keeps the vectors, and a store beside it".to_owned()),
             _ => Ok(Cerberus { params, groups }),
         }
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(3))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Cerberus>) -> State {
@@ -180,27 +144,13 @@ impl Protocol for Cerberus {
         }
     }
 
-    /// Each transaction has the colour of its client.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
-        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
-    }
-
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe(&self.groups, describe::question, describe::answer)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Log(multi::Timer::Leader) => "no leader heard",
-            Timer::Log(_) => "heartbeat",
+            Timer::Log(timer) => scaffold::timer_name(timer),
             Timer::Client(timer) => timer.name(),
         }
         .to_owned()

@@ -29,18 +29,15 @@
 //! - A server whose clock is far off keeps running. There, it stops itself (§4.3).
 
 use lightcone_consensus::multi;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::groups::{self, Disk, Grouped, Groups};
+use crate::groups::{self, Disk, Groups, scaffold};
 use crate::runner;
 use client::Client;
 use messages::Msg;
@@ -125,40 +122,15 @@ pub enum Timer {
 }
 
 /// A node's memory.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum State {
-    /// Of a server.
-    Server(Box<Server>),
-    /// Of a client.
-    Client(Box<Client>),
-}
+pub type State = scaffold::Node<Server, Client>;
 
-impl Grouped for Cockroach {
-    fn groups(&self) -> &Groups {
-        &self.groups
-    }
-
-    fn patience(&self) -> Ns {
-        self.params.patience
-    }
-
-    fn log_timer(timer: multi::Timer) -> Timer {
-        Timer::Log(timer)
-    }
-}
+scaffold::grouped!(Cockroach);
 
 impl Protocol for Cockroach {
-    type Params = Params;
-    type State = State;
-    type Stable = Disk;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Op = Op;
-    type Ret = Ret;
+    scaffold::protocol_items!(servers: 6);
 
     const NAME: &'static str = "cockroach";
     const TITLE: &'static str = "CockroachDB's transactions";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "Serializable transactions over replicated ranges, with skewed clocks. A transaction restarts if it may have missed a write";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
         ("replicas", "how many servers keep each range"),
@@ -186,14 +158,6 @@ impl Protocol for Cockroach {
         Ok(Cockroach { params, groups })
     }
 
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(6))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
-    }
-
     fn boot(&self, ctx: &mut Ctx<'_, Cockroach>) -> State {
         if ctx.me().is_client() {
             return State::Client(Box::new(Client::new(ctx.me())));
@@ -215,27 +179,13 @@ impl Protocol for Cockroach {
         }
     }
 
-    /// Each transaction has the colour of its client.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
-        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
-    }
-
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe(&self.groups, describe::question, describe::reply)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Log(multi::Timer::Leader) => "no leader heard",
-            Timer::Log(_) => "heartbeat",
+            Timer::Log(timer) => scaffold::timer_name(timer),
             Timer::Push => "ask how others have ended",
             Timer::Client(timer) => timer.name(),
         }

@@ -6,6 +6,7 @@
 
 pub mod asking;
 pub mod machine;
+pub mod scaffold;
 
 use std::fmt;
 

@@ -13,19 +13,16 @@
 //! shards is **torn**: others can see the first half alone, and if the client crashes in between, it stays that way.
 
 use lightcone_consensus::multi;
-use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
-use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use crate::groups::asking::{GroupMsg, colour};
-use crate::groups::{self, Disk, Grouped, Groups};
+use crate::groups::{Disk, Groups, scaffold};
 use client::Client;
 use server::{Answer, Piece, Server};
 
@@ -92,40 +89,15 @@ pub enum Timer {
 }
 
 /// A node's memory.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum State {
-    /// Of a server.
-    Server(Box<Server>),
-    /// Of a client.
-    Client(Box<Client>),
-}
+pub type State = scaffold::Node<Server, Client>;
 
-impl Grouped for Shards {
-    fn groups(&self) -> &Groups {
-        &self.groups
-    }
-
-    fn patience(&self) -> Ns {
-        self.params.patience
-    }
-
-    fn log_timer(timer: multi::Timer) -> Timer {
-        Timer::Log(timer)
-    }
-}
+scaffold::grouped!(Shards);
 
 impl Protocol for Shards {
-    type Params = Params;
-    type State = State;
-    type Stable = Disk;
-    type Msg = Msg;
-    type Timer = Timer;
-    type Op = Op;
-    type Ret = Ret;
+    scaffold::protocol_items!(servers: 6);
 
     const NAME: &'static str = "shards";
     const TITLE: &'static str = "Independent shards";
-    const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "Each shard runs its transactions one after another; nobody coordinates those on several shards";
     const PARAMS: &'static [(&'static str, &'static str)] = &[
@@ -145,14 +117,6 @@ impl Protocol for Shards {
         let groups = Groups::new(nodes.servers, params.replicas, params.heartbeat)?;
         waits::check(&[("patience", params.patience)])?;
         Ok(Shards { params, groups })
-    }
-
-    fn scenario(nodes: Option<u16>) -> Scenario {
-        scenarios::usual(nodes.unwrap_or(6))
-    }
-
-    fn examples() -> Vec<(&'static str, Scenario)> {
-        scenarios::examples()
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Shards>) -> State {
@@ -185,27 +149,13 @@ impl Protocol for Shards {
         }
     }
 
-    /// Each transaction has the colour of its client.
-    fn epoch_name(&self, _: u64) -> String {
-        String::new()
-    }
-
-    fn view(&self, state: &State, disk: &Disk) -> View {
-        describe::view(state, disk)
-    }
-
-    fn log(&self, state: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
-        (!matches!(state, Some(State::Client(_)))).then(|| groups::log_view(&disk.log, before, count))
-    }
-
     fn describe(&self, msg: &Msg) -> MsgView {
         msg.describe(&self.groups, describe::piece, describe::answer)
     }
 
     fn describe_timer(&self, timer: &Timer) -> String {
         match timer {
-            Timer::Log(multi::Timer::Leader) => "no leader heard",
-            Timer::Log(_) => "heartbeat",
+            Timer::Log(timer) => scaffold::timer_name(timer),
             Timer::Patience => "no answer",
             Timer::Think => "thinking",
         }

@@ -5,7 +5,6 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{answers, holds};
-use lightcone_story::shared_log::longer;
 use lightcone_story::*;
 use lightcone_transactions::cockroach::Cockroach;
 

@@ -1,11 +1,11 @@
 //! Percolator tests: a client commits by itself, and others finish what it has left when it crashes.
 
-use lightcone_check::{Data, Model};
+use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
-use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::clients::{answers, can_violate};
 use lightcone_story::*;
 use lightcone_transactions::percolator::Percolator;
 

@@ -1,11 +1,11 @@
 //! Tests of a single writer: its transactions are strictly serializable, and readers never wait.
 
-use lightcone_check::{Data, Model};
+use lightcone_check::Model;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, WeightedOp};
 use lightcone_sim::time::Ns;
-use lightcone_story::clients::{answers, can_violate, cut, holds};
+use lightcone_story::clients::{answers, can_violate, cut};
 use lightcone_story::*;
 use lightcone_transactions::single_writer::SingleWriter;
 

@@ -1,16 +1,16 @@
 //! Spanner tests: two-phase commit between groups, and timestamps in the order of real time.
 
-use lightcone_check::{Data, Model};
+use lightcone_check::Model;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, ClockSpec, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story::clients::{answers, can_violate, holds};
+use lightcone_story::clients::{answers, can_violate};
+use lightcone_story::hunted::{hunt_of, keeps_its_promises};
 use lightcone_story::*;
 use lightcone_transactions::spanner::Spanner;
-
-use crate::hunted::{hunt_of, keeps_its_promises};
 
 const EXTERNAL: &str = "external consistency";
 
@@ -86,7 +86,11 @@ fn many_participants_take_little_longer_than_two() {
 #[test]
 fn reads_in_the_past_are_serializable() {
     let behind = with(Spanner::scenario(None), "behind", 200_000_000);
-    keeps_its_promises("spanner", hunt_of(behind, &["behind"]), 40);
+    keeps_its_promises(
+        &ProtocolEntry::of::<Spanner>(),
+        hunt_of(&ProtocolEntry::of::<Spanner>(), behind, &["behind"]),
+        40,
+    );
 }
 
 #[test]

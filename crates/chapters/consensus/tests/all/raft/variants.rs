@@ -2,24 +2,24 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_consensus::raft::{Params, Variant};
+use lightcone_consensus::raft::{Raft, Variant};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
-use lightcone_story;
 use lightcone_story::Dice;
+use lightcone_story::hunted::{breaking, hunt_of};
 use serde_json::{Value, json};
 
 use super::stage::*;
-use crate::hunted::{breaking, hunt_of};
 
 /// The first run of a hunt in which a variant breaks this promise. The hunt keeps these parameters, and draws the others.
 fn hunt(variant: Variant, guarantee: Guarantee, params: &[(&str, Value)]) -> Scenario {
     let mut scenario = lightcone_story::with(usual(5), "variant", json!(variant));
     scenario.params.extend(params.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
     let names: Vec<&str> = params.iter().map(|&(name, _)| name).chain(["variant"]).collect();
-    breaking(hunt_of(scenario, &names), guarantee)
+    breaking(hunt_of(&ProtocolEntry::of::<Raft>(), scenario, &names), guarantee)
         .unwrap_or_else(|| panic!("{variant:?} keeps “{guarantee}”"))
 }
 

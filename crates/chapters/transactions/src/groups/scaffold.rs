@@ -1,0 +1,82 @@
+//! What the protocols on groups have alike in their `impl Protocol`.
+
+use lightcone_consensus::multi;
+
+/// A node's memory.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Node<S, C> {
+    /// Of a server.
+    Server(Box<S>),
+    /// Of a client.
+    Client(Box<C>),
+}
+
+/// What a timer of a group's log is called.
+pub(crate) fn timer_name(timer: &multi::Timer) -> &'static str {
+    if *timer == multi::Timer::Leader { "no leader heard" } else { "heartbeat" }
+}
+
+/// The items of `impl Protocol` that follow from a module's `Params`, `State`, `Disk`, `Msg` and `Timer`, and from its
+/// submodules `scenarios` and `describe`. It takes the usual number of servers.
+macro_rules! protocol_items {
+    (servers: $servers:literal) => {
+        type Params = Params;
+        type State = State;
+        type Stable = Disk;
+        type Msg = Msg;
+        type Timer = Timer;
+        type Op = lightcone_kit::txn::language::Op;
+        type Ret = lightcone_kit::txn::outcome::Ret;
+
+        const CHAPTER: &'static str = "Transactions";
+
+        fn scenario(nodes: Option<u16>) -> lightcone_sim::scenario::Scenario {
+            scenarios::usual(nodes.unwrap_or($servers))
+        }
+
+        fn examples() -> Vec<(&'static str, lightcone_sim::scenario::Scenario)> {
+            scenarios::examples()
+        }
+
+        /// Each transaction has the colour of its client.
+        fn epoch_name(&self, _: u64) -> String {
+            String::new()
+        }
+
+        fn view(&self, state: &State, disk: &Disk) -> lightcone_sim::protocol::View {
+            describe::view(state, disk)
+        }
+
+        fn log(
+            &self,
+            state: Option<&State>,
+            disk: &Disk,
+            before: u64,
+            count: u64,
+        ) -> Option<lightcone_sim::protocol::LogView> {
+            (!matches!(state, Some(State::Client(_))))
+                .then(|| $crate::groups::log_view(&disk.log, before, count))
+        }
+    };
+}
+
+/// Implements `Grouped` for a protocol with the fields `groups` and `params.patience`, and with `Timer::Log`.
+macro_rules! grouped {
+    ($protocol:ty) => {
+        impl $crate::groups::Grouped for $protocol {
+            fn groups(&self) -> &Groups {
+                &self.groups
+            }
+
+            fn patience(&self) -> Ns {
+                self.params.patience
+            }
+
+            fn log_timer(timer: multi::Timer) -> Timer {
+                Timer::Log(timer)
+            }
+        }
+    };
+}
+
+pub(crate) use {grouped, protocol_items};

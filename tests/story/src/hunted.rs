@@ -1,0 +1,36 @@
+//! Hunts of a fixed number of runs.
+
+use lightcone_hunt::{Finding, Fixed, Hunt, story};
+use lightcone_sim::promise::Guarantee;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+
+use crate::seeds;
+
+/// A hunt that keeps these parameters of a scenario.
+pub fn hunt_of(entry: &ProtocolEntry, scenario: Scenario, params: &[&str]) -> Hunt {
+    let params = params.iter().map(|&name| name.to_owned()).collect();
+    Hunt::new(entry, scenario, Fixed { params, ..Fixed::default() }).unwrap()
+}
+
+/// The first run of a hunt that breaks this promise.
+pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
+    let outcome = hunt.only(guarantee).search(20_000, 1, &mut |_| true);
+    println!("{guarantee}: {} runs", outcome.tally.runs);
+    let Finding { scenario, failure, .. } = outcome.finding?;
+    assert!(failure.guarantee == guarantee && failure.is_promised(), "{failure:?}");
+    Some(scenario)
+}
+
+/// Asserts that so many runs of a hunt break nothing.
+pub fn keeps_its_promises(entry: &ProtocolEntry, hunt: Hunt, runs: u64) {
+    let protocol = entry.name;
+    let outcome = hunt.search(seeds(runs), 1, &mut |_| true);
+    if let Some(finding) = outcome.finding.map(|finding| hunt.shrink(finding)) {
+        let mut run = (entry.start)(finding.scenario.clone()).unwrap();
+        run.run_until(finding.scenario.until, u64::MAX);
+        panic!("{protocol}: {:?}\n{:#?}", finding.failure, story(&*run, &finding.failure));
+    }
+    let unjudged: u64 = outcome.tally.unjudged.values().sum();
+    assert!(unjudged * 20 <= outcome.tally.runs, "{protocol}: {:?}", outcome.tally);
+}
