@@ -1,9 +1,8 @@
 //! A seeded sample of `lightcone hunt`: each protocol keeps its promises, and each rule that a variant leaves out is missed.
 
-use lightcone_hunt::{Finding, Fixed, Hunt, story};
+use lightcone_hunt::Hunt;
 use lightcone_protocols::{all, find};
 use lightcone_sim::promise::Guarantee::{self, Invariant, Model};
-use lightcone_sim::scenario::Scenario;
 use lightcone_story::hunted::{breaking, hunt_of, keeps_its_promises};
 use lightcone_story::{seeds, with};
 
