@@ -1,0 +1,6 @@
+//! Runs programs that were written for Maelstrom, judges them, and explains their failures.
+//!
+//! A node is a process that reads and writes JSON lines. Programs run in real time, so a run is a [`record::Record`]: the seed
+//! fixes the workload and the faults, not the outcome.
+
+pub mod record;

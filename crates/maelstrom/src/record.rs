@@ -1,0 +1,380 @@
+//! The record of a finished or interrupted run: plain data, which the runner writes and the judge and the report read.
+//!
+//! All times are [`Nanos`] on one clock, which starts just before the first node does.
+
+use std::time::Duration;
+
+use lightcone_check::Outcome;
+use serde_json::Value;
+
+/// A time since the start of the run, or a span, in nanoseconds.
+pub type Nanos = u64;
+
+/// A node, a service or a client, as an index into [`Record::parties`]. The nodes come first, in the order of [`Test::nodes`].
+pub type PartyId = u32;
+
+/// The `id` of a message. Messages are numbered from 0, in the order in which they are sent.
+pub type MessageId = u64;
+
+/// All that is known about one run.
+#[derive(Clone, Debug, Default)]
+pub struct Record {
+    /// What was asked for.
+    pub test: Test,
+    /// Why the run ended.
+    pub ending: Ending,
+    /// When the workload began; `None` if the nodes never became ready.
+    pub began: Option<Nanos>,
+    /// When the run ended.
+    pub ended: Nanos,
+    /// The nodes, then the four services, then the clients in the order in which they were opened.
+    pub parties: Vec<Party>,
+    /// The lines of `history.edn`. An entry's `:index` is its position. Every invocation has a completion.
+    pub history: Vec<Entry>,
+    /// The messages.
+    pub journal: Journal,
+    /// The nodes' standard error, in order of time. It is bounded; `node-logs/` has more.
+    pub logs: Vec<LogLine>,
+    /// The number of lines of standard error that [`Record::logs`] lacks.
+    pub logs_omitted: u64,
+    /// The faults, in order of their start.
+    pub faults: Vec<Fault>,
+    /// How late the runner itself was.
+    pub lag: Lag,
+    /// The programs' mistakes, in order of their first occurrence.
+    pub problems: Vec<Problem>,
+}
+
+impl Record {
+    /// The name of a node, service or client.
+    pub fn name(&self, party: PartyId) -> &str {
+        &self.parties[party as usize].name
+    }
+}
+
+/// The options that matter for judging and reporting a run.
+#[derive(Clone, Debug, Default)]
+pub struct Test {
+    /// The command line, for people to read.
+    pub command: String,
+    /// The workload.
+    pub workload: Workload,
+    /// The nodes' names.
+    pub nodes: Vec<String>,
+    /// Each node's neighbours, as `topology` offered them. Empty unless the workload is broadcast.
+    pub topology: Vec<Vec<PartyId>>,
+    /// The number of workers.
+    pub concurrency: usize,
+    /// Requests a second, over all workers.
+    pub rate: f64,
+    /// How long the workload runs before its final phase.
+    pub time_limit: Duration,
+    /// The mean latency between nodes and services.
+    pub latency: Duration,
+    /// The names in `--nemesis`.
+    pub nemeses: Vec<String>,
+    /// The names in `--consistency-models`, as Maelstrom spells them.
+    pub consistency_models: Vec<String>,
+    /// `--availability`; `None`: unchecked.
+    pub availability: Option<Availability>,
+    /// Whether findings that Maelstrom overlooks count.
+    pub strict: bool,
+    /// The challenge of Gossip Glomers, such as `3d`.
+    pub challenge: Option<String>,
+    /// The seed of the workload and the faults.
+    pub seed: u64,
+}
+
+/// Maelstrom's workloads.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "each is described under its name in the docs")]
+pub enum Workload {
+    Echo,
+    UniqueIds,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    #[default]
+    LinKv,
+    TxnListAppend,
+    TxnRwRegister,
+    Kafka,
+}
+
+impl Workload {
+    /// All workloads.
+    pub const ALL: [Workload; 10] = [
+        Workload::Echo,
+        Workload::UniqueIds,
+        Workload::Broadcast,
+        Workload::GSet,
+        Workload::GCounter,
+        Workload::PnCounter,
+        Workload::LinKv,
+        Workload::TxnListAppend,
+        Workload::TxnRwRegister,
+        Workload::Kafka,
+    ];
+
+    /// The name after `--workload`.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Workload::Echo => "echo",
+            Workload::UniqueIds => "unique-ids",
+            Workload::Broadcast => "broadcast",
+            Workload::GSet => "g-set",
+            Workload::GCounter => "g-counter",
+            Workload::PnCounter => "pn-counter",
+            Workload::LinKv => "lin-kv",
+            Workload::TxnListAppend => "txn-list-append",
+            Workload::TxnRwRegister => "txn-rw-register",
+            Workload::Kafka => "kafka",
+        }
+    }
+}
+
+/// The share of operations that must end `ok`.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Availability {
+    /// All of them.
+    Total,
+    /// At least this fraction.
+    AtLeast(f64),
+}
+
+/// Why a run ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Ending {
+    /// It ran to its end.
+    #[default]
+    Finished,
+    /// A signal such as Ctrl+C stopped it, or its history reached the limit.
+    Interrupted,
+    /// A node did not start, did not become ready, or exited. [`Record::problems`] says which. Maelstrom exits with 255.
+    Aborted,
+}
+
+/// A sender or receiver of messages.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Party {
+    /// Its address: `n0`, `lin-kv`, `c3`.
+    pub name: String,
+    /// Its role.
+    pub role: Role,
+}
+
+/// The kinds of party.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// A process of the program under test.
+    Node,
+    /// `lin-kv`, `seq-kv`, `lww-kv` or `lin-tso`.
+    Service,
+    /// A client. It talks to one node only.
+    Client {
+        /// That node.
+        node: PartyId,
+    },
+}
+
+/// One line of `history.edn`.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Entry {
+    /// `:time`.
+    pub time: Nanos,
+    /// `:process`; `None` is `:nemesis`.
+    pub process: Option<u64>,
+    /// `:type`: `None` is `:invoke`, and [`Outcome::Unknown`] is `:info`. The nemesis writes two `:info` entries an action.
+    pub outcome: Option<Outcome>,
+    /// `:f`, without the colon.
+    pub f: &'static str,
+    /// `:value`, in Maelstrom's shape, with strings where EDN has keywords. A completion that is not `ok` repeats the invocation's.
+    ///
+    /// | `f` | invocation | `ok` |
+    /// |---|---|---|
+    /// | `echo` | `"Please echo 7"` | the reply's whole body |
+    /// | `generate` | `null` | the id |
+    /// | `broadcast`, `add` | `3` | the same |
+    /// | `read` | `null` | the list, or the number |
+    /// | lin-kv: `read`, `write`, `cas` | `[k, null]`, `[k, v]`, `[k, [from, to]]` | `[k, v]`; the same; the same |
+    /// | `txn` | `[["r", k, null], ["append", k, v], ["w", k, v]]` | the reply's `txn` |
+    /// | `send` | `[["send", "k", msg]]` | `[["send", "k", [offset, msg]]]` |
+    /// | `poll` | `[["poll"]]` | `[["poll", {"k": [[offset, msg]]}]]` |
+    /// | `assign` | `["k"]` | the same |
+    /// | `crash` | `null` | always `info` |
+    pub value: Value,
+    /// `:error`.
+    pub error: Option<Error>,
+    /// Whether the operation belongs to the final phase: `:final? true`, and for `assign`, `:seek-to-beginning? true`.
+    pub is_final: bool,
+    /// The client; its [`Role`] names the node. `None` for the nemesis.
+    pub client: Option<PartyId>,
+    /// An invocation's first request, or the reply that completed the operation.
+    pub message: Option<MessageId>,
+}
+
+/// Why an operation did not end `ok`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Error {
+    /// No reply came in time: `:net-timeout`.
+    Timeout,
+    /// The node answered with an error: `[:name "text"]`.
+    Rpc {
+        /// The `code`.
+        code: i64,
+        /// Maelstrom's name of the code, such as `key-does-not-exist`, or `unknown`.
+        name: &'static str,
+        /// The `text`.
+        text: Option<String>,
+    },
+    /// The reply had the wrong type, or missing or extra fields. The sentence says which.
+    Malformed(String),
+    /// The run ended first.
+    Interrupted,
+}
+
+/// The messages of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    /// The first messages, up to a limit on memory. A message's [`MessageId`] is its position.
+    pub messages: Vec<Message>,
+    /// The counts of all messages from or to a client, kept or not.
+    pub clients: Counts,
+    /// The counts of all other messages, kept or not.
+    pub servers: Counts,
+}
+
+impl Journal {
+    /// The message with this id, if it was kept.
+    pub fn get(&self, id: MessageId) -> Option<&Message> {
+        self.messages.get(usize::try_from(id).ok()?)
+    }
+
+    /// The number of messages that were counted but not kept.
+    pub fn omitted(&self) -> u64 {
+        (self.clients.sent + self.servers.sent).saturating_sub(self.messages.len() as u64)
+    }
+}
+
+/// Numbers of messages.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Counts {
+    /// Maelstrom's `:send-count` and `:msg-count`.
+    pub sent: u64,
+    /// Maelstrom's `:recv-count`. A copy counts again.
+    pub received: u64,
+}
+
+/// One message.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Message {
+    /// The sender.
+    pub src: PartyId,
+    /// The receiver.
+    pub dest: PartyId,
+    /// When the runner read it from the sender.
+    pub sent: Nanos,
+    /// What became of it.
+    pub fate: Fate,
+    /// When the network delivered a second copy.
+    pub copy_delivered: Option<Nanos>,
+    /// The body, as the JSON text that the sender wrote.
+    pub body: Box<str>,
+}
+
+/// What became of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    /// It was on its way when the run ended.
+    InFlight,
+    /// It was handed to the receiver at this time. A node may have read it later.
+    Delivered(Nanos),
+    /// It was lost at this time.
+    Lost(Nanos, Loss),
+}
+
+/// Why a message was lost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Loss {
+    /// A partition or a one-way cut blocked the link.
+    Partition,
+    /// The nemesis `loss` dropped it.
+    Random,
+    /// The receiver was killed or had exited, or is a client that was closed.
+    Down,
+    /// Too many messages were waiting: the receiver does not read, or the sender floods.
+    Overflow,
+}
+
+/// A line of a node's standard error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LogLine {
+    /// When the runner read it.
+    pub time: Nanos,
+    /// The node.
+    pub node: PartyId,
+    /// The line, cut if it is long.
+    pub text: String,
+}
+
+/// A fault, from its start to its end.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Fault {
+    /// When it began.
+    pub from: Nanos,
+    /// When it was healed; `None`: not before the run ended.
+    pub until: Option<Nanos>,
+    /// What it did.
+    pub kind: FaultKind,
+}
+
+/// The kinds of fault.
+#[derive(Clone, Debug, PartialEq)]
+pub enum FaultKind {
+    /// Links are cut.
+    Partition {
+        /// `one`, `majority`, `minority-third`, `majorities-ring` or `one-way`.
+        shape: &'static str,
+        /// The blocked directions, as (sender, receiver). All shapes but `one-way` list both directions.
+        cut: Vec<(PartyId, PartyId)>,
+    },
+    /// These nodes are killed. They restart at the end, without their state.
+    Kill(Vec<PartyId>),
+    /// These nodes are stopped. They continue at the end.
+    Pause(Vec<PartyId>),
+    /// Each message between nodes is lost with this probability.
+    Loss(f64),
+    /// Each message between nodes is delivered twice with this probability.
+    Duplicate(f64),
+    /// Each message between nodes is held back with this probability, so that later ones overtake it.
+    Reorder(f64),
+}
+
+/// How long after their due time the runner delivered messages and sent requests.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Lag {
+    /// The median. An idle machine gives less than 1 ms.
+    pub median: Nanos,
+    /// The 99th percentile.
+    pub p99: Nanos,
+    /// The maximum.
+    pub max: Nanos,
+}
+
+/// A mistake of a program. Repeats of one kind are counted, not listed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// When it first happened.
+    pub time: Nanos,
+    /// The node that made it first.
+    pub node: PartyId,
+    /// What happened and what to do about it, ready to print.
+    pub sentence: String,
+    /// The lines to quote below the sentence: the offending line, or the last lines before a crash.
+    pub lines: Vec<String>,
+    /// How often it happened, over all nodes.
+    pub count: u64,
+    /// Whether Maelstrom would have dropped all later output of the node. Lightcone skips only the line.
+    pub silences: bool,
+}
