@@ -3,6 +3,7 @@
 mod options;
 mod values;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Parser, Subcommand};
@@ -161,6 +162,13 @@ pub(crate) enum Command {
     Check {
         #[command(flatten)]
         args: CheckArgs,
+    },
+    /// Run your own program in Maelstrom's workloads, judge it, and explain its failures.
+    // It has a parser of its own, because its exit codes are Maelstrom's.
+    #[command(disable_help_flag = true)]
+    Maelstrom {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+        arguments: Vec<OsString>,
     },
     /// Write, check and draw labs.
     Lab {

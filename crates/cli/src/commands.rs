@@ -12,6 +12,7 @@ mod import;
 mod lab;
 mod link;
 mod list;
+mod maelstrom;
 mod page;
 mod protocol;
 mod run;
@@ -40,6 +41,7 @@ pub(crate) fn run(
         Command::Import { source, events } => import::run(&source, events, streams),
         Command::Explore { args } => explore::run(registry, &args, streams),
         Command::Hunt { args } => hunt::run(registry, args, streams),
+        Command::Maelstrom { arguments } => maelstrom::run(&arguments, streams),
         Command::Lab { command } => lab::run(registry, &command, streams),
         Command::Protocol { command } => protocol::run(registry, &command, streams),
         Command::Scenario { source } => {

@@ -10,11 +10,24 @@ use lightcone_sim::validate::BadScenario;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Code {
     /// All is well.
-    Fine = 0,
+    Fine,
     /// A monitor was violated.
-    Violated = 1,
+    Violated,
     /// The run was not computed to its end.
-    Unfinished = 3,
+    Unfinished,
+    /// `lightcone maelstrom` has Maelstrom's exit codes.
+    Maelstrom(u8),
+}
+
+impl Code {
+    fn number(self) -> i32 {
+        match self {
+            Code::Fine => 0,
+            Code::Violated => 1,
+            Code::Unfinished => 3,
+            Code::Maelstrom(code) => code.into(),
+        }
+    }
 }
 
 /// Bad input.
@@ -79,11 +92,11 @@ impl From<clap::Error> for Failure {
 /// The exit code, once stderr has been told what went wrong. A reader that has gone away is nothing wrong.
 pub(crate) fn exit_code(result: Result<Code, Failure>, err: &mut dyn Write) -> i32 {
     let (code, sentence) = match result {
-        Ok(code) => return code as i32,
-        Err(Failure::Io(error)) if error.kind() == io::ErrorKind::BrokenPipe => return Code::Fine as i32,
+        Ok(code) => return code.number(),
+        Err(Failure::Io(error)) if error.kind() == io::ErrorKind::BrokenPipe => return Code::Fine.number(),
         Err(Failure::Io(error)) => (BAD_INPUT, format!("cannot read or write: {error}")),
         Err(Failure::BadInput(sentence)) => (BAD_INPUT, sentence),
-        Err(Failure::OutOfMemory(code, sentence)) => (code as i32, sentence),
+        Err(Failure::OutOfMemory(code, sentence)) => (code.number(), sentence),
     };
     // Where stderr is closed too, the exit code alone must do.
     let _ = writeln!(err, "lightcone: {}", sentence.replace(char::is_control, " "));

@@ -3,4 +3,12 @@
 //! A node is a process that reads and writes JSON lines. Programs run in real time, so a run is a [`record::Record`]: the seed
 //! fixes the workload and the faults, not the outcome.
 
+pub mod command;
+pub mod options;
 pub mod record;
+pub mod report;
+#[cfg(unix)]
+pub mod run;
+
+mod flags;
+mod store;

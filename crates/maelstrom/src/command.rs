@@ -1,0 +1,132 @@
+//! The command `lightcone maelstrom`. Nothing else in Lightcone starts programs.
+
+use std::ffi::OsString;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use crate::flags::{self, Command, Flags};
+use crate::options::Options;
+use crate::store;
+
+/// Maelstrom's exit code for bad arguments.
+pub const BAD_ARGUMENTS: u8 = 254;
+
+/// Maelstrom's exit code for a test that could not be run.
+pub const CRASHED: u8 = 255;
+
+/// What the command needs from the program around it.
+pub struct Host<'a> {
+    /// Standard output, for results.
+    pub out: &'a mut dyn Write,
+    /// Standard error, for progress and mistakes.
+    pub err: &'a mut dyn Write,
+    /// Finds the page in one script, in this folder or else in the usual places. An error is a sentence.
+    pub page: &'a dyn Fn(Option<&Path>) -> Result<String, String>,
+}
+
+/// What remains for the program around the command to do.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Next {
+    /// Exit.
+    Exit {
+        /// Maelstrom's exit code.
+        code: u8,
+        /// The file to show in the browser first.
+        open: Option<PathBuf>,
+    },
+    /// Serve a folder.
+    Serve {
+        /// The folder.
+        store: PathBuf,
+        /// The port.
+        port: u16,
+    },
+}
+
+/// An exit code, and the sentence that explains it.
+struct Refusal(u8, String);
+
+/// Runs the command with the arguments after `maelstrom`.
+///
+/// `test` takes over the process: it handles Ctrl+C, and kills every child that the process gains meanwhile.
+pub fn main(arguments: &[OsString], host: &mut Host<'_>) -> Next {
+    let first = arguments.first().and_then(|word| word.to_str());
+    let result = match flags::parse(arguments) {
+        Ok(Command::Test(flags)) => test(&flags, arguments, host),
+        Ok(Command::Serve { port, store }) => match store::write_list(&store) {
+            Ok(()) => Ok(Next::Serve { store, port }),
+            Err(error) => Err(Refusal(
+                CRASHED,
+                format!("cannot list the runs in {}: {error}. Run a test first", store.display()),
+            )),
+        },
+        Err(help) if !help.use_stderr() => {
+            let _ = write!(host.out, "{help}");
+            Ok(Next::Exit { code: 0, open: None })
+        }
+        Err(_) if first == Some("analyze") => Err(Refusal(
+            BAD_ARGUMENTS,
+            "to judge a saved run again, give its history.edn to `lightcone check`".to_owned(),
+        )),
+        Err(error) => Err(Refusal(BAD_ARGUMENTS, flags::sentence(&error))),
+    };
+    result.unwrap_or_else(|Refusal(code, sentence)| {
+        // If standard error is closed, the exit code alone must do.
+        let _ = writeln!(host.err, "lightcone: {}", sentence.replace(char::is_control, " "));
+        Next::Exit { code, open: None }
+    })
+}
+
+#[cfg(unix)]
+fn test(flags: &Flags, arguments: &[OsString], host: &mut Host<'_>) -> Result<Next, Refusal> {
+    use std::io::{self, IsTerminal};
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+
+    use crate::run::{self, Console, Orphans};
+
+    let mut options = Options::new(flags, arguments).map_err(|sentence| Refusal(BAD_ARGUMENTS, sentence))?;
+    let page = match (host.page)(flags.own.page.as_deref()) {
+        Err(sentence) if flags.own.page.is_some() => return Err(Refusal(BAD_ARGUMENTS, sentence)),
+        page => page.ok(),
+    };
+    let store = &flags.own.store;
+    let failed =
+        |error: io::Error| Refusal(CRASHED, format!("cannot record the run in {}: {error}", store.display()));
+    let interrupt = Arc::new(AtomicBool::new(false));
+    for signal in [SIGINT, SIGTERM, SIGHUP, SIGQUIT] {
+        signal_hook::flag::register(signal, Arc::clone(&interrupt)).map_err(failed)?;
+    }
+    let warnings: String = options.warnings().iter().map(|warning| format!("{warning}\n")).collect();
+    let mut next = Next::Exit { code: 0, open: None };
+    for _ in 0..flags.test_count {
+        let _ = host.err.write_all(warnings.as_bytes());
+        let folder = store::create(store, options.test.workload).map_err(failed)?;
+        let orphans = Orphans::adopt();
+        let record =
+            run::run(&options, &folder, &interrupt, Console::new(host.err, io::stderr().is_terminal()));
+        drop(orphans);
+        let report =
+            crate::report::write(&record.map_err(failed)?, &folder, page.as_deref()).map_err(failed)?;
+        store::write_list(store).map_err(failed)?;
+        // The warnings come again beside the verdict, which they qualify.
+        let _ = write!(host.out, "{warnings}{}", report.text).and_then(|()| host.out.flush());
+        next = Next::Exit { code: report.exit_code, open: report.html.filter(|_| flags.own.open) };
+        if report.exit_code != 0 || interrupt.load(Ordering::Relaxed) {
+            break;
+        }
+        options.test.seed = options.test.seed.wrapping_add(1);
+    }
+    Ok(next)
+}
+
+#[cfg(not(unix))]
+fn test(flags: &Flags, arguments: &[OsString], _: &mut Host<'_>) -> Result<Next, Refusal> {
+    Options::new(flags, arguments).map_err(|sentence| Refusal(BAD_ARGUMENTS, sentence))?;
+    Err(Refusal(
+        CRASHED,
+        "`maelstrom test` needs Linux or macOS, to control the nodes. On Windows, run it in WSL".to_owned(),
+    ))
+}

@@ -1,0 +1,48 @@
+//! What the runner prints while it runs.
+
+use std::fmt::Display;
+use std::io::Write;
+
+use crate::record::Nanos;
+
+/// The stream for progress and warnings. A run goes on if nobody reads it.
+pub struct Console<'a> {
+    stream: &'a mut dyn Write,
+    is_terminal: bool,
+    /// Whether the terminal's last line shows progress, which the next text replaces.
+    shows_progress: bool,
+    next_progress: Nanos,
+}
+
+impl<'a> Console<'a> {
+    /// On a terminal, progress is one line that changes. Elsewhere it is a line every 5 s.
+    pub fn new(stream: &'a mut dyn Write, is_terminal: bool) -> Console<'a> {
+        Console { stream, is_terminal, shows_progress: false, next_progress: 0 }
+    }
+
+    pub(super) fn line(&mut self, text: impl Display) {
+        self.clear();
+        let _ = self.stream.write_all(format!("{text}\n").as_bytes());
+    }
+
+    pub(super) fn wants_progress(&self, now: Nanos) -> bool {
+        now >= self.next_progress
+    }
+
+    pub(super) fn progress(&mut self, now: Nanos, text: &str) {
+        if self.is_terminal {
+            // A line that wraps could not be replaced, so wrapping is off while it is written.
+            let _ = write!(self.stream, "\r\x1b[K\x1b[?7l{text}\x1b[?7h").and_then(|()| self.stream.flush());
+            (self.shows_progress, self.next_progress) = (true, now + 200_000_000);
+        } else {
+            self.line(text);
+            self.next_progress = now + 5_000_000_000;
+        }
+    }
+
+    pub(super) fn clear(&mut self) {
+        if std::mem::take(&mut self.shows_progress) {
+            let _ = self.stream.write_all(b"\r\x1b[K");
+        }
+    }
+}

@@ -1,0 +1,330 @@
+//! The nodes: starting them, the handshake, reading their output, feeding their input, and noticing their exit.
+
+use std::io;
+use std::time::Duration;
+
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::io::Errno;
+use rustix::process::Signal;
+use serde_json::{Map, Value, json};
+
+use super::client::{Client, Request};
+use super::logs::Logs;
+use super::network::{Network, Packet};
+use super::problems::{Mistake, Problems};
+use super::process::{self, Lines, Process};
+use super::{limits, nanos, wire};
+use crate::options::Options;
+use crate::record::{Error, Loss, Nanos, PartyId};
+
+/// The most bytes that one round reads from a pipe, so that a flood from one node delays nothing else for long.
+const CHUNK: usize = 1 << 16;
+
+/// How long a node that missed the handshake gets to exit after its input is closed.
+const PROBE: Duration = Duration::from_secs(5);
+
+struct Node {
+    /// `None` while the node is down.
+    process: Option<Process>,
+    output: Lines,
+    /// The client that waits for the reply to `init` or `topology`.
+    handshake: Option<Client>,
+    is_paused: bool,
+    /// Whether the node has printed something that is not a correct message. That explains a missing reply.
+    has_erred: bool,
+}
+
+/// A pipe with something to read.
+#[derive(Clone, Copy)]
+pub(super) enum Pipe {
+    Output(PartyId),
+    Error(PartyId),
+}
+
+pub(super) struct Nodes<'a> {
+    pub logs: Logs,
+    pub problems: Problems,
+    /// Whether a node did not start, failed its handshake, or exited. That ends the run.
+    pub has_failed: bool,
+    options: &'a Options,
+    nodes: Vec<Node>,
+    buffer: Vec<u8>,
+}
+
+impl<'a> Nodes<'a> {
+    pub fn new(options: &'a Options, logs: Logs) -> Nodes<'a> {
+        let node = |_| Node {
+            process: None,
+            output: Lines::new(limits::LINE),
+            handshake: None,
+            is_paused: false,
+            has_erred: false,
+        };
+        let (nodes, problems) =
+            (options.test.nodes.iter().map(node).collect(), Problems::new(&options.test.nodes));
+        Nodes { logs, problems, has_failed: false, options, nodes, buffer: vec![0; CHUNK] }
+    }
+
+    pub fn ids(&self) -> Vec<PartyId> {
+        (0..self.nodes.len() as PartyId).collect()
+    }
+
+    /// The number of nodes that have not finished their handshake.
+    pub fn starting(&self) -> usize {
+        self.nodes.iter().filter(|node| node.handshake.is_some()).count()
+    }
+
+    /// Starts a node's process. [`Nodes::greet`] must follow before messages are delivered.
+    pub fn start(&mut self, now: Nanos, id: PartyId) {
+        match Process::start(&self.options.bin, &self.options.arguments) {
+            Ok(process) => self.nodes[id as usize].process = Some(process),
+            Err(why) => {
+                self.problems.add(now, id, Mistake::CannotStart(why), []);
+                self.has_failed = true;
+            }
+        }
+    }
+
+    /// Sends `init`.
+    pub fn greet(&mut self, network: &mut Network, now: Nanos, id: PartyId) {
+        let names = &self.options.test.nodes;
+        network.reopen(id);
+        self.ask(network, now, id, "init", json!({"node_id": names[id as usize], "node_ids": names}));
+    }
+
+    fn ask(&mut self, network: &mut Network, now: Nanos, id: PartyId, kind: &'static str, fields: Value) {
+        let mut client = Client::open(network, id);
+        client.send(network, now, nanos(self.options.init_timeout), Request { kind, fields, reply: None });
+        self.nodes[id as usize].handshake = Some(client);
+    }
+
+    /// Whether this client waits for the reply to a handshake with this node.
+    pub fn is_handshake(&self, id: PartyId, client: PartyId) -> bool {
+        self.nodes[id as usize].handshake.as_ref().is_some_and(|handshake| handshake.party == client)
+    }
+
+    /// Handles a message to the client of a node's handshake. After `init`, broadcast nodes get the topology.
+    pub fn shake_hands(&mut self, network: &mut Network, now: Nanos, id: PartyId, body: &str) {
+        let node = &mut self.nodes[id as usize];
+        let Some(client) = &mut node.handshake else { return };
+        let reply = match client.receive(body) {
+            Ok(Some(reply)) => reply,
+            Ok(None) => return,
+            Err(mistake) => {
+                node.has_erred = true;
+                return self.problems.add(now, id, mistake, [body]);
+            }
+        };
+        let (kind, test) = (client.kind, &self.options.test);
+        let checked = if kind == "init" { client.check_type(&reply) } else { client.check(&reply) };
+        network.close(now, client.party);
+        node.handshake = None;
+        if let Err(error) = checked {
+            let why =
+                if let Error::Malformed(why) = error { why } else { "it replied with an error".to_owned() };
+            self.problems.add(now, id, Mistake::BadHandshake(kind, why), [body]);
+            self.has_failed = true;
+        } else if kind == "init" && !test.topology.is_empty() {
+            let names = |ids: &Vec<PartyId>| ids.iter().map(|&id| test.nodes[id as usize].as_str()).collect();
+            let topology: Map<_, _> =
+                test.nodes.iter().cloned().zip(test.topology.iter().map(names)).collect();
+            self.ask(network, now, id, "topology", json!({"topology": topology}));
+        }
+    }
+
+    /// Kills nodes. What they have written is still sent; messages to them are lost.
+    pub fn kill(&mut self, network: &mut Network, now: Nanos, ids: &[PartyId]) {
+        self.stop(now, ids);
+        for &id in ids {
+            self.read(network, now, Pipe::Output(id));
+            let node = &mut self.nodes[id as usize];
+            (node.process, node.output) = (None, Lines::new(limits::LINE));
+            network.close(now, id);
+            if let Some(client) = node.handshake.take() {
+                network.close(now, client.party);
+            }
+        }
+    }
+
+    /// Kills the nodes' processes, and saves the rest of their standard error.
+    pub fn stop(&mut self, now: Nanos, ids: &[PartyId]) {
+        let chosen = self.nodes.iter_mut().zip(0..).filter(|(_, id)| ids.contains(id));
+        Process::kill_all(chosen.filter_map(|(node, _)| node.process.as_mut()));
+        for &id in ids {
+            self.drain_errors(now, id);
+        }
+    }
+
+    pub fn set_paused(&mut self, now: Nanos, id: PartyId, is_paused: bool) {
+        let node = &mut self.nodes[id as usize];
+        node.is_paused = is_paused;
+        node.process
+            .iter()
+            .for_each(|process| process.signal(if is_paused { Signal::STOP } else { Signal::CONT }));
+        if let Some(client) = &mut node.handshake {
+            client.deadline = Some(now + nanos(self.options.init_timeout));
+        }
+    }
+
+    /// Queues a message for a node's input.
+    pub fn deliver(&mut self, network: &mut Network, now: Nanos, packet: &Packet) {
+        let node = &mut self.nodes[packet.dest as usize];
+        let Some(process) = &mut node.process else { return network.lose(now, packet, Loss::Down) };
+        if process.unread.len() >= limits::UNREAD {
+            if !node.is_paused {
+                self.problems.add(now, packet.dest, Mistake::Unread, []);
+            }
+            return network.lose(now, packet, Loss::Overflow);
+        }
+        let (src, dest) = (network.name(packet.src), network.name(packet.dest));
+        let head = format!(r#"{{"id":{},"src":"{src}","dest":"{dest}","body":"#, packet.id);
+        for part in [&head, &*packet.body, "}\n"] {
+            process.unread.extend(part.as_bytes());
+        }
+        network.deliver(now, packet);
+    }
+
+    /// Writes the queued input, waits at most this long for output, and returns the pipes that have some.
+    pub fn wait(&mut self, timeout: Duration) -> io::Result<Vec<Pipe>> {
+        self.nodes.iter_mut().filter_map(|node| node.process.as_mut()).for_each(Process::flush);
+        let (mut fds, mut pipes) = (Vec::new(), Vec::new());
+        for (process, id) in
+            self.nodes.iter().zip(0..).filter_map(|(node, id)| Some((node.process.as_ref()?, id)))
+        {
+            // Standard error goes first: a node usually logs what it is about to send.
+            let error =
+                process.stderr.as_ref().map(|fd| (PollFd::new(fd, PollFlags::IN), Some(Pipe::Error(id))));
+            let output =
+                process.stdout.as_ref().map(|fd| (PollFd::new(fd, PollFlags::IN), Some(Pipe::Output(id))));
+            let input = process.stdin.as_ref().filter(|_| !process.unread.is_empty());
+            for (fd, pipe) in
+                [error, output, input.map(|fd| (PollFd::new(fd, PollFlags::OUT), None))].into_iter().flatten()
+            {
+                fds.push(fd);
+                pipes.push(pipe);
+            }
+        }
+        match poll(&mut fds, Timespec::try_from(timeout).ok().as_ref()) {
+            Ok(_) | Err(Errno::INTR) => {}
+            Err(error) => return Err(error.into()),
+        }
+        Ok(fds
+            .iter()
+            .zip(pipes)
+            .filter(|(fd, _)| !fd.revents().is_empty())
+            .filter_map(|(_, pipe)| pipe)
+            .collect())
+    }
+
+    /// Reads once from a pipe, and sends or logs its lines.
+    pub fn read(&mut self, network: &mut Network, now: Nanos, pipe: Pipe) {
+        match pipe {
+            Pipe::Error(id) => _ = self.read_errors(now, id),
+            Pipe::Output(id) => {
+                let Node { process: Some(process), output, has_erred, .. } = &mut self.nodes[id as usize]
+                else {
+                    return;
+                };
+                output.feed(process::read(&mut process.stdout, &mut self.buffer), |line, fits| {
+                    if let Err(mistake) =
+                        if fits { route(network, now, id, line) } else { Err(Mistake::LongLine) }
+                    {
+                        *has_erred = true;
+                        self.problems.add(now, id, mistake, [line]);
+                    }
+                });
+            }
+        }
+    }
+
+    /// Returns whether there was anything to read.
+    fn read_errors(&mut self, now: Nanos, id: PartyId) -> bool {
+        let Some(process) = &mut self.nodes[id as usize].process else { return false };
+        let bytes = process::read(&mut process.stderr, &mut self.buffer);
+        self.logs.write(&mut self.problems, now, id, bytes);
+        !bytes.is_empty()
+    }
+
+    fn drain_errors(&mut self, now: Nanos, id: PartyId) {
+        // A pipe holds 1 MiB at most, but a surviving child could keep writing.
+        for _ in 0..limits::MIB / CHUNK {
+            if !self.read_errors(now, id) {
+                break;
+            }
+        }
+        self.logs.end_line(&mut self.problems, now, id);
+    }
+
+    /// Notices nodes that have exited, or had missed their handshake when the pipes were last `polled`.
+    pub fn check(&mut self, network: &mut Network, polled: Nanos, now: Nanos) {
+        for id in self.ids() {
+            let node = &mut self.nodes[id as usize];
+            let overdue =
+                node.handshake.as_ref().filter(|client| !node.is_paused && client.deadline < Some(polled));
+            let overdue = overdue.map(|client| client.kind);
+            if let Some(how) = node.process.as_mut().and_then(Process::exit) {
+                self.read(network, now, Pipe::Output(id));
+                self.drain_errors(now, id);
+                self.problems.add(now, id, Mistake::Exited(how), self.logs.tail(id));
+                self.has_failed = true;
+            } else if let Some(kind) = overdue.filter(|_| !self.has_failed) {
+                self.explain_silence(now, id, kind);
+                self.has_failed = true;
+            }
+        }
+    }
+
+    /// Finds out why a node has not answered its handshake.
+    fn explain_silence(&mut self, now: Nanos, id: PartyId, kind: &'static str) {
+        let waited = self.options.init_timeout;
+        let output =
+            if self.nodes[id as usize].has_erred { String::new() } else { self.output_at_exit(now, id) };
+        if !output.contains(&format!("{kind}_ok")) {
+            self.problems.add(now, id, Mistake::SilentAtStart(kind, waited), self.logs.tail(id));
+        } else if output.contains('\n') {
+            self.problems.add(now, id, Mistake::NotFlushed(kind, waited), []);
+        } else {
+            self.problems.add(now, id, Mistake::NoNewline, [output.as_str()]);
+        }
+    }
+
+    /// Closes a node's input, and returns its remaining output. Most programs exit then, which flushes their buffer.
+    fn output_at_exit(&mut self, now: Nanos, id: PartyId) -> String {
+        const STEP: Duration = Duration::from_millis(10);
+        let mut output = std::mem::take(&mut self.nodes[id as usize].output.partial);
+        for _ in 0..PROBE.as_millis() / STEP.as_millis() {
+            self.read_errors(now, id);
+            let Some(process) = &mut self.nodes[id as usize].process else { break };
+            process.stdin = None;
+            output.extend_from_slice(process::read(&mut process.stdout, &mut self.buffer));
+            if process.stdout.is_none() {
+                break;
+            }
+            std::thread::sleep(STEP);
+        }
+        String::from_utf8_lossy(&output).into_owned()
+    }
+}
+
+/// Sends the message on a line of a node's output.
+fn route(network: &mut Network, now: Nanos, node: PartyId, line: &str) -> Result<(), Mistake> {
+    let envelope = wire::parse(line)?;
+    // A node may use another's name: Maelstrom's Raft forwards a client's request to the leader like this.
+    let src = network.find(&envelope.src).ok_or_else(|| Mistake::UnknownSource(envelope.src.to_string()))?;
+    let dest =
+        network.find(&envelope.dest).ok_or_else(|| Mistake::UnknownDestination(envelope.dest.to_string()))?;
+    if dest == node
+        && network.is_client(src)
+        && envelope.body.contains("\"in_reply_to\"")
+        && envelope.body.contains("_ok\"")
+    {
+        return Err(Mistake::NotSwapped);
+    }
+    let is_lost = network.is_full() && !network.is_client(dest);
+    network.send(now, src, dest, envelope.body);
+    match (is_lost, envelope.has_rest) {
+        (true, _) => Err(Mistake::Flood),
+        (_, true) => Err(Mistake::TextAfterMessage),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,89 @@
+//! The ten workloads: which operations clients invoke, and which requests each operation takes.
+
+mod kafka;
+mod lin_kv;
+mod simple;
+mod transactions;
+
+use serde_json::Value;
+
+use super::Random;
+use super::client::{Body, Field, Request};
+use crate::options::Options;
+use crate::record::{Nanos, Workload};
+
+/// An invocation: the `:f` and `:value` of the history.
+#[derive(Clone, Debug)]
+pub(super) struct Operation {
+    pub f: &'static str,
+    pub value: Value,
+    /// Whether it belongs to the final phase.
+    pub is_final: bool,
+}
+
+impl Operation {
+    fn new(f: &'static str, value: impl Into<Value>) -> Operation {
+        Operation { f, value: value.into(), is_final: false }
+    }
+}
+
+/// What a worker does next for its operation.
+pub(super) enum Step {
+    /// Send this request, and wait for the reply.
+    Send(Request),
+    /// Complete the operation with this value.
+    Ok(Value),
+    /// Replace the client.
+    Crash,
+}
+
+impl Step {
+    fn send(kind: &'static str, fields: Value, reply: Option<Field>) -> Step {
+        Step::Send(Request { kind, fields, reply })
+    }
+}
+
+/// A workload's generator and client. Times count from the start of the workload, or of its final phase.
+pub(super) trait Script {
+    /// The next operation of a worker.
+    fn generate(&mut self, worker: usize, elapsed: Nanos, random: &mut Random) -> Operation;
+
+    /// The first step of an operation.
+    fn invoke(&mut self, worker: usize, operation: &Operation) -> Step;
+
+    /// The step after a well-formed reply.
+    fn resume(&mut self, worker: usize, operation: &Operation, reply: Body) -> Step;
+
+    /// Whether the workload ends with healing, a wait, and final operations.
+    fn has_final_phase(&self) -> bool {
+        false
+    }
+
+    /// A worker's next final operation, after `done` of them, and the pause that follows it.
+    fn generate_final(&mut self, _worker: usize, done: usize, _elapsed: Nanos) -> Option<(Operation, Nanos)> {
+        (done == 0).then(|| (Operation::new("read", Value::Null), 0))
+    }
+
+    /// A worker's operation ended `info`, so the worker has a new process number.
+    fn restart(&mut self, _worker: usize) {}
+}
+
+pub(super) fn script(options: &Options) -> Box<dyn Script> {
+    match options.test.workload {
+        Workload::Echo => Box::new(simple::Echo),
+        Workload::UniqueIds => Box::new(simple::UniqueIds),
+        Workload::Broadcast => Box::new(simple::Set::new("broadcast", "message", "messages")),
+        Workload::GSet => Box::new(simple::Set::new("add", "element", "value")),
+        Workload::GCounter => Box::new(simple::Counter { least_delta: 0 }),
+        Workload::PnCounter => Box::new(simple::Counter { least_delta: -5 }),
+        Workload::LinKv => Box::new(lin_kv::LinKv::new(options)),
+        Workload::TxnListAppend => Box::new(transactions::Transactions::new(options, "append")),
+        Workload::TxnRwRegister => Box::new(transactions::Transactions::new(options, "w")),
+        Workload::Kafka => Box::new(kafka::Kafka::new(options)),
+    }
+}
+
+/// Takes a field out of a reply that has been checked.
+fn take(mut reply: Body, field: &str) -> Value {
+    reply.remove(field).unwrap_or_default()
+}

@@ -1,0 +1,115 @@
+//! The workloads without keys: echo, unique-ids, broadcast, g-set and the counters.
+
+use rand::RngExt;
+use serde_json::{Value, json};
+
+use super::{Body, Field, Nanos, Operation, Random, Script, Step, take};
+
+pub(super) struct Echo;
+
+impl Script for Echo {
+    fn generate(&mut self, _: usize, _: Nanos, random: &mut Random) -> Operation {
+        Operation::new("echo", format!("Please echo {}", random.random_range(0..128)))
+    }
+
+    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+        Step::send("echo", json!({"echo": operation.value}), Some(Field::any("echo")))
+    }
+
+    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> Step {
+        Step::Ok(reply.into())
+    }
+}
+
+pub(super) struct UniqueIds;
+
+impl Script for UniqueIds {
+    fn generate(&mut self, _: usize, _: Nanos, _: &mut Random) -> Operation {
+        Operation::new("generate", Value::Null)
+    }
+
+    fn invoke(&mut self, _: usize, _: &Operation) -> Step {
+        Step::send("generate", json!({}), Some(Field::any("id")))
+    }
+
+    fn resume(&mut self, _: usize, _: &Operation, reply: Body) -> Step {
+        Step::Ok(take(reply, "id"))
+    }
+}
+
+/// Broadcast and g-set. They differ in the names of a request and two fields.
+pub(super) struct Set {
+    add: &'static str,
+    element: &'static str,
+    elements: &'static str,
+    next_element: u64,
+}
+
+impl Set {
+    pub fn new(add: &'static str, element: &'static str, elements: &'static str) -> Set {
+        Set { add, element, elements, next_element: 0 }
+    }
+}
+
+impl Script for Set {
+    fn generate(&mut self, _: usize, _: Nanos, random: &mut Random) -> Operation {
+        if random.random() {
+            return Operation::new("read", Value::Null);
+        }
+        self.next_element += 1;
+        Operation::new(self.add, self.next_element - 1)
+    }
+
+    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+        match operation.f {
+            "read" => Step::send("read", json!({}), Some(Field::list(self.elements))),
+            _ => Step::send(self.add, json!({self.element: operation.value}), None),
+        }
+    }
+
+    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> Step {
+        Step::Ok(match (operation.f, take(reply, self.elements)) {
+            ("read", Value::Null) => json!([]),
+            ("read", elements) => elements,
+            _ => operation.value.clone(),
+        })
+    }
+
+    fn has_final_phase(&self) -> bool {
+        true
+    }
+}
+
+pub(super) struct Counter {
+    /// Smaller deltas are filtered out, so g-counter has twice as many reads as adds.
+    pub least_delta: i64,
+}
+
+impl Script for Counter {
+    fn generate(&mut self, _: usize, _: Nanos, random: &mut Random) -> Operation {
+        loop {
+            if random.random() {
+                return Operation::new("read", Value::Null);
+            }
+            let delta: i64 = random.random_range(-5..5);
+            if delta >= self.least_delta {
+                return Operation::new("add", delta);
+            }
+        }
+    }
+
+    fn invoke(&mut self, _: usize, operation: &Operation) -> Step {
+        match operation.f {
+            "read" => Step::send("read", json!({}), Some(Field::integer("value"))),
+            _ => Step::send("add", json!({"delta": operation.value}), None),
+        }
+    }
+
+    fn resume(&mut self, _: usize, operation: &Operation, reply: Body) -> Step {
+        Step::Ok(if operation.f == "read" { take(reply, "value") } else { operation.value.clone() })
+    }
+
+    fn has_final_phase(&self) -> bool {
+        true
+    }
+}

@@ -1,0 +1,101 @@
+//! The folder of saved runs: `store/WORKLOAD/TIME/`, the links `latest`, and a list for the browser.
+
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, UNIX_EPOCH};
+
+use crate::record::Workload;
+
+/// The start of the list. A file that starts otherwise is somebody else's, and is left alone.
+const HEAD: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Runs of lightcone maelstrom</title>\n";
+
+/// The files that the list links to, if a run has them.
+const FILES: [&str; 7] =
+    ["run.html", "story.svg", "messages.svg", "latency.svg", "rate.svg", "results.edn", "history.txt"];
+
+/// Creates the folder of a run, and points `latest` at it.
+#[cfg_attr(not(unix), allow(dead_code, reason = "only the runner saves runs"))]
+pub(crate) fn create(store: &Path, workload: Workload) -> io::Result<PathBuf> {
+    let parent = store.join(workload.name());
+    fs::create_dir_all(&parent)?;
+    let mut time = UNIX_EPOCH.elapsed().unwrap_or_default();
+    loop {
+        let name = timestamp(time);
+        match fs::create_dir(parent.join(&name)) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => time += Duration::from_millis(1),
+            Err(error) => return Err(error),
+            Ok(()) => {
+                link(&parent.join("latest"), Path::new(&name));
+                link(&store.join("latest"), &Path::new(workload.name()).join(&name));
+                return Ok(parent.join(name));
+            }
+        }
+    }
+}
+
+/// Replaces a link. Some file systems have no links; the run is saved all the same.
+fn link(path: &Path, target: &Path) {
+    if path.is_symlink() {
+        let _ = fs::remove_file(path);
+    }
+    #[cfg(unix)]
+    let _ = std::os::unix::fs::symlink(target, path);
+    #[cfg(not(unix))]
+    let _ = target;
+}
+
+/// A time since 1970 in Jepsen's format, in UTC: `20230222T171500.123Z`.
+fn timestamp(time: Duration) -> String {
+    let (mut days, seconds) = (time.as_secs() / 86_400, time.as_secs() % 86_400);
+    let (mut year, mut month) = (1970_u64, 1);
+    loop {
+        let length = match month {
+            2 if year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400)) => 29,
+            2 => 28,
+            4 | 6 | 9 | 11 => 30,
+            _ => 31,
+        };
+        let Some(rest) = days.checked_sub(length) else { break };
+        (days, year, month) = (rest, year + month / 12, month % 12 + 1);
+    }
+    let (day, hour, minute, second) = (days + 1, seconds / 3600, seconds / 60 % 60, seconds % 60);
+    format!("{year}{month:02}{day:02}T{hour:02}{minute:02}{second:02}.{:03}Z", time.subsec_millis())
+}
+
+/// Writes `index.html`: all runs, the newest first.
+pub(crate) fn write_list(store: &Path) -> io::Result<()> {
+    let path = store.join("index.html");
+    if fs::read(&path).is_ok_and(|old| !old.starts_with(HEAD.as_bytes())) {
+        return Ok(());
+    }
+    let mut runs = Vec::new();
+    for workload in Workload::ALL.map(Workload::name) {
+        let entries = fs::read_dir(store.join(workload)).into_iter().flatten().flatten();
+        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+        let is_time = |name: &String| name.chars().all(|c| c.is_ascii_digit() || "TZ.+-".contains(c));
+        runs.extend(names.filter(is_time).map(|time| (time, workload)));
+    }
+    runs.sort();
+    let mut html = format!("{HEAD}<h1>Runs</h1>\n<ul>\n");
+    for (time, workload) in runs.iter().rev() {
+        html += &format!("<li>{time} {workload}:");
+        for file in FILES.iter().filter(|file| store.join(workload).join(time).join(file).is_file()) {
+            html += &format!(" <a href=\"{workload}/{time}/{file}\">{file}</a>");
+        }
+        html += "\n";
+    }
+    fs::write(path, html + "</ul>\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timestamps_know_leap_years() {
+        assert_eq!(timestamp(Duration::ZERO), "19700101T000000.000Z");
+        assert_eq!(timestamp(Duration::from_millis(1_709_251_199_007)), "20240229T235959.007Z");
+        assert_eq!(timestamp(Duration::from_secs(4_107_542_400)), "21000301T000000.000Z");
+    }
+}
