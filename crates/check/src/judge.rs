@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::history::{History, Outcome};
 use crate::model::{Data, Model};
 use crate::verdict::Verdict;
-use crate::{objects, transactions};
+use crate::{objects, transactions, workloads};
 
 /// How much may be spent on one model. A checker that has spent it answers [`Verdict::Unknown`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,6 +97,7 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
     }
     match question.data {
         Data::ListAppend | Data::RwRegister => transactions::judge(history, question),
+        Data::Kafka => workloads::judge(history, question),
         _ => objects::judge(history, question),
     }
 }

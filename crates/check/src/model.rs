@@ -36,6 +36,12 @@ pub enum Data {
     Bank,
     /// Single writes, and reads of several keys, which must agree on the order of the writes.
     LongFork,
+    /// `echo` of a value, which must come back.
+    Echo,
+    /// `generate` of ids, which must differ.
+    UniqueIds,
+    /// `send` of messages to logs by key, and `poll` of them in order.
+    Kafka,
 }
 
 /// What a history can be held to. The names are those of the literature; each module that judges cites its definitions.
@@ -102,6 +108,9 @@ const DATA: &[(Data, &str)] = &[
     (D::Counter, "counter"),
     (D::Bank, "bank"),
     (D::LongFork, "long-fork"),
+    (D::Echo, "echo"),
+    (D::UniqueIds, "unique-ids"),
+    (D::Kafka, "kafka"),
 ];
 
 const MODELS: &[(Model, &str)] = &[
@@ -202,7 +211,7 @@ impl Data {
             }
             D::ListAppend | D::RwRegister => TRANSACTIONS,
             D::Set | D::Counter => &[M::Valid, M::Linearizable, M::Sequential],
-            D::Bank | D::LongFork => &[M::Valid],
+            D::Bank | D::LongFork | D::Echo | D::UniqueIds | D::Kafka => &[M::Valid],
         }
     }
 }

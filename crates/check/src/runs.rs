@@ -195,7 +195,10 @@ pub fn data(history: &History) -> Option<Data> {
     // Nothing was written, so a register would return nil.
     let has_only_reads = reads().next().is_some() && history.operations.iter().all(|read| read.f == "read");
     let is_sum = |read: &Operation| read.told == 0 || read.told.is_i64() && read.asked == FINAL;
+    // Other systems have operations called `send` and `poll`, without Jepsen's steps.
+    let is_kafka = |operation: &Operation| matches!(operation.asked[0][0].as_str(), Some("send" | "poll"));
     Some(match () {
+        () if history.operations.iter().any(is_kafka) => Data::Kafka,
         () if has("txn") && has_step("append") => Data::ListAppend,
         () if has("txn") && (has_step("read") || has_step("write")) => Data::MultiRegister,
         () if has("txn") => Data::RwRegister,
@@ -217,6 +220,8 @@ pub fn data(history: &History) -> Option<Data> {
         () if has("push") || has("pop") => Data::Stack,
         () if has("enqueue") || has("dequeue") => Data::Queue,
         () if has("propose") => Data::Consensus,
+        () if has("echo") => Data::Echo,
+        () if has("generate") => Data::UniqueIds,
         () => return None,
     })
 }

@@ -1,7 +1,11 @@
-//! Workloads that are valid or not by a rule of their own: a counter, a bank, a set, a long fork.
+//! Workloads that are valid or not by a rule of their own: a counter, a bank, a set, a long fork, and Maelstrom's echo, unique ids
+//! and [`kafka`].
 //!
 //! The rules are those of Jepsen's checkers of the same names (`jepsen.checker/counter`, `jepsen.checker/set`,
 //! `jepsen.tests.bank`, `jepsen.tests.long-fork`). They look at few things, at any length of history.
+
+pub mod kafka;
+mod replies;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,9 +29,16 @@ pub fn judge(history: &History, question: &Question) -> Result<Report, BadHistor
             Data::Bank => by_key(history, |part| bank(part, initial))?,
             Data::Set => by_key(history, |part| set(part, initial))?,
             Data::LongFork => long_fork(history)?,
+            Data::Echo => replies::echo(history)?,
+            Data::UniqueIds => replies::unique_ids(history)?,
+            Data::Kafka => {
+                let found = kafka::anomalies(history)?;
+                report.anomalies.extend(found.iter().filter_map(|evidence| evidence.anomaly));
+                found.into_iter().next().map_or(Verdict::Holds(Vec::new()), Verdict::Violated)
+            }
             data => return Err(wrong(None, format!("{data} is no workload with a rule of its own"))),
         };
-        if let Verdict::Violated(Evidence { anomaly: Some(anomaly), .. }) = verdict {
+        if let Some(anomaly) = verdict.anomaly().filter(|anomaly| !report.anomalies.contains(anomaly)) {
             report.anomalies.push(anomaly);
         }
         report.verdicts.push((model, verdict));

@@ -90,7 +90,13 @@ pub(crate) fn hold_data(
         Data::Counter => {
             hold_within(history, &ExactCounter(Numerals::of(history, "add")), model, initial, budget)
         }
-        Data::ListAppend | Data::RwRegister | Data::Bank | Data::LongFork => {
+        Data::ListAppend
+        | Data::RwRegister
+        | Data::Bank
+        | Data::LongFork
+        | Data::Echo
+        | Data::UniqueIds
+        | Data::Kafka => {
             let text = format!("{} has no sequential type; there are models for transactions", question.data);
             Err(BadHistory { index: None, text })
         }

@@ -270,7 +270,7 @@ fn no_history_breaks_it() {
     let mut refused = 0;
     for seed in 0..20_000 {
         let history = random::nonsense(seed);
-        let data = Data::all().nth(seed as usize % 15).unwrap();
+        let data = Data::all().nth(seed as usize % Data::all().count()).unwrap();
         let models = data.models().iter().copied();
         let models =
             models.filter(|model| matches!(model, Model::Linearizable | Model::Sequential | Model::Valid));

@@ -1,0 +1,61 @@
+//! Workloads that are judged by their replies alone: Maelstrom's `echo` and `unique-ids`.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::{violated, wrong};
+use crate::history::{History, Outcome};
+use crate::judge::BadHistory;
+use crate::linear::objects::shown;
+use crate::value::{Notation, identity};
+use crate::verdict::Verdict;
+
+/// Refuses a history that has another operation than `f`.
+fn only(history: &History, f: &str) -> Result<(), BadHistory> {
+    history.operations.iter().find(|operation| operation.f != f).map_or(Ok(()), |other| {
+        let name: String = other.f.chars().filter(|c| !c.is_control()).take(40).collect();
+        Err(wrong(Some(other), format!("there is no `{name}` here; there is only `{f}`")))
+    })
+}
+
+/// Every request gets its value back. As in Maelstrom, a request without an answer violates that.
+pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
+    only(history, "echo")?;
+    for (at, operation) in history.operations.iter().enumerate() {
+        let reply = &operation.told;
+        // Maelstrom records the whole body of the reply.
+        let body = || reply.get("echo").or_else(|| reply.get(":echo"));
+        let echoed: &Value = if *reply == operation.asked { reply } else { body().unwrap_or(reply) };
+        let (anomaly, result) = match operation.outcome {
+            Outcome::Ok if *echoed == operation.asked => continue,
+            Outcome::Ok => ("wrong-echo", format!("got {} back", shown(echoed))),
+            Outcome::Fail => ("no-echo", "got an error".to_owned()),
+            Outcome::Unknown => ("no-echo", "got no valid reply".to_owned()),
+        };
+        let text = format!("{} sent {} and {result}.", history.client(operation), shown(&operation.asked));
+        return Ok(violated(anomaly, &[at], text));
+    }
+    Ok(Verdict::Holds(Vec::new()))
+}
+
+/// No two acknowledged ids are equal.
+pub(super) fn unique_ids(history: &History) -> Result<Verdict, BadHistory> {
+    only(history, "generate")?;
+    let mut owners = BTreeMap::new();
+    for (at, operation) in history.operations.iter().enumerate() {
+        if operation.outcome != Outcome::Ok {
+            continue;
+        }
+        if let Some(first) = owners.insert(identity(&operation.told), at) {
+            let id = Notation::of(history).short(&operation.told);
+            let (one, other) = (history.client(&history.operations[first]), history.client(operation));
+            let text = match one == other {
+                true => format!("{one} got the id {id} twice."),
+                false => format!("{one} and {other} both got the id {id}."),
+            };
+            return Ok(violated("duplicate-id", &[first, at], text));
+        }
+    }
+    Ok(Verdict::Holds(Vec::new()))
+}
