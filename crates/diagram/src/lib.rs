@@ -7,6 +7,7 @@
 //! and the stages before it.
 
 mod base;
+pub mod chart;
 mod compat;
 mod content;
 mod layout;

@@ -1,0 +1,54 @@
+//! Fits an axis to values, and chooses its ticks.
+
+use super::Axis;
+
+/// An axis with its range.
+pub(super) struct Fitted {
+    is_logarithmic: bool,
+    /// The ends, as logarithms if the axis is logarithmic.
+    ends: (f64, f64),
+    /// The distance between ticks, in the same terms.
+    step: f64,
+}
+
+impl Fitted {
+    /// The smallest range between round numbers that holds the values, with about `ticks` ticks.
+    pub fn new(axis: &Axis, values: impl Iterator<Item = f64>, ticks: f64) -> Fitted {
+        let is_logarithmic = axis.is_logarithmic;
+        let values = values.filter_map(|value| scaled(value, is_logarithmic));
+        let values = values.chain((!is_logarithmic).then_some(0.0)).map(|value| (value, value));
+        let (least, most) = values.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default();
+        let rough = if most > least { most / ticks - least / ticks } else { 1.0 };
+        let power = 10f64.powf(rough.log10().floor());
+        let step = [1.0, 2.0, 5.0].into_iter().find(|factor| factor * power >= rough).unwrap_or(10.0) * power;
+        let step = if is_logarithmic { step.max(1.0) } else { step };
+        let from = (least / step).floor() * step;
+        Fitted { is_logarithmic, ends: (from, ((most / step).ceil() * step).max(from + step)), step }
+    }
+
+    /// How far along the axis a value is, from 0 to 1; `None` if it has no place.
+    pub fn share(&self, value: f64) -> Option<f64> {
+        let share = (scaled(value, self.is_logarithmic)? - self.ends.0) / (self.ends.1 - self.ends.0);
+        share.is_finite().then_some(share)
+    }
+
+    /// The share and the number of each tick.
+    pub fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
+        let count = ((self.ends.1 - self.ends.0) / self.step).round().clamp(1.0, 100.0);
+        (0..=count as u32).map(move |tick| {
+            let at = self.ends.0 + self.step * f64::from(tick);
+            let (value, precision) =
+                if self.is_logarithmic { (10f64.powf(at), at) } else { (at, self.step.log10()) };
+            let decimals = (-precision).ceil().max(0.0) as usize;
+            let is_long = value.abs() >= 1e7 || decimals > 5;
+            (
+                f64::from(tick) / count,
+                if is_long { format!("{value:.1e}") } else { format!("{value:.decimals$}") },
+            )
+        })
+    }
+}
+
+fn scaled(value: f64, is_logarithmic: bool) -> Option<f64> {
+    Some(if is_logarithmic { value.log10() } else { value }).filter(|value| value.is_finite())
+}
