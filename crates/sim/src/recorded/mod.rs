@@ -8,6 +8,7 @@
 //! by which it is found among those that this process was given.
 
 mod events;
+mod lost;
 mod notable;
 mod order;
 mod session;
@@ -15,6 +16,7 @@ mod store;
 mod text;
 
 pub use self::events::{Detail, LoggedEvent, Message, Recording, STEP, Span};
+pub use self::lost::Lost;
 pub use self::notable::reports_error;
 pub use self::store::{scenario, scenario_with_pauses, whole};
 

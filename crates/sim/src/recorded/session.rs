@@ -12,7 +12,7 @@ use crate::order::Key;
 use crate::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use crate::recorded::events::{Recording, StoredDetail};
 use crate::recorded::order::begins;
-use crate::recorded::{check, store};
+use crate::recorded::{Lost, check, store};
 use crate::scenario::{ClockSpec, Scenario};
 use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progress, Session, SpanView};
 use crate::time::Ns;
@@ -125,12 +125,9 @@ impl Replay {
         self.trace.count_until(key).checked_sub(1)
     }
 
-    fn message_between(&self, id: MsgId) -> Option<(usize, usize)> {
-        let record = self.trace.message(id)?;
-        let from = self.place(EventId { node: id.node, index: record.event })?;
-        let first = self.trace.sends(EventId { node: id.node, index: record.event }).start;
-        let message = self.past.sent[from] + id.seq.checked_sub(first)?;
-        Some((from, self.past.recording.messages.get(message as usize)?.1 as usize))
+    /// The place of the event that sent a message.
+    fn sender(&self, id: MsgId) -> Option<usize> {
+        self.place(EventId { node: id.node, index: self.trace.message(id)?.event })
     }
 
     fn name(&self, node: NodeId) -> &str {
@@ -182,6 +179,7 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
             arrived: Ns::NEVER,
         }
     }));
+    line.messages.extend(lost(past, event));
     if let Some(&number) = past.begun.get(&(event as u32)) {
         let id = OpId { client: node, source: OpSource::Workload(number) };
         line.ops.push(OpRecord { id, invoked: index, returned: None });
@@ -210,13 +208,33 @@ fn happen(trace: &mut Trace, past: &Past, event: usize) {
     }
 }
 
+/// The messages of an event that never arrived.
+fn lost(past: &Past, event: usize) -> impl Iterator<Item = MessageRecord> {
+    let attributes = past.recording.known(event).map_or("", |(_, attributes)| attributes);
+    Lost::all(attributes).filter_map(move |lost| {
+        let lane = past.recording.lanes.iter().position(|name| name == lost.to)?;
+        let (sent, after) = (past.at(event), lost.after.0.max(2));
+        let arrival = (sent + Ns(after), 0);
+        let end = if lost.fate == FateKind::ToCrashed { arrival } else { (sent + Ns(after / 2), 0) };
+        Some(MessageRecord {
+            to: NodeId::server(lane as u16),
+            event: past.places[event],
+            sent: (sent, 0),
+            natural: arrival,
+            fate: Fate { kind: lost.fate, at: arrival, lost: end, event: 0 },
+            by_hand: false,
+            arrived: Ns::NEVER,
+        })
+    })
+}
+
 /// Delivers a message, by its place in the recording.
 fn arrive(trace: &mut Trace, past: &Past, message: u32) -> MsgId {
     let (from, to) = past.recording.messages[message as usize];
     let sender = past.id(from as usize);
     let lane = &mut trace.lanes[usize::from(sender.node.number())];
-    let last = lane.events[sender.index as usize - 1].sent;
-    let seq = last - (past.sent[from as usize + 1] - message) + 1;
+    let before = sender.index.checked_sub(2).map_or(0, |event| lane.events[event as usize].sent);
+    let seq = before + (message - past.sent[from as usize]) + 1;
     let fate = &mut lane.messages[seq as usize - 1].fate;
     (fate.kind, fate.event) = (FateKind::Delivered, past.places[to as usize]);
     MsgId::new(sender.node, seq)
@@ -304,7 +322,7 @@ impl Session for Replay {
             .map(|(id, message)| Pending {
                 what: PendingWhat::Message { id, to: message.to },
                 due: Some(message.fate.at),
-                doomed: false,
+                doomed: !matches!(message.fate.kind, FateKind::InFlight | FateKind::Delivered),
                 label: String::new(),
                 epoch: None,
                 routine: false,
@@ -317,7 +335,7 @@ impl Session for Replay {
     fn explain(&self, event: EventId) -> Option<Explained> {
         let title = format!("{}: {}", self.name(event.node), self.words(event)?);
         let incoming = self.trace.received_at(event).filter_map(|id| {
-            let (from, _) = self.message_between(id)?;
+            let from = self.sender(id)?;
             Some(format!("Heard from {}: {}", self.name(id.node), self.past.recording.words(from)))
         });
         let span = self.span(event).unwrap_or_default();
@@ -328,7 +346,7 @@ impl Session for Replay {
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {
-        let (from, _) = self.message_between(id)?;
+        let from = self.sender(id)?;
         let sentence = format!("{}: {}", self.name(id.node), self.past.recording.words(from));
         Some(MsgView { kind: "message", label: String::new(), sentence, epoch: None, routine: false })
     }

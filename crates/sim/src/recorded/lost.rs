@@ -1,0 +1,35 @@
+//! Messages that a log knows to be lost. They have no receiving event, so they are attributes of the event that sent them.
+
+use crate::time::Ns;
+use crate::trace::FateKind;
+
+const KEY: &str = "lightcone.lost=";
+
+/// A message that never arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Lost<'a> {
+    /// The name of the receiver's lane.
+    pub to: &'a str,
+    /// [`FateKind::Dropped`], [`FateKind::Cut`] or [`FateKind::ToCrashed`].
+    pub fate: FateKind,
+    /// How long after its sending it would have arrived.
+    pub after: Ns,
+}
+
+impl<'a> Lost<'a> {
+    /// Its line among the [`Detail::attributes`](super::Detail::attributes): `lightcone.lost=cut after 2500 ns to n3`.
+    pub fn attribute(&self) -> String {
+        format!("{KEY}{} after {} ns to {}", self.fate.name(), self.after.0, self.to)
+    }
+
+    /// The lost messages among an event's attributes.
+    pub(super) fn all(attributes: &'a str) -> impl Iterator<Item = Lost<'a>> {
+        attributes.lines().filter_map(|line| {
+            let (name, rest) = line.strip_prefix(KEY)?.split_once(" after ")?;
+            let (after, to) = rest.split_once(" ns to ")?;
+            let fates = [FateKind::Dropped, FateKind::Cut, FateKind::ToCrashed];
+            let fate = fates.into_iter().find(|fate| fate.name() == name)?;
+            Some(Lost { to, fate, after: Ns(after.parse().ok().filter(|&after| after < 1 << 60)?) })
+        })
+    }
+}
