@@ -1,8 +1,8 @@
 //! Finds the document that an argument names, and its protocol.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lightcone_decode::Text;
 use lightcone_formats::import::foreign;
@@ -76,6 +76,7 @@ fn find(
             "`{text}` is not a protocol, a readable file or a link. `lightcone list` names the protocols, such as raft, paxos and 2pc"
         ));
     }
+    let args = &with_files_of_folder(args);
     let Text { text: content, notes } = content(args, streams)?;
     let understood = match log::document(&content, args, streams) {
         Ok(None) => parse_document(registry, &content)
@@ -86,6 +87,25 @@ fn find(
     let document = understood.map_err(|failure| failure.about(named(args)))?;
     warn(&notes, args, streams)?;
     Ok((document, content.into_owned()))
+}
+
+/// The same arguments, with the logs of a folder in its place: its files `*.log`, or those of Maelstrom's `node-logs` in it.
+pub(crate) fn with_files_of_folder(args: &SourceArgs) -> SourceArgs {
+    let folder = Path::new(&args.scenario);
+    let entries = fs::read_dir(folder.join("node-logs")).or_else(|_| fs::read_dir(folder));
+    let paths = entries.into_iter().flatten().flatten().map(|entry| entry.path());
+    // The first file tells the kind of log, so it must not be empty.
+    let has_text = |path: &PathBuf| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
+    let files = paths.filter(has_text).filter_map(|path| path.into_os_string().into_string().ok());
+    let mut logs: Vec<String> = files.filter(|file| file.ends_with(".log")).collect();
+    // n2 before n10.
+    logs.sort_by(|one, other| (one.len(), one).cmp(&(other.len(), other)));
+    let mut args = args.clone();
+    if !logs.is_empty() {
+        args.scenario = logs.remove(0);
+        args.more.splice(0..0, logs);
+    }
+    args
 }
 
 /// The content of the file or of stdin, or the link itself.

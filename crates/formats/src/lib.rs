@@ -7,6 +7,7 @@ mod hosts;
 pub mod import;
 pub mod lines;
 pub mod link;
+pub mod maelstrom;
 pub mod page;
 pub mod picture;
 pub mod schema;

@@ -17,7 +17,7 @@ pub(crate) fn one_line(text: &str) -> String {
     shorten(text, SENTENCE)
 }
 
-fn shorten(text: &str, most: usize) -> String {
+pub(crate) fn shorten(text: &str, most: usize) -> String {
     let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
     let mut short: String = chars.by_ref().take(most).collect();
     if chars.next().is_some() {

@@ -131,7 +131,7 @@ pub(crate) enum SearchOrder {
 }
 
 /// A scenario, and changes to it.
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct SourceArgs {
     /// A protocol's name, a scenario file, a link, a log, or `-` for standard input.
     #[arg(value_name = "SCENARIO")]
@@ -159,7 +159,7 @@ pub(crate) struct SourceArgs {
 }
 
 /// How to read a log.
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct LogArgs {
     /// A regular expression that finds events, with the groups `host`, `clock` and `event`, as in ShiViz [default: the one at the
     /// head of the log, or a guess]

@@ -14,6 +14,7 @@ use crate::{Streams, clients};
 
 /// Tells what a log holds as it is read, and of each line that holds nothing, why.
 pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -> Result<Code, Failure> {
+    let args = &source::with_files_of_folder(args);
     let Text { text: content, notes } = source::content(args, streams)?;
     let about = |failure: Failure| failure.about(source::named(args));
     let Some(log) = Log::of(&content, args).map_err(about)? else {

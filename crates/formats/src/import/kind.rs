@@ -1,6 +1,6 @@
 //! Which kind of trace a file holds, seen from its content.
 
-use super::{foreign, itf, otlp, pattern, tlc};
+use super::{foreign, itf, maelstrom, otlp, pattern, tlc};
 
 /// What kind of trace a file holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +25,8 @@ pub enum Kind {
     Tlc,
     /// The states that Apalache and Quint write.
     Itf,
+    /// The `Sent` and `Received` lines of Maelstrom's nodes.
+    Maelstrom,
 }
 
 /// So many bytes at the head of a file tell its kind, in most files.
@@ -62,6 +64,7 @@ impl Kind {
             () if has_parser => Some(Kind::ShiViz),
             // Nodes and errors may put JSON into Jepsen's log.
             () if head.contains("\t:invoke\t:") || head.contains("jepsen test runner") => None,
+            () if maelstrom::has_message(head) => Some(Kind::Maelstrom),
             () if tlc::has_state(head) => Some(Kind::Tlc),
             () if has_spans(head) => Some(Kind::Otlp),
             // Its latencies look like clocks.
@@ -86,6 +89,7 @@ impl Kind {
             Kind::Zipkin => "spans of Zipkin",
             Kind::Tlc => "states that TLC printed",
             Kind::Itf => "states in the informal trace format",
+            Kind::Maelstrom => "logs of Maelstrom's nodes",
         }
     }
 }

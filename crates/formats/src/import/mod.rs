@@ -14,6 +14,7 @@ mod jsonl;
 mod kind;
 mod lax;
 mod lenient;
+pub(crate) mod maelstrom;
 mod messages;
 mod open;
 mod otlp;

@@ -4,7 +4,9 @@ use lightcone_sim::pauses;
 
 use super::lenient::Contradictions;
 use super::shiviz::Pieces;
-use super::{BadTrace, Kind, Parser, Recorded, chrome, itf, jaeger, jsonl, otlp, p, pgo, tlc, zipkin};
+use super::{
+    BadTrace, Kind, Parser, Recorded, chrome, itf, jaeger, jsonl, maelstrom, otlp, p, pgo, tlc, zipkin,
+};
 
 /// The most text of a log that is read, in bytes. A page has 4 GiB of memory in all, so it reads less.
 pub const MAX_LOG: u64 = if cfg!(target_arch = "wasm32") { 512 << 20 } else { 2 << 30 };
@@ -85,6 +87,7 @@ impl Reading {
             Kind::Jsonl => vec![unnamed(jsonl::read(&text, pause).await?)],
             Kind::Jaeger => vec![unnamed(jaeger::read(&text, pause).await?)],
             Kind::Zipkin => vec![unnamed(zipkin::read(&text, pause).await?)],
+            Kind::Maelstrom => vec![unnamed(maelstrom::read(&text, pause).await?)],
             Kind::Tlc => tlc::read(&text, contradictions, pause).await?,
             Kind::Itf => vec![unnamed(itf::read(&text, contradictions, pause).await?)],
         };

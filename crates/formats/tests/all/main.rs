@@ -10,6 +10,7 @@ mod golden_links;
 mod inputs;
 mod lines;
 mod links;
+mod maelstrom;
 mod page;
 mod preview;
 mod schemas;
