@@ -87,6 +87,7 @@ fn a_log_may_have_gaps_and_sends_of_unknown_outcome() {
         assign(1, r#"["9"]"#),
         poll(1, "[10 1] [20 2]"),
         poll(1, "[30 5]"),
+        (1, "poll", "[[:poll]]".to_owned(), "ok", r#"[[:poll {"9" nil}]]"#.to_owned()),
         crash,
         poll(2, "[10 1]"),
     ];

@@ -4,6 +4,7 @@
 //! fixes the workload and the faults, not the outcome.
 
 pub mod command;
+pub mod judge;
 pub mod options;
 pub mod record;
 pub mod report;

@@ -89,7 +89,8 @@ fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> 
             }
             [f] | [f, Value::Null] if is(f, "poll") => {}
             [f, Value::Object(keys)] if is(f, "poll") => {
-                for (key, pairs) in keys {
+                // Maelstrom accepts null for an empty list, as Go writes it.
+                for (key, pairs) in keys.iter().filter(|(_, pairs)| !pairs.is_null()) {
                     let polled = pairs.as_array().and_then(|pairs| pairs.iter().map(pair).collect());
                     steps.push(Step::Poll(key.as_str().into(), polled.ok_or_else(form)?));
                 }

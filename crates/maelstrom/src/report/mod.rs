@@ -1,27 +1,135 @@
-//! Counts of a run.
+//! Everything after a run has ended: the verdict, the files of the store, and the text to print.
+//!
+//! | file | |
+//! |---|---|
+//! | `results.edn`, `history.edn`, `history.txt` | as Maelstrom writes them |
+//! | `run.html` | the page, with the run in it |
+//! | `story.svg` | the messages that explain a failure |
+//! | `messages.svg` | the first messages of the workload |
+//! | `latency.svg`, `rate.svg` | charts over time, with the faults |
 
-use std::io;
+mod charts;
+mod edn;
+mod pictures;
+mod recording;
+mod results;
+mod selection;
+mod spread;
+mod story;
+mod summary;
+
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use crate::record::{Ending, Record};
+use self::selection::Selection;
+use self::story::Story;
+use crate::judge::{Judgement, judge};
+use crate::record::{Nanos, Record};
 
-/// The result of a run.
+/// What a reader must know about every picture of a run.
+const CAVEAT: &str = "This run is a recording: the seed fixes the workload and the faults, not the outcome. \
+    An arrow's cause is inferred, unless in_reply_to gives it.";
+
+/// What the command has to say after a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The text to print.
+    /// The summary, ready to print.
     pub text: String,
-    /// Maelstrom's exit code.
+    /// Maelstrom's exit code: 0 valid, 1 invalid, 2 unknown, 255 aborted.
     pub exit_code: u8,
-    /// The run as one HTML file.
+    /// The run as one HTML file, if there is a page to make it from.
     pub html: Option<PathBuf>,
 }
 
-/// Counts the operations and messages. A run that is not judged is unknown.
-pub fn write(record: &Record, _: &Path, _: Option<&str>) -> io::Result<Report> {
-    let count = |outcome| {
-        record.history.iter().filter(|entry| entry.process.is_some() && entry.outcome == outcome).count()
-    };
-    let (invoked, ok) = (count(None), count(Some(lightcone_check::Outcome::Ok)));
-    let (servers, lag, problems) = (record.journal.servers, record.lag, &record.problems);
-    let text = format!("{ok} of {invoked} ok, {servers:?}, {lag:?}, {problems:#?}\n");
-    Ok(Report { text, exit_code: if record.ending == Ending::Aborted { 255 } else { 2 }, html: None })
+/// Judges a run and writes its files into the folder `store`. `page` is the page in one script.
+///
+/// # Errors
+/// If a file cannot be written. The error names it.
+pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Report> {
+    let judgement = judge(record);
+    let story = Story::of(record, &judgement);
+    // The histories are long, and independent of the pictures.
+    let (histories, files) = std::thread::scope(|scope| {
+        let histories = scope.spawn(|| {
+            stream(&store.join("history.edn"), |to| edn::history(record, to))?;
+            stream(&store.join("history.txt"), |to| edn::history_text(record, to))
+        });
+        let files = write_files(record, &judgement, story.as_ref(), store, page);
+        (histories.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)), files)
+    });
+    let files = histories.and(files)?;
+    let html = Some(store.join(HTML)).filter(|_| files.iter().any(|(name, _)| *name == HTML));
+    let text = summary::text(record, &judgement, story.as_ref(), store, &files);
+    Ok(Report { text, exit_code: judgement.exit_code, html })
+}
+
+const HTML: &str = "run.html";
+
+/// Writes the results and the pictures. Returns the lines that list them: names, and what each file holds.
+fn write_files(
+    record: &Record,
+    judgement: &Judgement,
+    story: Option<&Story>,
+    store: &Path,
+    page: Option<&str>,
+) -> io::Result<Vec<(&'static str, String)>> {
+    let put = |name: &str, text: &str| fs::write(store.join(name), text).map_err(about(&store.join(name)));
+    put("results.edn", &results::text(record, judgement))?;
+    put("latency.svg", &charts::latency(record, &judgement.calls))?;
+    put("rate.svg", &charts::rate(record, &judgement.calls))?;
+    let mut files = Vec::new();
+    let no_page = || "this lightcone was built without its page (docs/installing.md)".to_owned();
+    match page.ok_or_else(no_page).and_then(|page| pictures::html(record, &judgement.calls, story, page)) {
+        Ok((html, part)) => {
+            put(HTML, &html)?;
+            files.push((HTML, format!("the diagram, which --open shows: {part}")));
+        }
+        Err(why) => files.push(("no run.html", why)),
+    }
+    let first = ("messages.svg", "the first messages", Selection::beginning(record), None);
+    let told = story
+        .map(|story| ("story.svg", "the messages of the story", Selection::of(record, story), Some(story)));
+    for (name, what, selection, story) in told.into_iter().chain([first]) {
+        match pictures::svg(record, &judgement.calls, &selection, story) {
+            Ok(svg) => {
+                put(name, &svg)?;
+                files.push((name, what.to_owned()));
+            }
+            Err(why) => files.push((name, format!("not drawn: {why}"))),
+        }
+    }
+    files.push(("latency.svg, rate.svg", "charts over time".to_owned()));
+    files.push(("results.edn, history.edn", "as Maelstrom writes them".to_owned()));
+    Ok(files)
+}
+
+fn stream(path: &Path, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    let mut file = BufWriter::new(File::create(path).map_err(about(path))?);
+    write(&mut file).and_then(|()| file.flush()).map_err(about(path))
+}
+
+fn about(path: &Path) -> impl FnOnce(io::Error) -> io::Error {
+    move |error| io::Error::new(error.kind(), format!("cannot write {}: {error}", path.display()))
+}
+
+/// A program's text on one line, cut after `most` characters. It cannot steer a terminal.
+fn shortened(text: &str, most: usize) -> String {
+    let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
+    let short: String = chars.by_ref().take(most).collect();
+    if chars.next().is_some() { short + "…" } else { short }
+}
+
+/// As much of a program's text as fits into a sentence.
+pub(crate) fn excerpt(text: &str) -> String {
+    shortened(text, 80)
+}
+
+/// `3.204 s`
+fn moment(time: Nanos) -> String {
+    format!("{:.3} s", seconds(time))
+}
+
+fn seconds(time: Nanos) -> f64 {
+    time as f64 / 1e9
 }

@@ -1,0 +1,72 @@
+//! The marks of Gossip Glomers' challenges 3d and 3e. The other challenges only ask for a valid run.
+
+use std::time::Duration;
+
+use super::{Element, Figures, Stats};
+use crate::record::{Ending, Lag, Record};
+
+/// With more lag than this, the runner itself may have caused or hidden a miss of a latency mark.
+const TOLERATED: Lag = Lag { median: 2_000_000, p99: 15_000_000, max: 100_000_000 };
+
+/// A figure that must stay below a limit.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mark {
+    /// What is measured.
+    pub name: &'static str,
+    /// Its unit, with a leading space, or nothing.
+    pub unit: &'static str,
+    /// The limit.
+    pub below: f64,
+    /// The measurement, if there is one.
+    pub measured: Option<f64>,
+    /// Whether the mark is met.
+    pub result: MarkResult,
+}
+
+/// Whether a mark is met.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MarkResult {
+    /// It is.
+    Met,
+    /// It is not.
+    Missed,
+    /// This run cannot tell, for the reason in this clause.
+    Withheld(&'static str),
+}
+
+pub(super) fn of(record: &Record, stats: &Stats, figures: &Figures) -> Vec<Mark> {
+    let Record { test, lag, .. } = record;
+    let (messages, median, most) = match test.challenge.as_deref() {
+        Some("3d") => (30.0, 400.0, 600.0),
+        Some("3e") => (20.0, 1_000.0, 2_000.0),
+        _ => return Vec::new(),
+    };
+    let Figures::Set(set) = figures else { return Vec::new() };
+    let is_as_set =
+        test.nodes.len() == 25 && test.rate == 100.0 && test.latency == Duration::from_millis(100);
+    let unfit = match () {
+        () if record.ending != Ending::Finished => Some("the run did not finish"),
+        () if !test.nemeses.is_empty() => Some("the marks are for runs without faults"),
+        () if !is_as_set => Some("the marks are for 25 nodes, a rate of 100 and a latency of 100 ms"),
+        () if !set.lost.is_empty() => Some("values were lost"),
+        () => None,
+    };
+    let has_lagged = lag.median > TOLERATED.median || lag.p99 > TOLERATED.p99 || lag.max > TOLERATED.max;
+    let untimely = unfit.or(has_lagged.then_some("this machine was too busy"));
+    let mark = |name, unit, below, measured: Option<f64>, withheld: Option<&'static str>| {
+        let result = match (withheld, measured) {
+            (Some(why), _) => MarkResult::Withheld(why),
+            (None, None) => MarkResult::Withheld("nothing was measured"),
+            (None, Some(measured)) if measured < below => MarkResult::Met,
+            (None, Some(_)) => MarkResult::Missed,
+        };
+        Mark { name, unit, below, measured, result }
+    };
+    let per_operation = stats.per_operation(record.journal.servers.sent).map(f64::from);
+    let latency = |quantile: usize| Element::quantiles(&set.stable).map(|all| all[quantile] as f64);
+    vec![
+        mark("messages an operation", "", messages, per_operation, unfit),
+        mark("median stable latency", " ms", median, latency(1), untimely),
+        mark("maximum stable latency", " ms", most, latency(4), untimely),
+    ]
+}

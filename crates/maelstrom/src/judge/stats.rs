@@ -1,0 +1,106 @@
+//! Counts operations and messages: Maelstrom's checkers `stats`, `availability` and `net`.
+
+use std::collections::BTreeMap;
+
+use lightcone_check::{Evidence, Outcome};
+
+use super::{Calls, evidence};
+use crate::record::{Availability, Record};
+
+/// Kafka's clients restart by an operation that never succeeds.
+const CRASH: &str = "crash";
+/// So many unsuccessful operations are shown as examples.
+const EXAMPLES: usize = 3;
+
+/// How operations ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Tally {
+    /// They succeeded.
+    pub ok: u64,
+    /// They had no effect.
+    pub fail: u64,
+    /// Their effect is unknown.
+    pub info: u64,
+}
+
+impl Tally {
+    /// All of them.
+    pub fn count(self) -> u64 {
+        self.ok + self.fail + self.info
+    }
+
+    fn add(&mut self, outcome: Outcome) {
+        *match outcome {
+            Outcome::Ok => &mut self.ok,
+            Outcome::Fail => &mut self.fail,
+            Outcome::Unknown => &mut self.info,
+        } += 1;
+    }
+}
+
+/// The counts of a run's operations.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Stats {
+    /// All operations.
+    pub all: Tally,
+    /// By kind of operation.
+    pub by_f: BTreeMap<&'static str, Tally>,
+}
+
+impl Stats {
+    pub(super) fn of(record: &Record, calls: &Calls) -> Stats {
+        let mut stats = Stats::default();
+        for (place, operation) in calls.history.operations.iter().enumerate() {
+            stats.all.add(operation.outcome);
+            stats.by_f.entry(calls.entries(record, place)[0].f).or_default().add(operation.outcome);
+        }
+        stats
+    }
+
+    /// The share of operations that succeeded, with Maelstrom's precision.
+    pub fn ok_fraction(&self) -> f32 {
+        self.per_operation(self.all.ok).unwrap_or(1.0)
+    }
+
+    /// A count divided by the number of operations, if there are any.
+    pub fn per_operation(&self, count: u64) -> Option<f32> {
+        (self.all.count() > 0).then(|| (count as f64 / self.all.count() as f64) as f32)
+    }
+
+    /// The kinds of operation that never succeeded.
+    pub fn never_ok(&self) -> impl Iterator<Item = (&'static str, Tally)> {
+        self.by_f.iter().map(|(&f, &tally)| (f, tally)).filter(|&(f, tally)| tally.ok == 0 && f != CRASH)
+    }
+
+    /// Whether enough operations succeeded.
+    pub fn is_available(&self, wanted: Option<Availability>) -> bool {
+        match wanted {
+            None => true,
+            Some(Availability::Total) => self.ok_fraction() == 1.0,
+            Some(Availability::AtLeast(least)) => least <= f64::from(self.ok_fraction()),
+        }
+    }
+
+    pub(super) fn failures(&self, record: &Record, calls: &Calls) -> Vec<Evidence> {
+        let examples = |f: Option<&str>| -> Vec<usize> {
+            let operations = calls.history.operations.iter().enumerate();
+            let of_kind = operations.filter(|(_, call)| f.is_none_or(|f| call.f == f));
+            of_kind.filter(|(_, call)| call.outcome != Outcome::Ok).map(|(at, _)| at).take(EXAMPLES).collect()
+        };
+        let never = |(f, tally): (&str, Tally)| {
+            let text = format!("No `{f}` succeeded, of {} tried. At least one must.", tally.count());
+            evidence("never-ok", &examples(Some(f)), text)
+        };
+        let mut failures: Vec<Evidence> = self.never_ok().map(never).collect();
+        if !self.is_available(record.test.availability) {
+            let wanted = match record.test.availability {
+                Some(Availability::AtLeast(least)) => format!("a share of {least}"),
+                _ => "all".to_owned(),
+            };
+            let (ok, count) = (self.all.ok, self.all.count());
+            let text = format!("{ok} of {count} operations succeeded, but --availability asks for {wanted}.");
+            failures.push(evidence("unavailable", &examples(None), text));
+        }
+        failures
+    }
+}

@@ -1,0 +1,127 @@
+//! The diagram of a run: in the page as one HTML file, and as plain SVG.
+
+use lightcone_diagram::Theme;
+use lightcone_diagram::text::width;
+use lightcone_formats::link::{self, Document};
+use lightcone_formats::page;
+use lightcone_formats::picture::Picture;
+use lightcone_sim::order::Key;
+use lightcone_sim::recorded;
+use lightcone_sim::time::Ns;
+use serde_json::Map;
+
+use super::CAVEAT;
+use super::recording::{Drawn, IN_STORY, draw};
+use super::selection::Selection;
+use super::story::Story;
+use crate::judge::Calls;
+use crate::record::{Nanos, Record};
+
+/// About how many bytes of a run go into the page. A link may unpack to [`link::MAX_UNPACKED`].
+const BYTES: usize = 1_600_000;
+/// The page opens on so many events at most.
+const IN_SIGHT: usize = 24;
+/// The margin and the distance of lines above the diagram of an SVG file, in px.
+const EDGE: f64 = 16.0;
+const LINE: f64 = 22.0;
+
+/// The page with as much of the run as it can open, and a clause on which part that is.
+pub(super) fn html(
+    record: &Record,
+    calls: &Calls,
+    story: Option<&Story>,
+    script: &str,
+) -> Result<(String, String), String> {
+    let title = format!("Maelstrom: {}", record.test.workload.name());
+    for bytes in [BYTES, BYTES / 2, BYTES / 8] {
+        let selection = Selection::within(record, story, bytes);
+        let part = selection.describe(record, story.is_some());
+        let remark = format!("{CAVEAT} This diagram has {part}.");
+        let document = document(record, draw(record, calls, (&selection, story), (&title, Some(&remark)))?);
+        if link::to_json(&document).len() < link::MAX_UNPACKED {
+            let fragment = link::to_fragment(&document, |_: &str| None);
+            if fragment.len() <= page::MAX_FRAGMENT {
+                return Ok((page::html(script, &title, &fragment).map_err(|bad| bad.to_string())?, part));
+            }
+        }
+    }
+    Err("the story alone is too large for the page".to_owned())
+}
+
+/// Opens on the story's events around its focus, or else on the first requests.
+fn document(record: &Record, Drawn { scenario, times, focus }: Drawn) -> Document {
+    let middle = focus.map_or(record.began.unwrap_or(0), |(_, at)| at);
+    let middle = times.partition_point(|&(at, _)| at < middle).min(times.len() - 1);
+    let before = if focus.is_some() { IN_SIGHT * 2 / 3 } else { 0 };
+    let around = &times[middle.saturating_sub(before)..times.len().min(middle + IN_SIGHT - before)];
+    let wanted: Vec<Nanos> = around.iter().filter(|it| it.1 || focus.is_none()).map(|it| it.0).collect();
+    let mut document = Document { playhead: Some(Key::end_of(scenario.until)), ..Document::from(scenario) };
+    let mut set = |name: &str, value: String| document.view.insert(name.to_owned(), value.into());
+    if let (Some(from), Some(to)) = (wanted.first(), wanted.last()) {
+        set("from", format!("{from}ns"));
+        set("to", format!("{}ns", to + 1_000));
+    }
+    if let Some((event, _)) = focus {
+        set("pick", event.to_string());
+        set("find", IN_STORY.to_owned());
+    }
+    document.view.insert("fold_local".to_owned(), true.into());
+    document
+}
+
+/// A selection as an SVG document, below the story's text.
+pub(super) fn svg(
+    record: &Record,
+    calls: &Calls,
+    selection: &Selection,
+    story: Option<&Story>,
+) -> Result<String, String> {
+    let drawn = draw(record, calls, (selection, story), ("", None))?;
+    let until = drawn.scenario.until;
+    let mut session = (recorded::ENTRY.start)(drawn.scenario).map_err(|bad| bad.to_string())?;
+    session.run_until(Ns::NEVER, u64::MAX);
+    let picture =
+        Picture { theme: Theme::Auto, ..Picture::of(&Map::new(), false).map_err(|bad| bad.to_string())? };
+    let laid = picture.lay(&*session);
+    let all = record.journal.clients.sent + record.journal.servers.sent;
+    let part = format!("This picture has {} of {all} messages. {CAVEAT}", selection.messages.len());
+    let heading = format!("The first messages of {}", record.test.workload.name());
+    let mut paragraphs = vec![(story.map_or(&heading, |story| &story.sentence), 17.0, 700)];
+    paragraphs
+        .extend(story.iter().flat_map(|it| it.proof.iter().chain(&it.causes)).map(|line| (line, 14.0, 400)));
+    paragraphs.push((&part, 12.0, 400));
+    Ok(below_text(&laid.svg(&*session, Key::end_of(until)), laid.size(), &paragraphs))
+}
+
+/// Puts paragraphs, each with its size and weight, above a diagram. They take their colours from its styles.
+fn below_text(diagram: &str, (wide, high): (f64, f64), paragraphs: &[(&String, f64, u32)]) -> String {
+    let (wide, mut y, mut text) = (wide.max(800.0), EDGE / 2.0, String::new());
+    for &(paragraph, size, weight) in paragraphs {
+        // Bold text is wider.
+        for line in wrapped(paragraph, size * 1.1, wide.min(1_400.0) - 2.0 * EDGE) {
+            y += LINE;
+            let line = line.replace(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'), " ");
+            let line = line.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+            text += &format!(
+                "<text x=\"{EDGE}\" y=\"{y}\" font-size=\"{size}\" font-weight=\"{weight}\">{line}</text>\n"
+            );
+        }
+    }
+    let (top, high) = (y + EDGE, y + EDGE + high);
+    format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{wide:.0}\" height=\"{high:.0}\" viewBox=\"0 0 {wide:.0} {high:.0}\" \
+         class=\"lightcone\">\n<rect class=\"ground\" width=\"100%\" height=\"100%\"/>\n{text}\
+         <g transform=\"translate(0 {top})\">\n{diagram}</g>\n</svg>\n"
+    )
+}
+
+fn wrapped(text: &str, size: f64, room: f64) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match lines.last_mut().filter(|line| width(line, size) + width(word, size) + size < room) {
+            Some(line) => *line += &format!(" {word}"),
+            None => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}

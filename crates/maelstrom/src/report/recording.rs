@@ -1,0 +1,377 @@
+//! Turns a part of a run into a recording, which the diagram draws.
+//!
+//! The runner sees what goes into a node and what comes out, but not why. A message that leaves right after another arrived is
+//! drawn as its effect. Its event's attribute `cause` says whether `in_reply_to` confirms that.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lightcone_formats::maelstrom::label;
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::pauses;
+use lightcone_sim::recorded::{self, Detail, LoggedEvent, Lost, Recording};
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::FateKind;
+use serde_json::Value;
+
+use super::selection::{KEPT, Selection};
+use super::story::{self, Story};
+use super::{shortened, spread};
+use crate::judge::Calls;
+use crate::record::{Fate, Loss, Message, MessageId, Nanos, PartyId, Record, Role};
+
+/// A message that leaves within so many ns of a node's last event belongs to that event.
+const AT_ONCE: Nanos = 2_000_000;
+/// The attribute of the story's events, by which the page's search finds them.
+pub(super) const IN_STORY: &str = "story=yes";
+
+/// A recording, and where its story is.
+pub(super) struct Drawn {
+    pub scenario: Scenario,
+    /// The time of each event, in order, and whether it belongs to the story.
+    pub times: Vec<(Nanos, bool)>,
+    /// The event to look at first, and its time.
+    pub focus: Option<(EventId, Nanos)>,
+}
+
+/// A lane, in the usual order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Lane {
+    Faults,
+    /// A node or a service.
+    Server(PartyId),
+    /// The clients of one worker.
+    Worker(u64),
+    /// The clients that send `init` and `topology`.
+    Setup,
+}
+
+struct Event {
+    lane: Lane,
+    at: Nanos,
+    words: String,
+    attributes: Vec<String>,
+    lasted: Option<Nanos>,
+    failed: bool,
+    is_in_story: bool,
+    /// The lost messages that it sent: their receivers, fates and travel times.
+    lost: Vec<(Lane, FateKind, Nanos)>,
+    note: Option<String>,
+}
+
+impl Event {
+    fn new(lane: Lane, at: Nanos, words: String) -> Event {
+        let (attributes, lost) = (Vec::new(), Vec::new());
+        Event {
+            lane,
+            at,
+            words,
+            attributes,
+            lasted: None,
+            failed: false,
+            is_in_story: false,
+            lost,
+            note: None,
+        }
+    }
+}
+
+/// Something that happened at one time.
+enum Happening {
+    Sent(MessageId),
+    Delivered(MessageId),
+    /// An event that is complete as it is, and the operation that it ends.
+    Other(Event, Option<usize>),
+}
+
+struct Builder<'a> {
+    record: &'a Record,
+    /// The worker of each client that took part in the workload.
+    workers: BTreeMap<PartyId, u64>,
+    bodies: BTreeMap<MessageId, Value>,
+    events: Vec<Event>,
+    arrows: Vec<(u32, u32)>,
+    /// The event that sent each message, and the one that received it.
+    sendings: BTreeMap<MessageId, usize>,
+    receipts: BTreeMap<MessageId, usize>,
+    /// The event that ends each operation without a drawn reply.
+    endings: BTreeMap<usize, usize>,
+    /// Each server's last event that received or sent a message, and that message.
+    latest: BTreeMap<Lane, (usize, MessageId)>,
+}
+
+/// Draws a selection. `remark` becomes a note at the start.
+pub(super) fn draw(
+    record: &Record,
+    calls: &Calls,
+    (selection, story): (&Selection, Option<&Story>),
+    (title, remark): (&str, Option<&str>),
+) -> Result<Drawn, String> {
+    let workers =
+        record.history.iter().filter_map(|it| Some((it.client?, worker(record, it.process?)))).collect();
+    let body =
+        |&id: &MessageId| Some((id, serde_json::from_str(&record.journal.get(id)?.body).unwrap_or_default()));
+    let bodies = selection.messages.iter().filter_map(body).collect();
+    let (events, arrows, sendings, receipts, endings, latest) = Default::default();
+    let mut builder =
+        Builder { record, workers, bodies, events, arrows, sendings, receipts, endings, latest };
+    let mut happenings = builder.happenings(calls, selection, story);
+    // A recording counts time from its first event.
+    let lanes = happenings.iter().map(|(_, it)| builder.lane_of(it));
+    let start = Event::new(lanes.min().unwrap_or(Lane::Server(0)), 0, "start".to_owned());
+    builder.events.push(Event { note: remark.map(str::to_owned), ..start });
+    happenings.sort_by_key(|&(at, _)| at);
+    for (at, happening) in happenings {
+        match happening {
+            Happening::Sent(id) => builder.send(id),
+            Happening::Delivered(id) => builder.deliver(id, at),
+            Happening::Other(event, operation) => {
+                builder.endings.extend(operation.map(|place| (place, builder.events.len())));
+                builder.events.push(event);
+            }
+        }
+    }
+    let focus = story.and_then(|story| builder.mark(calls, story));
+    builder.finish(title, focus, story.map_or(&[][..], |story| &story.operations), calls)
+}
+
+fn worker(record: &Record, process: u64) -> u64 {
+    process % record.test.concurrency.max(1) as u64
+}
+
+impl<'a> Builder<'a> {
+    fn message(&self, id: MessageId) -> &'a Message {
+        &self.record.journal.messages[id as usize]
+    }
+
+    fn lane(&self, party: PartyId) -> Lane {
+        match self.record.parties[party as usize].role {
+            Role::Node | Role::Service => Lane::Server(party),
+            Role::Client { .. } => {
+                self.workers.get(&party).map_or(Lane::Setup, |&worker| Lane::Worker(worker))
+            }
+        }
+    }
+
+    fn lane_of(&self, happening: &Happening) -> Lane {
+        match happening {
+            Happening::Sent(id) => self.lane(self.message(*id).src),
+            Happening::Delivered(id) => self.lane(self.message(*id).dest),
+            Happening::Other(event, _) => event.lane,
+        }
+    }
+
+    fn happenings(
+        &self,
+        calls: &Calls,
+        selection: &Selection,
+        story: Option<&Story>,
+    ) -> Vec<(Nanos, Happening)> {
+        let record = self.record;
+        let mut all = Vec::new();
+        for &id in self.bodies.keys() {
+            let message = self.message(id);
+            let first = if let Fate::Delivered(at) = message.fate { Some(at) } else { None };
+            all.push((message.sent, Happening::Sent(id)));
+            let deliveries = first.into_iter().chain(message.copy_delivered);
+            all.extend(deliveries.map(|at| (at.max(message.sent), Happening::Delivered(id))));
+        }
+        let mut add = |event: Event, operation| all.push((event.at, Happening::Other(event, operation)));
+        for line in selection.lines.iter().map(|&at| &record.logs[at]) {
+            let event = Event::new(Lane::Server(line.node), line.time, shortened(&line.text, KEPT));
+            add(Event { attributes: vec!["from=stderr".to_owned()], ..event }, None);
+        }
+        if let Some((story, (at, node))) = story.and_then(|story| Some((story, story.crash?))) {
+            let event = Event::new(Lane::Server(node), at, "aborts the run".to_owned());
+            add(Event { failed: true, is_in_story: true, note: Some(story.sentence.clone()), ..event }, None);
+        }
+        let is_drawn = |id: Option<MessageId>| id.is_some_and(|id| self.bodies.contains_key(&id));
+        for place in 0..calls.history.operations.len() {
+            let [call, end] = calls.entries(record, place);
+            let is_told = story.is_some_and(|story| story.operations.contains(&place));
+            if is_told && !is_drawn(end.message) || is_drawn(call.message) && end.message.is_none() {
+                let words = format!(
+                    "{}: {}",
+                    story::request(record, calls, place),
+                    story::result(record, calls, place)
+                );
+                let event =
+                    Event::new(Lane::Worker(worker(record, call.process.unwrap_or(0))), end.time, words);
+                add(Event { failed: end.error.is_some(), ..event }, Some(place));
+            }
+        }
+        let mut times: Vec<Nanos> = all.iter().map(|&(at, _)| at).collect();
+        times.sort_unstable();
+        for fault in &record.faults {
+            let until = fault.until.unwrap_or(record.ended).max(fault.from);
+            if times.get(times.partition_point(|&at| at < fault.from)).is_some_and(|&at| at <= until) {
+                let event = Event::new(Lane::Faults, fault.from, story::fault(record, &fault.kind));
+                all.push((
+                    fault.from,
+                    Happening::Other(Event { lasted: Some(until - fault.from), ..event }, None),
+                ));
+            }
+        }
+        all
+    }
+
+    /// Why the node's last event sent this message, as an attribute; `None` if the message has an event of its own.
+    fn cause(&self, id: MessageId, (event, before): (usize, MessageId)) -> Option<&'static str> {
+        let (message, earlier) = (self.message(id), self.message(before));
+        let is_prompt = message.sent.saturating_sub(self.events[event].at) <= AT_ONCE;
+        let is_receipt = self.receipts.get(&before) == Some(&event);
+        let answered = &self.bodies[&id]["in_reply_to"];
+        let answers =
+            is_receipt && earlier.src == message.dest && self.bodies[&before]["msg_id"] == *answered;
+        match () {
+            () if !is_prompt => None,
+            () if !answered.is_null() => answers.then_some("in_reply_to"),
+            () if is_receipt => Some("inferred"),
+            // The same body to several nodes is one event.
+            () => (label(&self.bodies[&id]) == label(&self.bodies[&before])).then_some("unknown"),
+        }
+    }
+
+    fn send(&mut self, id: MessageId) {
+        let message = self.message(id);
+        let (lane, label, dest) =
+            (self.lane(message.src), label(&self.bodies[&id]), self.record.name(message.dest));
+        let is_lost = matches!(message.fate, Fate::Lost(..));
+        let latest = self.latest.get(&lane).copied().filter(|_| !is_lost);
+        let event = match latest.and_then(|latest| Some((latest.0, self.cause(id, latest)?))) {
+            Some((event, cause)) => {
+                self.events[event].attributes.push(format!("cause of sending to {dest}={cause}"));
+                event
+            }
+            None => {
+                let words = if is_lost {
+                    format!("{label} to {dest}: {}", spread::loss(self.record, message))
+                } else {
+                    label
+                };
+                self.events.push(Event::new(lane, message.sent, words));
+                // A lost message has an event to itself, so that its words and its note are about it alone.
+                if matches!(lane, Lane::Server(_)) && !is_lost {
+                    self.latest.insert(lane, (self.events.len() - 1, id));
+                }
+                self.events.len() - 1
+            }
+        };
+        self.sendings.insert(id, event);
+        if let Fate::Lost(at, loss) = message.fate {
+            let fate = match loss {
+                Loss::Partition => FateKind::Cut,
+                Loss::Down => FateKind::ToCrashed,
+                Loss::Random | Loss::Overflow => FateKind::Dropped,
+            };
+            let to = self.lane(message.dest);
+            self.events[event].lost.push((to, fate, at.saturating_sub(message.sent)));
+            self.events[event].attributes.push(format!("body={}", shortened(&message.body, KEPT)));
+        }
+    }
+
+    fn deliver(&mut self, id: MessageId, at: Nanos) {
+        let (message, event) = (self.message(id), self.events.len());
+        let lane = self.lane(message.dest);
+        let copy = if self.receipts.contains_key(&id) { " (copy)" } else { "" };
+        let attributes = vec![format!("body={}", shortened(&message.body, KEPT))];
+        self.events.push(Event { attributes, ..Event::new(lane, at, label(&self.bodies[&id]) + copy) });
+        self.arrows.push((self.sendings[&id] as u32, event as u32));
+        self.receipts.insert(id, event);
+        if matches!(lane, Lane::Server(_)) {
+            self.latest.insert(lane, (event, id));
+        }
+    }
+
+    /// Marks the events of the story, and pins its sentences. Returns the event to look at first.
+    fn mark(&mut self, calls: &Calls, story: &Story) -> Option<usize> {
+        let of_messages = story.messages.iter().flat_map(|id| [self.sendings.get(id), self.receipts.get(id)]);
+        let of_operations = story.operations.iter().map(|place| self.endings.get(place));
+        for &event in of_messages.chain(of_operations).flatten() {
+            self.events[event].is_in_story = true;
+        }
+        let last_event = |id: MessageId| self.receipts.get(&id).or(self.sendings.get(&id)).copied();
+        let end = |&place: &usize| {
+            self.endings
+                .get(&place)
+                .copied()
+                .or_else(|| last_event(calls.entries(self.record, place)[1].message?))
+        };
+        let last = story.operations.iter().filter_map(end).max().map(|event| (event, &story.sentence));
+        let culprit = story.culprit.as_ref().and_then(|(id, sentence)| Some((last_event(*id)?, sentence)));
+        for (event, sentence) in last.into_iter().chain(culprit) {
+            self.events[event].note = Some(sentence.clone());
+        }
+        let crash = || self.events.iter().rposition(|event| event.failed && event.is_in_story);
+        culprit.or(last).map(|(event, _)| event).or_else(crash)
+    }
+
+    /// A worker's lane has the numbers of the story's clients, or else that of its first client.
+    fn name(&self, lane: Lane, told: &[usize], calls: &Calls) -> String {
+        match lane {
+            Lane::Faults => "faults".to_owned(),
+            Lane::Setup => "setup".to_owned(),
+            Lane::Server(party) => self.record.name(party).to_owned(),
+            Lane::Worker(number) => {
+                let processes = told.iter().filter_map(|&place| calls.entries(self.record, place)[0].process);
+                let own: BTreeSet<u64> = processes.filter(|&it| worker(self.record, it) == number).collect();
+                let own: Vec<String> = own.iter().map(u64::to_string).collect();
+                format!("client {}", if own.is_empty() { number.to_string() } else { own.join(", ") })
+            }
+        }
+    }
+
+    fn finish(
+        self,
+        title: &str,
+        focus: Option<usize>,
+        told: &[usize],
+        calls: &Calls,
+    ) -> Result<Drawn, String> {
+        let lanes_of =
+            |event: &Event| event.lost.iter().map(|lost| lost.0).chain([event.lane]).collect::<Vec<_>>();
+        let in_story: BTreeSet<Lane> =
+            self.events.iter().filter(|it| it.is_in_story).flat_map(lanes_of).collect();
+        let mut lanes = Vec::from_iter(self.events.iter().flat_map(lanes_of).collect::<BTreeSet<Lane>>());
+        lanes.sort_by_key(|lane| *lane != Lane::Faults && !in_story.contains(lane));
+        let places: BTreeMap<Lane, u32> = lanes.iter().copied().zip(0..).collect();
+        let names: Vec<String> = lanes.iter().map(|&lane| self.name(lane, told, calls)).collect();
+        let attributes = |event: &Event| -> String {
+            let lost = event.lost.iter().map(|&(to, fate, after)| {
+                Lost { to: &names[places[&to] as usize], fate, after: Ns(after) }.attribute()
+            });
+            let all = event
+                .attributes
+                .iter()
+                .cloned()
+                .chain(lost)
+                .chain(event.is_in_story.then(|| IN_STORY.to_owned()));
+            all.map(|line| line + "\n").collect()
+        };
+        let attributes: Vec<String> = self.events.iter().map(attributes).collect();
+        let (mut logged, mut details, mut ids) = (Vec::new(), Vec::new(), Vec::new());
+        let mut counts = vec![0; lanes.len()];
+        for ((it, attributes), event) in self.events.iter().zip(&attributes).zip(0..) {
+            let lane = places[&it.lane];
+            counts[lane as usize] += 1;
+            ids.push(EventId { node: NodeId::server(lane as u16), index: counts[lane as usize] });
+            logged.push(LoggedEvent { lane, at: Some(it.at), words: &it.words });
+            details.push(Detail { event, lasted: it.lasted, parent: None, failed: it.failed, attributes });
+        }
+        details.retain(|it| it.lasted.is_some() || it.failed || !it.attributes.is_empty());
+        let recording =
+            pauses::at_once(Recording::with_details(names, &logged, &details, &self.arrows, &pauses::none));
+        let (recording, _) = recording.map_err(|bad| bad.to_string())?;
+        let mut scenario =
+            recorded::whole(&recorded::scenario(recording, title)).map_err(|bad| bad.to_string())?;
+        for (it, &event) in self.events.iter().zip(&ids) {
+            if let Some(note) = &it.note {
+                // A note may have 1,000 bytes, and a character has 4 at most.
+                let text = if note.len() > 1_000 { shortened(note, 240) } else { note.clone() };
+                scenario.push(Ns::ZERO, Action::Note { event, text });
+            }
+        }
+        let times = self.events.iter().map(|it| (it.at, it.is_in_story)).collect();
+        Ok(Drawn { scenario, times, focus: focus.map(|event| (ids[event], self.events[event].at)) })
+    }
+}

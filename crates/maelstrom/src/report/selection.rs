@@ -1,0 +1,110 @@
+//! Chooses the messages and lines of standard error that a picture shows.
+
+use lightcone_formats::maelstrom::repeats_message;
+
+use super::story::Story;
+use crate::record::{Message, MessageId, Nanos, Record};
+
+/// The messages and the lines in an SVG file of a run's beginning, and the lines in that of a story.
+const FIRST_MESSAGES: usize = 40;
+const FEW_LINES: usize = 6;
+/// A line belongs to a message if its node logged it within so many ns.
+const NEAR: Nanos = 5_000_000;
+/// So many characters of a body or a line are kept.
+pub(super) const KEPT: usize = 200;
+
+/// A part of a run.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Selection {
+    /// The messages, in order.
+    pub messages: Vec<MessageId>,
+    /// Positions in [`Record::logs`], in order.
+    pub lines: Vec<usize>,
+}
+
+impl Selection {
+    /// The first messages of the workload.
+    pub fn beginning(record: &Record) -> Selection {
+        let all = &record.journal.messages;
+        let first = all.partition_point(|message| Some(message.sent) < record.began);
+        Selection::with_lines(
+            record,
+            (first..all.len()).take(FIRST_MESSAGES).map(|id| id as MessageId).collect(),
+        )
+    }
+
+    /// The messages of a story.
+    pub fn of(record: &Record, story: &Story) -> Selection {
+        let mut selection = Selection::with_lines(record, story.messages.clone());
+        if let Some((_, node)) = story.crash {
+            selection.lines =
+                own_lines(record).rev().filter(|&at| record.logs[at].node == node).take(FEW_LINES).collect();
+            selection.lines.reverse();
+        }
+        selection
+    }
+
+    fn with_lines(record: &Record, mut messages: Vec<MessageId>) -> Selection {
+        messages.sort_unstable();
+        messages.dedup();
+        let is_near = |&at: &usize| {
+            let line = &record.logs[at];
+            let mut all = messages.iter().filter_map(|&id| record.journal.get(id));
+            all.any(|it| it.src == line.node && it.sent.abs_diff(line.time) <= NEAR)
+        };
+        let lines =
+            (0..record.logs.len()).filter(is_near).filter(|&at| !repeats_message(&record.logs[at].text));
+        Selection { lines: lines.take(FEW_LINES).collect(), messages }
+    }
+
+    /// As much as fits into about so many bytes: the story, and what is nearest to it in time; or else the beginning.
+    pub fn within(record: &Record, story: Option<&Story>, bytes: usize) -> Selection {
+        let (all, mut messages) =
+            (&record.journal.messages, story.map_or(Vec::new(), |it| it.messages.clone()));
+        let mut moments: Vec<Nanos> = messages.iter().map(|&id| all[id as usize].sent).collect();
+        moments.extend(story.and_then(|it| it.crash).map(|(time, _)| time));
+        moments.sort_unstable();
+        let distance = |time: Nanos| {
+            let next = moments.partition_point(|&moment| moment < time);
+            let around = moments[next.saturating_sub(1)..].iter().take(2);
+            around.map(|moment| moment.abs_diff(time)).min().unwrap_or(time)
+        };
+        // A long body also costs the time to parse it.
+        let cost = |it: &Message| 190 + it.body.len().min(KEPT) * 3 / 2 + it.body.len() / 50;
+        let candidates = all.iter().enumerate().map(|(id, it)| (distance(it.sent), id, cost(it)));
+        messages.extend(nearest(candidates.collect(), bytes * 4 / 5).map(|id| id as MessageId));
+        messages.sort_unstable();
+        messages.dedup();
+        let line =
+            |at: usize| (distance(record.logs[at].time), at, 20 + record.logs[at].text.len().min(KEPT));
+        let mut lines: Vec<usize> = nearest(own_lines(record).map(line).collect(), bytes / 5).collect();
+        lines.sort_unstable();
+        Selection { messages, lines }
+    }
+
+    /// Which part of the run this is, in a clause.
+    pub fn describe(&self, record: &Record, has_story: bool) -> String {
+        let (kept, all) = (self.messages.len(), record.journal.clients.sent + record.journal.servers.sent);
+        let messages = match (kept as u64 >= all, has_story) {
+            (true, _) => format!("all {kept} messages"),
+            (false, true) => format!("the {kept} of {all} messages that are nearest to the story"),
+            (false, false) => format!("the first {kept} of {all} messages"),
+        };
+        let has_all_lines = record.logs_omitted == 0 && own_lines(record).nth(self.lines.len()).is_none();
+        if has_all_lines { messages } else { messages + ", and a part of standard error" }
+    }
+}
+
+/// The lines of standard error that say more than the arrows do.
+fn own_lines(record: &Record) -> impl DoubleEndedIterator<Item = usize> {
+    (0..record.logs.len()).filter(|&at| !repeats_message(&record.logs[at].text))
+}
+
+/// Of items with a distance, a position and a cost, the positions of the nearest that fit into a budget.
+fn nearest(mut items: Vec<(Nanos, usize, usize)>, mut budget: usize) -> impl Iterator<Item = usize> {
+    items.sort_unstable();
+    items.into_iter().map_while(move |(_, position, cost)| {
+        budget = budget.checked_sub(cost)?;
+        Some(position)
+    })
+}

@@ -1,0 +1,171 @@
+//! Explains a lost element: who knew it, and where it stopped spreading.
+//!
+//! Between nodes, anything goes. So a message counts as carrying an element if its sender knew the element and its body has that
+//! number anywhere but in its ids. The sentences say "with 7 in it", which is true whatever the number meant.
+
+use std::collections::BTreeMap;
+
+use super::moment;
+use super::story::{Story, names};
+use crate::judge::Calls;
+use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record, Role};
+
+/// So many messages that spread the element are drawn, and so many that were lost.
+const DRAWN: usize = 6;
+
+/// Adds the causes to a story whose first operation adds an element and whose last is a read that lacks it.
+pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Option<()> {
+    let (&add, &read) = (story.operations.first()?, story.operations.last()?);
+    let value = calls.history.operations[add].asked.as_i64()?;
+    let (origin, reader) = (calls.node(record, add)?, calls.node(record, read)?);
+    let (began, asked) = (calls.entries(record, add)[0].time, calls.entries(record, read)[0].time);
+    let last_reads: BTreeMap<PartyId, usize> =
+        calls.succeeded("read").filter_map(|(place, _)| Some((calls.node(record, place)?, place))).collect();
+    let has_it = |node: &PartyId| {
+        let elements = calls.history.operations[last_reads[node]].told.as_array();
+        elements.is_some_and(|elements| elements.contains(&value.into()))
+    };
+    let (having, lacking): (Vec<PartyId>, Vec<PartyId>) = last_reads.keys().copied().partition(has_it);
+    let (having, without) = (names(record, &having), names(record, &lacking));
+    story.causes.push(format!("In their last reads, {having} had {value}; {without} did not."));
+    let spread = Spread::of(record, value, (origin, began), asked);
+    story.messages.extend(spread.first_receipts.iter().take(DRAWN));
+    let cut: Vec<&Attempts> = spread.stopped(&lacking);
+    story.messages.extend(cut.iter().take(DRAWN).map(|attempts| attempts.last));
+    let killed = |node: PartyId, since: Nanos| {
+        let kills = |kind: &FaultKind| matches!(kind, FaultKind::Kill(nodes) if nodes.contains(&node));
+        let kill =
+            record.faults.iter().find(|fault| (since..asked).contains(&fault.from) && kills(&fault.kind))?;
+        Some(format!("{} was killed at {}, and lost its memory.", record.name(node), moment(kill.from)))
+    };
+    let name = record.name(reader);
+    if let Some(&(since, receipt)) = spread.known.get(&reader) {
+        let src =
+            receipt.and_then(|id| record.journal.get(id)).map_or("its client", |it| record.name(it.src));
+        let sentence = format!("{name} got a message with {value} in it from {src} at {}.", moment(since));
+        story.messages.extend(receipt);
+        story.culprit = receipt.map(|id| (id, sentence.clone()));
+        story.causes.push(sentence);
+        story
+            .causes
+            .push(killed(reader, since).unwrap_or_else(|| format!("So look at what {name} did with it.")));
+    } else if let Some(attempts) = cut.iter().find(|it| it.dest == reader).or(cut.first()) {
+        let sentence = attempts.sentence(record, value)?;
+        story.messages.push(attempts.last);
+        story.culprit = Some((attempts.last, sentence.clone()));
+        story.causes.push(sentence);
+        story.causes.extend(killed(attempts.src, began));
+    } else if record.journal.omitted() == 0 {
+        story.causes.push(match spread.links.is_empty() {
+            true => format!("{} sent no message with {value} in it to any node.", record.name(origin)),
+            false => format!("No node sent {name} a message with {value} in it."),
+        });
+        story.causes.extend(killed(origin, began));
+    }
+    if record.journal.omitted() > 0 {
+        let end = moment(record.journal.messages.last()?.sent);
+        story.causes.push(format!("The run had too many messages: those after {end} were not examined."));
+    }
+    Some(())
+}
+
+/// The messages with the element on one link.
+struct Attempts {
+    src: PartyId,
+    dest: PartyId,
+    count: usize,
+    last: MessageId,
+    are_all_lost: bool,
+}
+
+impl Attempts {
+    fn sentence(&self, record: &Record, value: i64) -> Option<String> {
+        let last = record.journal.get(self.last)?;
+        let (src, dest, at, what) =
+            (record.name(self.src), record.name(self.dest), moment(last.sent), loss(record, last));
+        let sent = match self.count {
+            1 => format!("{src} sent {dest} a message with {value} in it at {at}, but {what}"),
+            count => format!(
+                "{src} sent {dest} {count} messages with {value} in them, and none arrived. The last left at {at}, but {what}"
+            ),
+        };
+        Some(if record.journal.omitted() == 0 {
+            format!("{sent}. {src} never sent it to {dest} again.")
+        } else {
+            sent + "."
+        })
+    }
+}
+
+/// What became of a message that did not arrive, as a clause.
+pub(super) fn loss(record: &Record, message: &Message) -> String {
+    let dest = record.name(message.dest);
+    match message.fate {
+        Fate::Lost(_, Loss::Partition) => "the partition cut it".to_owned(),
+        Fate::Lost(_, Loss::Random) => "the network lost it".to_owned(),
+        Fate::Lost(_, Loss::Down) => format!("{dest} was down"),
+        Fate::Lost(_, Loss::Overflow) => format!("too many messages were waiting for {dest}"),
+        Fate::InFlight | Fate::Delivered(_) => "it was still on its way".to_owned(),
+    }
+}
+
+/// How an element spread among nodes and services.
+struct Spread {
+    /// Since when each knew it, and from which message.
+    known: BTreeMap<PartyId, (Nanos, Option<MessageId>)>,
+    /// Those messages, in order.
+    first_receipts: Vec<MessageId>,
+    links: BTreeMap<(PartyId, PartyId), Attempts>,
+}
+
+impl Spread {
+    fn of(record: &Record, value: i64, (origin, began): (PartyId, Nanos), until: Nanos) -> Spread {
+        let (mut known, mut links) = (BTreeMap::from([(origin, (began, None))]), BTreeMap::new());
+        let digits = value.to_string();
+        for (message, id) in record.journal.messages.iter().zip(0..).take_while(|(it, _)| it.sent < until) {
+            let &Message { src, dest, sent, .. } = message;
+            let knows = known.get(&src).is_some_and(|&(since, _)| since <= sent);
+            let is_reply = matches!(record.parties[dest as usize].role, Role::Client { .. });
+            if !knows || is_reply || !has_number(&message.body, &digits) {
+                continue;
+            }
+            let attempts = links.entry((src, dest)).or_insert(Attempts {
+                src,
+                dest,
+                count: 0,
+                last: id,
+                are_all_lost: true,
+            });
+            (attempts.count, attempts.last) = (attempts.count + 1, id);
+            if let Fate::Delivered(at) = message.fate
+                && at < until
+            {
+                attempts.are_all_lost = false;
+                let since = known.entry(dest).or_insert((at, Some(id)));
+                *since = (*since).min((at, Some(id)));
+            }
+        }
+        let mut first_receipts: Vec<MessageId> = known.values().filter_map(|&(_, receipt)| receipt).collect();
+        first_receipts.sort_unstable();
+        Spread { known, first_receipts, links }
+    }
+
+    /// The links on which the element never reached a node that lacks it, in the order of their last attempts.
+    fn stopped(&self, lacking: &[PartyId]) -> Vec<&Attempts> {
+        let mut stopped: Vec<_> =
+            self.links.values().filter(|it| it.are_all_lost && lacking.contains(&it.dest)).collect();
+        stopped.sort_by_key(|attempts| attempts.last);
+        stopped
+    }
+}
+
+/// Whether JSON text has this number as a value or a key, other than as a message's id. Parsing every body would take too long.
+fn has_number(body: &str, digits: &str) -> bool {
+    let is_part = |c: char| c.is_alphanumeric() || matches!(c, '.' | '-' | '_');
+    body.match_indices(digits).any(|(at, _)| {
+        let (before, after) = (&body[..at], &body[at + digits.len()..]);
+        let key = before.trim_end().strip_suffix(':').map_or("", str::trim_end);
+        let is_id = key.ends_with("\"msg_id\"") || key.ends_with("\"in_reply_to\"");
+        !before.ends_with(is_part) && !after.starts_with(is_part) && !is_id
+    })
+}

@@ -1,0 +1,219 @@
+//! A failure as a story: one sentence, the operations that prove it, and the messages that explain it.
+
+use lightcone_check::{Evidence, Outcome};
+use serde_json::Value;
+
+use super::{excerpt, moment, shortened, spread};
+use crate::judge::{Calls, Judgement};
+use crate::record::{Ending, Error, Fate, FaultKind, MessageId, Nanos, PartyId, Record, Role, Workload};
+
+/// So many operations are told. Of more, the last show best what is wrong.
+const OPERATIONS: usize = 8;
+/// So many other messages of an operation's node are shown, and so many before a crash.
+const CONTEXT: usize = 8;
+
+/// Why a run failed, or what Maelstrom would have missed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Story {
+    pub sentence: String,
+    /// The operations that prove it, as places in the history.
+    pub operations: Vec<usize>,
+    /// A line for each operation, and for each step of a cycle.
+    pub proof: Vec<String>,
+    /// Sentences on how it came about.
+    pub causes: Vec<String>,
+    /// The messages to draw.
+    pub messages: Vec<MessageId>,
+    /// The message that is most to blame, with a sentence about it.
+    pub culprit: Option<(MessageId, String)>,
+    /// When and where a node aborted the run.
+    pub crash: Option<(Nanos, PartyId)>,
+}
+
+impl Story {
+    /// The story of the first thing that went wrong.
+    pub fn of(record: &Record, judgement: &Judgement) -> Option<Story> {
+        if record.ending == Ending::Aborted {
+            return Story::of_crash(record);
+        }
+        let (evidence, calls) =
+            (judgement.failures.first().or(judgement.stricter.first())?, &judgement.calls);
+        let operations = operations(evidence);
+        let mut story = Story {
+            sentence: sentence(evidence),
+            proof: proof(record, calls, evidence),
+            messages: operations
+                .iter()
+                .flat_map(|&it| calls.entries(record, it))
+                .filter_map(|it| it.message)
+                .collect(),
+            operations,
+            ..Story::default()
+        };
+        let is_set = matches!(record.test.workload, Workload::Broadcast | Workload::GSet);
+        if is_set && matches!(evidence.anomaly, Some("lost" | "missing")) {
+            spread::explain(record, calls, &mut story);
+        } else {
+            story.add_context(record, calls);
+        }
+        story.messages.retain(|&id| record.journal.get(id).is_some());
+        Some(story)
+    }
+
+    fn of_crash(record: &Record) -> Option<Story> {
+        let problem = record.problems.last()?;
+        let messages = (0..record.journal.messages.len()).rev().filter(|&id| {
+            let message = &record.journal.messages[id];
+            message.sent <= problem.time && [message.src, message.dest].contains(&problem.node)
+        });
+        Some(Story {
+            sentence: shortened(&problem.sentence, 400),
+            messages: messages.take(CONTEXT).map(|id| id as MessageId).collect(),
+            crash: Some((problem.time, problem.node)),
+            ..Story::default()
+        })
+    }
+
+    /// Adds what each operation's node exchanged with other nodes and services meanwhile, and tells of the faults.
+    fn add_context(&mut self, record: &Record, calls: &Calls) {
+        let all = &record.journal.messages;
+        let is_client = |party: PartyId| matches!(record.parties[party as usize].role, Role::Client { .. });
+        for &place in &self.operations {
+            let ([call, end], Some(node)) = (calls.entries(record, place), calls.node(record, place)) else {
+                continue;
+            };
+            let first = all.partition_point(|message| message.sent < call.time);
+            let meanwhile =
+                all.iter().zip(0..).skip(first).take_while(|(message, _)| message.sent <= end.time);
+            let own = meanwhile.filter(|(it, _)| {
+                let ends = [it.src, it.dest];
+                ends.contains(&node)
+                    && ends.iter().all(|&party| !is_client(party) || Some(party) == call.client)
+            });
+            self.messages.extend(own.map(|(_, id): (_, MessageId)| id).take(CONTEXT));
+        }
+        let lost = self.messages.iter().filter_map(|&id| Some((id, record.journal.get(id)?)));
+        if let Some((_, message)) = lost.into_iter().find(|(_, it)| matches!(it.fate, Fate::Lost(..))) {
+            let (src, dest) = (record.name(message.src), record.name(message.dest));
+            let (what, at) = (spread::loss(record, message), moment(message.sent));
+            self.causes.push(format!("{src} sent a message to {dest} at {at}, but {what}."));
+        }
+        let times =
+            || self.operations.iter().flat_map(|&it| calls.entries(record, it)).map(|entry| entry.time);
+        let (Some(from), Some(to)) = (times().min(), times().max()) else { return };
+        let faults =
+            record.faults.iter().filter(|it| it.from <= to && it.until.is_none_or(|until| until >= from));
+        self.causes.extend(faults.take(3).map(|it| {
+            let until = it.until.map_or("the end".to_owned(), moment);
+            format!("Meanwhile, from {} to {until}: {}.", moment(it.from), fault(record, &it.kind))
+        }));
+    }
+}
+
+/// The evidence in words, on one line.
+pub(super) fn sentence(evidence: &Evidence) -> String {
+    let text = shortened(&evidence.text, 600);
+    if text.ends_with(['.', '…']) { text } else { text + "." }
+}
+
+fn operations(evidence: &Evidence) -> Vec<usize> {
+    let ends = evidence.cycle.iter().flat_map(|edge| [edge.from, edge.to]);
+    let mut all: Vec<usize> =
+        evidence.operations.iter().copied().chain(ends).map(|place| place as usize).collect();
+    all.sort_unstable();
+    all.dedup();
+    all.split_off(all.len().saturating_sub(OPERATIONS))
+}
+
+/// A line for each operation of the evidence, and for each step of its cycle.
+pub(super) fn proof(record: &Record, calls: &Calls, evidence: &Evidence) -> Vec<String> {
+    let line = |place: usize| {
+        let (operation, [call, end]) = (&calls.history.operations[place], calls.entries(record, place));
+        let name = if call.f == "txn" { format!("T{} of ", operation.index) } else { String::new() };
+        let (client, node) = (calls.history.client(operation), calls.node_name(record, place));
+        let (from, to) = (moment(call.time), moment(end.time));
+        let (request, result) = (request(record, calls, place), result(record, calls, place));
+        format!("{from} to {to}  {name}{client} at {node}: {request} → {result}")
+    };
+    let omitted = evidence.operations.len().saturating_sub(OPERATIONS);
+    let omitted = (omitted > 0).then(|| format!("({omitted} earlier, which results.edn lists)"));
+    let steps = evidence.cycle.iter().take(OPERATIONS).map(|edge| shortened(&edge.text, 200));
+    omitted.into_iter().chain(operations(evidence).into_iter().map(line)).chain(steps).collect()
+}
+
+/// `final read`, `cas key 3 [1,2]`
+pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
+    let (operation, [call, _]) = (&calls.history.operations[place], calls.entries(record, place));
+    let argument = match call.f {
+        "poll" => None,
+        "send" => Some(format!("{} to key {}", operation.asked[0][2], operation.asked[0][1])),
+        _ => Some(excerpt(&operation.asked.to_string())).filter(|_| !operation.asked.is_null()),
+    };
+    let key = operation.key.as_ref().map(|key| format!("key {key}"));
+    let words = [call.is_final.then(|| "final".to_owned()), Some(call.f.to_owned()), key, argument];
+    words.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+/// `ok`, `[1,2]`, `timeout`
+pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
+    let (operation, [call, end]) = (&calls.history.operations[place], calls.entries(record, place));
+    let shown = |value: &Value| excerpt(&value.to_string());
+    match (&end.error, call.f) {
+        (Some(Error::Timeout), _) => "timeout".to_owned(),
+        (Some(Error::Interrupted), _) => "interrupted".to_owned(),
+        (Some(Error::Malformed(why)), _) => format!("malformed reply: {}", shortened(why, 200)),
+        (Some(Error::Rpc { code, name, text }), _) => {
+            let text = text.as_ref().map_or(String::new(), |text| format!(": {}", excerpt(text)));
+            format!("error {code} ({name}){text}")
+        }
+        (None, _) if operation.outcome != Outcome::Ok => "no result".to_owned(),
+        (None, "echo") => shown(&operation.told["echo"]),
+        (None, "send") => format!("offset {}", shown(&operation.told[0][2][0])),
+        (None, "poll") => shown(&operation.told[0][1]),
+        (None, "read" | "generate") => shown(&operation.told),
+        (None, _) if operation.told == operation.asked => "ok".to_owned(),
+        (None, _) => shown(&operation.told),
+    }
+}
+
+/// `n0, n1 and n2`, with a count in place of many.
+pub(super) fn names(record: &Record, parties: &[PartyId]) -> String {
+    let mut names: Vec<String> = parties.iter().take(6).map(|&party| record.name(party).to_owned()).collect();
+    if parties.len() > 6 {
+        names[5] = format!("{} others", parties.len() - 5);
+    }
+    match names.split_last() {
+        None => "no node".to_owned(),
+        Some((last, [])) => last.clone(),
+        Some((last, others)) => format!("{} and {last}", others.join(", ")),
+    }
+}
+
+/// A fault in a few words.
+pub(super) fn fault(record: &Record, kind: &FaultKind) -> String {
+    let percent = |share: &f64| (share * 100.0).round();
+    match kind {
+        FaultKind::Partition { shape: "majorities-ring", .. } => {
+            "partition into overlapping majorities".to_owned()
+        }
+        FaultKind::Partition { shape, cut } => {
+            let Some(&(one, other)) = cut.first() else { return "partition that cuts no link".to_owned() };
+            let mut senders: Vec<PartyId> =
+                cut.iter().filter(|link| link.1 == other).map(|link| link.0).collect();
+            let mut receivers: Vec<PartyId> =
+                cut.iter().filter(|link| link.0 == one).map(|link| link.1).collect();
+            senders.sort_unstable();
+            receivers.sort_unstable();
+            let (senders, receivers) = (names(record, &senders), names(record, &receivers));
+            match *shape {
+                "one-way" => format!("one-way cut from {senders} to {receivers}"),
+                _ => format!("partition of {senders} from {receivers}"),
+            }
+        }
+        FaultKind::Kill(nodes) => format!("{} killed", names(record, nodes)),
+        FaultKind::Pause(nodes) => format!("{} paused", names(record, nodes)),
+        FaultKind::Loss(share) => format!("{}% of messages lost", percent(share)),
+        FaultKind::Duplicate(share) => format!("{}% of messages copied", percent(share)),
+        FaultKind::Reorder(share) => format!("{}% of messages delayed", percent(share)),
+    }
+}
