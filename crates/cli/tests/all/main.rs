@@ -19,4 +19,5 @@ mod save;
 mod scenario;
 mod serve;
 mod sources;
+mod tutorial;
 mod written;

@@ -55,12 +55,13 @@ fn document(record: &Record, Drawn { scenario, times, focus }: Drawn) -> Documen
     let before = if focus.is_some() { IN_SIGHT * 2 / 3 } else { 0 };
     let around = &times[middle.saturating_sub(before)..times.len().min(middle + IN_SIGHT - before)];
     let wanted: Vec<Nanos> = around.iter().filter(|it| it.1 || focus.is_none()).map(|it| it.0).collect();
-    let mut document = Document { playhead: Some(Key::end_of(scenario.until)), ..Document::from(scenario) };
+    // The page keeps the playhead in sight. It must be past the place where a message was lost.
+    let to = wanted.last().map_or(0, |last| last + record.test.latency.as_nanos() as Nanos + 1_000);
+    let playhead = Some(Key::end_of(Ns(to).min(scenario.until)));
+    let mut document = Document { playhead, ..Document::from(scenario) };
     let mut set = |name: &str, value: String| document.view.insert(name.to_owned(), value.into());
-    if let (Some(from), Some(to)) = (wanted.first(), wanted.last()) {
-        set("from", format!("{from}ns"));
-        set("to", format!("{}ns", to + 1_000));
-    }
+    set("from", format!("{}ns", wanted.first().unwrap_or(&0)));
+    set("to", format!("{to}ns"));
     if let Some((event, _)) = focus {
         set("pick", event.to_string());
         set("find", IN_STORY.to_owned());

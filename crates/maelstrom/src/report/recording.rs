@@ -121,6 +121,7 @@ pub(super) fn draw(
     let start = Event::new(lanes.min().unwrap_or(Lane::Server(0)), 0, "start".to_owned());
     builder.events.push(Event { note: remark.map(str::to_owned), ..start });
     happenings.sort_by_key(|&(at, _)| at);
+    builder.start_receivers(&happenings);
     for (at, happening) in happenings {
         match happening {
             Happening::Sent(id) => builder.send(id),
@@ -213,6 +214,19 @@ impl<'a> Builder<'a> {
             }
         }
         all
+    }
+
+    /// A lane begins at its first event. Starts those that a lost message would otherwise not find.
+    fn start_receivers(&mut self, happenings: &[(Nanos, Happening)]) {
+        let mut begun: BTreeSet<Lane> = self.events.iter().map(|event| event.lane).collect();
+        for (_, happening) in happenings {
+            begun.insert(self.lane_of(happening));
+            let &Happening::Sent(id) = happening else { continue };
+            let (message, lane) = (self.message(id), self.lane(self.message(id).dest));
+            if matches!(message.fate, Fate::Lost(..)) && begun.insert(lane) {
+                self.events.push(Event::new(lane, 0, "start".to_owned()));
+            }
+        }
     }
 
     /// Why the node's last event sent this message, as an attribute; `None` if the message has an event of its own.

@@ -206,8 +206,8 @@ pub(super) fn fault(record: &Record, kind: &FaultKind) -> String {
             receivers.sort_unstable();
             let (senders, receivers) = (names(record, &senders), names(record, &receivers));
             match *shape {
-                "one-way" => format!("one-way cut from {senders} to {receivers}"),
-                _ => format!("partition of {senders} from {receivers}"),
+                "one-way" => format!("one-way cut ({senders} to {receivers})"),
+                _ => format!("partition ({senders} from {receivers})"),
             }
         }
         FaultKind::Kill(nodes) => format!("{} killed", names(record, nodes)),

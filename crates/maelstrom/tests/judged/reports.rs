@@ -76,7 +76,7 @@ fn a_lost_broadcast_names_the_message_that_was_cut() {
     store.says("0.100 s to 0.101 s  client 0 at n0: broadcast 7 → ok");
     store.says("In their last reads, n0 and n1 had 7; n2 did not.");
     store.says("n1 sent n2 a message with 7 in it at 0.111 s, but the partition cut it. n1 never sent it to n2 again.");
-    assert!(store.file("story.svg").contains("partition of n0 and n1 from n2"));
+    assert!(store.file("story.svg").contains("partition (n0 and n1 from n2)"));
     assert!(store.file("results.edn").contains(":lost (7)"));
     assert!(
         store.file("latency.svg").contains(">partition<") && store.file("rate.svg").contains(">read ok<")
@@ -85,6 +85,7 @@ fn a_lost_broadcast_names_the_message_that_was_cut() {
     let picked = document.view["pick"].as_str().unwrap().parse().unwrap();
     assert_eq!(session.words(picked), Some("gossip [7] to n2: the partition cut it"));
     assert_eq!(session.trace().event(picked).unwrap().at(), Ns::ms(111));
+    assert!((Ns::ms(111)..Ns::ms(120)).contains(&document.playhead.unwrap().at));
     assert_eq!(session.trace().messages().filter(|(_, it)| it.fate.kind == FateKind::Cut).count(), 1);
 }
 
