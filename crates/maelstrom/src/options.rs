@@ -8,6 +8,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use clap::ValueEnum;
 
 use crate::flags::{self, Command, Flags};
+use crate::judge;
 use crate::record::{PartyId, Test, Workload};
 
 /// The most nodes of a test. Each needs four open files, and a process may usually have 1,024.
@@ -231,7 +232,7 @@ fn test(flags: &Flags, nemeses: &[Nemesis], arguments: &[OsString]) -> Result<Te
         time_limit: flags.time_limit,
         latency: Duration::from_millis(flags.latency.into()),
         nemeses: nemeses.iter().map(|nemesis| nemesis.name().to_owned()).collect(),
-        consistency_models: flags.consistency_models.split(',').map(|name| name.trim().to_owned()).collect(),
+        consistency_models: consistency_models(&flags.consistency_models)?,
         availability: flags.availability,
         strict: flags.own.strict,
         challenge: flags.own.challenge.clone(),
@@ -240,6 +241,18 @@ fn test(flags: &Flags, nemeses: &[Nemesis], arguments: &[OsString]) -> Result<Te
             .seed
             .unwrap_or_else(|| UNIX_EPOCH.elapsed().unwrap_or_default().subsec_micros().into()),
     })
+}
+
+fn consistency_models(list: &str) -> Result<Vec<String>, String> {
+    let known = |name: &str| {
+        judge::model(name).map(|_| name.to_owned()).ok_or_else(|| {
+            format!(
+                "`{name}` is not a consistency model; the usual ones are read-uncommitted, read-committed, \
+                 snapshot-isolation, serializable and strict-serializable"
+            )
+        })
+    };
+    list.split(',').map(str::trim).map(known).collect()
 }
 
 fn node_names(flags: &Flags) -> Result<Vec<String>, String> {
