@@ -68,3 +68,11 @@ fn other_logs_with_these_words_are_left_alone() {
     assert_eq!(Kind::of("A {\"A\": 1}\nSent {\"to\": \"B\"}\n"), Some(Kind::ShiViz));
     assert_eq!(Kind::of(&format!("Received {}", "{a: [".repeat(10_000))), None);
 }
+
+#[test]
+fn a_forwarded_request_comes_from_the_node_that_forwarded_it() {
+    let log = r#"Received {c1 n0 {"type":"read","msg_id":1}}
+Sent {"src":"c1","dest":"n1","body":{"type":"read","msg_id":1}}
+Received {c1 n1 {"type":"read","msg_id":1}}"#;
+    assert_eq!(arrows(&open(log)), ["c1 > n0: read from c1", "n0 > n1: read from n0"]);
+}

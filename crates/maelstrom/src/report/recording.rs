@@ -154,9 +154,17 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// A client talks to one node only. A message in its name to another node was forwarded by that one.
+    fn sender(&self, message: &Message) -> Lane {
+        match self.record.parties[message.src as usize].role {
+            Role::Client { node } if node != message.dest => Lane::Server(node),
+            _ => self.lane(message.src),
+        }
+    }
+
     fn lane_of(&self, happening: &Happening) -> Lane {
         match happening {
-            Happening::Sent(id) => self.lane(self.message(*id).src),
+            Happening::Sent(id) => self.sender(self.message(*id)),
             Happening::Delivered(id) => self.lane(self.message(*id).dest),
             Happening::Other(event, _) => event.lane,
         }
@@ -249,7 +257,7 @@ impl<'a> Builder<'a> {
     fn send(&mut self, id: MessageId) {
         let message = self.message(id);
         let (lane, label, dest) =
-            (self.lane(message.src), label(&self.bodies[&id]), self.record.name(message.dest));
+            (self.sender(message), label(&self.bodies[&id]), self.record.name(message.dest));
         let is_lost = matches!(message.fate, Fate::Lost(..));
         let latest = self.latest.get(&lane).copied().filter(|_| !is_lost);
         let event = match latest.and_then(|latest| Some((latest.0, self.cause(id, latest)?))) {

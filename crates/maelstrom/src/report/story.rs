@@ -146,6 +146,8 @@ pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
     let (operation, [call, _]) = (&calls.history.operations[place], calls.entries(record, place));
     let argument = match call.f {
         "poll" => None,
+        // The result repeats the steps.
+        "txn" if operation.outcome == Outcome::Ok => None,
         "send" => Some(format!("{} to key {}", operation.asked[0][2], operation.asked[0][1])),
         _ => Some(excerpt(&operation.asked.to_string())).filter(|_| !operation.asked.is_null()),
     };
@@ -170,7 +172,7 @@ pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
         (None, "echo") => shown(&operation.told["echo"]),
         (None, "send") => format!("offset {}", shown(&operation.told[0][2][0])),
         (None, "poll") => shown(&operation.told[0][1]),
-        (None, "read" | "generate") => shown(&operation.told),
+        (None, "read" | "generate" | "txn") => shown(&operation.told),
         (None, _) if operation.told == operation.asked => "ok".to_owned(),
         (None, _) => shown(&operation.told),
     }

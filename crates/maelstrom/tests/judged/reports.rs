@@ -233,3 +233,14 @@ fn a_crash_before_the_workload_is_reported_without_a_page() {
     let error = report::write(&record, &folder.join("missing"), None).unwrap_err().to_string();
     assert!(error.starts_with("cannot write ") && error.contains("missing"), "{error}");
 }
+
+#[test]
+fn a_forwarded_request_leaves_the_node_that_forwarded_it() {
+    let mut script = Script::new(Workload::Echo, 2);
+    script.invoke(0, "echo", json!("a")).send((2, 1), &json!({"type": "echo"}), Fate::Delivered);
+    script.complete(0, "echo", Outcome::Ok, json!({"echo": "a"}));
+    let (document, session) = Store::of(&script.record, "forwarded").run();
+    let name = |node| document.scenario.names.get(&node).unwrap().as_str();
+    let to_n1 = session.trace().messages().filter(|(_, it)| name(it.to) == "n1");
+    assert_eq!(to_n1.map(|(id, _)| name(id.node)).collect::<Vec<_>>(), ["n0"]);
+}

@@ -101,6 +101,29 @@ async fn lines<'a>(text: &'a str, pause: &impl AsyncFn()) -> Vec<(u32, Line<'a>)
     lines
 }
 
+/// Maelstrom's Raft forwards a request to the leader with the client as its `src`. Gives such messages their true sender.
+fn find_forwarders(lines: &mut [(u32, Line<'_>)]) {
+    let is_client = |name: &str| name.strip_prefix('c').is_some_and(|number| number.parse::<u64>().is_ok());
+    let (mut node, mut forwarders) = (None, BTreeMap::new());
+    for (_, line) in lines.iter_mut() {
+        let Line::Message(logged) = line else { continue };
+        match &node {
+            Some(node) if logged.is_sent && is_client(&logged.src) => {
+                logged.src.clone_from(node);
+                forwarders.insert(logged.identity.clone(), logged.src.clone());
+            }
+            _ => node = Some(logged.ends().0.to_owned()),
+        }
+    }
+    for (_, line) in lines {
+        if let Line::Message(logged) = line
+            && let Some(forwarder) = forwarders.get(&logged.identity).filter(|_| !logged.is_sent)
+        {
+            logged.src.clone_from(forwarder);
+        }
+    }
+}
+
 /// Builds the events of all lanes.
 #[derive(Default)]
 struct Builder<'a> {
@@ -160,7 +183,8 @@ impl<'a> Builder<'a> {
 
 /// Reads the logs of one or more nodes.
 pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
-    let lines = lines(text, pause).await;
+    let mut lines = lines(text, pause).await;
+    find_forwarders(&mut lines);
     let ends = || {
         lines.iter().filter_map(|(_, line)| match line {
             Line::Message(logged) => Some(logged.ends()),
