@@ -15,7 +15,7 @@ use super::recording::{Drawn, IN_STORY, draw};
 use super::selection::Selection;
 use super::story::Story;
 use crate::judge::Calls;
-use crate::record::{Nanos, Record};
+use crate::record::{Fate, Nanos, Record};
 
 /// About how many bytes of a run go into the page. A link may unpack to [`link::MAX_UNPACKED`].
 const BYTES: usize = 1_600_000;
@@ -37,7 +37,8 @@ pub(super) fn html(
         let selection = Selection::within(record, story, bytes);
         let part = selection.describe(record, story.is_some());
         let remark = format!("{CAVEAT} This diagram has {part}.");
-        let document = document(record, draw(record, calls, (&selection, story), (&title, Some(&remark)))?);
+        let document =
+            document(record, story, draw(record, calls, (&selection, story), (&title, Some(&remark)))?);
         if link::to_json(&document).len() < link::MAX_UNPACKED {
             let fragment = link::to_fragment(&document, |_: &str| None);
             if fragment.len() <= page::MAX_FRAGMENT {
@@ -49,14 +50,16 @@ pub(super) fn html(
 }
 
 /// Opens on the story's events around its focus, or else on the first requests.
-fn document(record: &Record, Drawn { scenario, times, focus }: Drawn) -> Document {
+fn document(record: &Record, story: Option<&Story>, Drawn { scenario, times, focus }: Drawn) -> Document {
     let middle = focus.map_or(record.began.unwrap_or(0), |(_, at)| at);
     let middle = times.partition_point(|&(at, _)| at < middle).min(times.len() - 1);
     let before = if focus.is_some() { IN_SIGHT * 2 / 3 } else { 0 };
     let around = &times[middle.saturating_sub(before)..times.len().min(middle + IN_SIGHT - before)];
     let wanted: Vec<Nanos> = around.iter().filter(|it| it.1 || focus.is_none()).map(|it| it.0).collect();
     // The page keeps the playhead in sight. It must be past the place where a message was lost.
-    let to = wanted.last().map_or(0, |last| last + record.test.latency.as_nanos() as Nanos + 1_000);
+    let culprit = story.and_then(|story| record.journal.get(story.culprit.as_ref()?.0));
+    let lost = culprit.and_then(|it| if let Fate::Lost(at, _) = it.fate { Some(at) } else { None });
+    let to = wanted.last().copied().max(lost).unwrap_or(0) + 1_000;
     let playhead = Some(Key::end_of(Ns(to).min(scenario.until)));
     let mut document = Document { playhead, ..Document::from(scenario) };
     let mut set = |name: &str, value: String| document.view.insert(name.to_owned(), value.into());

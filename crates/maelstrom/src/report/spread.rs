@@ -55,6 +55,11 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Opti
         story.culprit = Some((attempts.last, sentence.clone()));
         story.causes.push(sentence);
         story.causes.extend(killed(attempts.src, began));
+        story.causes.extend(match cut.len() - 1 {
+            0 => None,
+            1 => Some("It was also lost on one other link.".to_owned()),
+            others => Some(format!("It was also lost on {others} other links.")),
+        });
     } else if record.journal.omitted() == 0 {
         story.causes.push(match spread.links.is_empty() {
             true => format!("{} sent no message with {value} in it to any node.", record.name(origin)),

@@ -95,6 +95,11 @@ fn a_lost_broadcast_may_have_other_causes() {
     let twice = lost_broadcast(|script, gossip| (0..2).for_each(|_| cut(script.wait(100), gossip)));
     Store::of(&twice, "twice")
         .says("n1 sent n2 2 messages with 7 in them, and none arrived. The last left at 0.311 s");
+    let two_links = lost_broadcast(|script, gossip| {
+        cut(script, gossip);
+        script.send((0, 2), gossip, |at| Fate::Lost(at, Loss::Random));
+    });
+    Store::of(&two_links, "links").says("It was also lost on one other link.");
     let mut received = lost_broadcast(|script, gossip| {
         cut(script, gossip);
         script.wait(9).send((1, 2), gossip, Fate::Delivered);
