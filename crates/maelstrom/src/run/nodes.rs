@@ -12,7 +12,7 @@ use super::client::{Client, Request};
 use super::logs::Logs;
 use super::network::{Network, Packet};
 use super::problems::{Mistake, Problems};
-use super::process::{self, Lines, Process};
+use super::process::{self, Gate, Lines, Process};
 use super::{limits, nanos, wire};
 use crate::options::Options;
 use crate::record::{Error, Loss, Nanos, PartyId};
@@ -196,7 +196,7 @@ impl<'a> Nodes<'a> {
                 process.stderr.as_ref().map(|fd| (PollFd::new(fd, PollFlags::IN), Some(Pipe::Error(id))));
             let output =
                 process.stdout.as_ref().map(|fd| (PollFd::new(fd, PollFlags::IN), Some(Pipe::Output(id))));
-            let input = process.stdin.as_ref().filter(|_| !process.unread.is_empty());
+            let input = process.stdin.as_ref().filter(|_| process.has_input());
             for (fd, pipe) in
                 [error, output, input.map(|fd| (PollFd::new(fd, PollFlags::OUT), None))].into_iter().flatten()
             {
@@ -225,6 +225,7 @@ impl<'a> Nodes<'a> {
                 else {
                     return;
                 };
+                process.gate = Gate::Open;
                 output.feed(process::read(&mut process.stdout, &mut self.buffer), |line, fits| {
                     if let Err(mistake) =
                         if fits { route(network, now, id, line) } else { Err(Mistake::LongLine) }

@@ -23,6 +23,20 @@ pub(super) struct Process {
     pub stderr: Option<ChildStderr>,
     /// The input that did not fit into the pipe yet.
     pub unread: VecDeque<u8>,
+    pub gate: Gate,
+}
+
+/// How much input a process gets.
+///
+/// Many programs handle each message in a thread of its own. A message right behind `init` could run before the node knows its
+/// name. So further input waits for the node's first output, which may be a call that its `init` needs an answer to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Gate {
+    /// Only the first line, which is `init`.
+    FirstLine,
+    /// Nothing more, until the process prints something.
+    Closed,
+    Open,
 }
 
 impl Process {
@@ -36,7 +50,15 @@ impl Process {
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().map_err(|error| explain(bin, &error))?;
         let (stdin, stdout, stderr) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
-        let process = Process { child, is_reaped: false, stdin, stdout, stderr, unread: VecDeque::new() };
+        let process = Process {
+            child,
+            is_reaped: false,
+            stdin,
+            stdout,
+            stderr,
+            unread: VecDeque::new(),
+            gate: Gate::FirstLine,
+        };
         process.unblock().map_err(|error| format!("cannot set up its pipes: {error}."))?;
         Ok(process)
     }
@@ -47,11 +69,27 @@ impl Process {
         self.stderr.iter().try_for_each(|pipe| ioctl_fionbio(pipe, true))
     }
 
+    /// Whether input waits for room in the pipe.
+    pub fn has_input(&self) -> bool {
+        !self.unread.is_empty() && self.gate != Gate::Closed
+    }
+
     /// Writes as much input as the pipe takes.
     pub fn flush(&mut self) {
-        while let Some(pipe) = self.stdin.as_mut().filter(|_| !self.unread.is_empty()) {
-            match pipe.write(self.unread.as_slices().0) {
-                Ok(count) => drop(self.unread.drain(..count)),
+        while self.has_input()
+            && let Some(pipe) = &mut self.stdin
+        {
+            let mut bytes = self.unread.as_slices().0;
+            if self.gate == Gate::FirstLine {
+                bytes = bytes.split_inclusive(|&byte| byte == b'\n').next().unwrap_or_default();
+            }
+            match pipe.write(bytes) {
+                Ok(count) => {
+                    if self.gate == Gate::FirstLine && bytes[..count].ends_with(b"\n") {
+                        self.gate = Gate::Closed;
+                    }
+                    self.unread.drain(..count);
+                }
                 Err(error) if is_temporary(&error) => return,
                 Err(_) => self.stdin = None,
             }

@@ -77,6 +77,12 @@ fn a_failed_handshake_is_explained() {
 }
 
 #[test]
+fn no_message_overtakes_init_and_init_may_call_other_nodes() {
+    let run = run(node("wrong slow-init"), "--node-count 2");
+    assert_eq!((run.sentences(), run.count(Outcome::Ok)), (String::new(), 3));
+}
+
+#[test]
 fn a_program_that_cannot_start_is_explained() {
     let folder = Folder::new();
     let file = |name: &str, content: &str, mode: u32| {

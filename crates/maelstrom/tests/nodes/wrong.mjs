@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import process from "node:process";
+import { setTimeout } from "node:timers/promises";
 import { call, self, send, serve } from "./node.mjs";
 
 /** @type {(text: string) => void} */
@@ -60,6 +61,16 @@ const mistakes = {
   ),
   // Reports each request on standard error.
   tell: { add: () => void process.stderr.write("got a request\n"), read: () => void process.stderr.write("got a request\n") },
+  // n1 takes its time over `init`, and would handle the greeting of n0 meanwhile.
+  "slow-init": {
+    async init({ node_id }) {
+      if (node_id === "n1") await setTimeout(300);
+      self.id = node_id;
+      if (node_id === "n0") await call("n1", { type: "greet" });
+    },
+    greet() {},
+    ...echoAfter(() => {}),
+  },
   "same-ids": { generate: () => ({ id: ++count }) },
   "no-retry": {
     broadcast({ message }) {
