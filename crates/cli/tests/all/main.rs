@@ -11,6 +11,8 @@ mod explore;
 mod explore_how;
 mod hunt;
 mod logs;
+#[cfg(target_os = "linux")]
+mod maelstrom;
 mod pixels;
 mod protocol;
 mod published;
