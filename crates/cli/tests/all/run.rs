@@ -14,6 +14,18 @@ fn broken() -> String {
 }
 
 #[test]
+fn a_protocol_is_run_and_explored_by_either_spelling() {
+    for (name, other) in [("two_phase", "two-phase"), ("generals", "two-generals")] {
+        assert_eq!(lightcone(&["hash", name]).out, lightcone(&["hash", other]).out);
+        for spelling in [name, other] {
+            assert_eq!(lightcone(&["hash", spelling]).code, 0);
+            let said = lightcone(&["explore", spelling]);
+            assert!(said.out.starts_with(&format!("{spelling}: ")), "{}{}", said.out, said.err);
+        }
+    }
+}
+
+#[test]
 fn json_is_one_object_a_line_and_nothing_else() {
     for protocol in ["raft", "paxos", "2pc"] {
         let lines = printed(&["run", protocol, "--format", "json", "--until", "3s"]);

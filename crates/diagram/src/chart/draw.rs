@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::axis::Fitted;
 use super::{Axis, Chart, Mark, Series};
-use crate::text::width;
-use crate::{Theme, variables};
+use crate::base::palette::{Theme, variables};
+use crate::base::text::width;
 
 /// The size of text, and the distance between its lines, in px.
 const TEXT: f64 = 13.0;

@@ -5,7 +5,7 @@
 mod axis;
 mod draw;
 
-use crate::Theme;
+use crate::base::palette::Theme;
 
 /// A chart. Its axes fit the data.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -25,7 +25,7 @@
 //! a majority stores is **committed** and is executed; but a leader counts only entries of its own term so, and those
 //! before them are committed with them (§5.4.2). That is why it begins its term with an entry that does nothing.
 //!
-//! **Clients** (§8, `session.rs`, `machine.rs`) look for the leader, number their requests and repeat those that are not
+//! **Clients** (§8, `client.rs`, and the kit's [`Machine`]) look for the leader, number their requests and repeat those that are not
 //! answered. The state machine remembers each client's latest number and answer, and executes nothing twice. Reads go
 //! through the log like writes: that makes every operation linearizable, and costs a round.
 //!
