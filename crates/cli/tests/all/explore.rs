@@ -114,11 +114,11 @@ fn the_list_names_every_model_and_its_settings() {
         "paxos",
         "2pc",
         "tcommit",
-        "two-phase",
-        "paxos-tla",
-        "paxos-commit",
-        "lamport-mutex",
-        "chang-roberts",
+        "two_phase",
+        "paxos_tla",
+        "paxos_commit",
+        "lamport_mutex",
+        "chang_roberts",
         "echo",
     ] {
         assert!(said.lines().any(|line| line.starts_with(&format!("{name}  "))), "{name}: {said}");

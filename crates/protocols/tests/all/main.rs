@@ -8,6 +8,7 @@ mod hunted;
 mod landmarks;
 mod monitors;
 mod names;
+mod paths;
 mod reference;
 mod slow_disk;
 mod transport;
