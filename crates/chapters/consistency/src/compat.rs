@@ -1,4 +1,4 @@
-//! Released paths of what is in the kit. Our own code does not use them.
+//! Released paths and names. Our own code does not use them.
 
 pub mod isolation {
     pub use lightcone_kit::txn::{items, language, progress};
@@ -10,4 +10,8 @@ pub mod isolation_messages {
 
 pub mod hat {
     pub use lightcone_kit::txn::whole::{self as language, Did, Ret};
+}
+
+pub mod causal_replica {
+    pub use crate::causal::replica::WaitingRequest as Asked;
 }

@@ -8,6 +8,8 @@ use lightcone_sim::stamp::version::Dot;
 
 use super::{Causal, Conflict, Context, Disk, Msg, Params, Timer, Write, WriteId};
 
+pub use crate::compat::causal_replica::*;
+
 /// A client's request that waits for what it depends on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct WaitingRequest {
