@@ -1,8 +1,10 @@
 //! A list that is cheap to keep a copy of: nodes are copied every few steps, and their logs and queues may be long.
 //!
 //! It grows at its end and shrinks at its beginning. Its items lie on a [`Stack`], so copies share them; what was taken from the
-//! beginning stays there until the list is empty. It compiles to little for each type of item, and every protocol has types of
-//! its own.
+//! beginning stays there until the list is empty.
+//!
+//! The list is a thin layer over the stack, and the two were measured together: with `imbl::Vector` or `rpds::Vector` beneath
+//! both, a Raft run takes 1.14 or 1.19 times the instructions.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};

@@ -2,9 +2,10 @@
 //!
 //! Myers, "An Applicative Random-Access Stack" (Information Processing Letters 17, 1983): each item knows the one below
 //! and one further down, chosen such that every place is reached in logarithmic time. Pushing allocates one small item
-//! and copies nothing; a copy of the stack is one count more. Vectors that share chunks copy a chunk of 64 items
-//! at the first push after each copy, and count up 64 references: with a checkpoint of every log every few steps, that
-//! was a fifth of what a seek in a long run reads from cold memory.
+//! and copies nothing; a copy of the stack is one count more.
+//!
+//! Measured with wrappers instead, at `opt-level` 2: a Raft run of 50,000 events takes 1.14 times the instructions with
+//! `imbl::Vector`, and 1.19 times with `rpds::Vector`. A Multi-Paxos run takes 1.03 and 1.05 times.
 
 use std::fmt;
 use std::sync::Arc;

@@ -2,8 +2,11 @@
 //!
 //! They are treaps (Seidel and Aragon, *Randomized Search Trees*, Algorithmica 16, 1996): in the order of their keys from left
 //! to right, and in that of drawn ranks from the top down, which keeps them low. Copies share all nodes but those on the way to
-//! what is changed. Other trees need fewer steps, but compile to several times as much for each pair of types, and every
-//! protocol has types of its own.
+//! what is changed.
+//!
+//! Measured on Raft and Multi-Paxos at `opt-level` 2, the libraries cost about the same: `imbl::OrdMap` takes 0.95 to 0.97 times
+//! the instructions and 1.02 times the code, `rpds::RedBlackTreeMap` 1.01 to 1.06 and 1.01 times. But both need `K: Ord` to
+//! iterate, which [`TreeMap::iter`] does not, and `rpds` has no diff for [`TreeMap::news`].
 
 use std::cmp::Ordering;
 use std::fmt;

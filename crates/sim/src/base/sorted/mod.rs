@@ -1,9 +1,10 @@
 //! Sorting, and maps and sets that are sorted vectors.
 //!
-//! The standard library's sorts and trees are compiled anew for every type, and every protocol has types of its own.
-//! What stands here is small for each type: one sort works on places, whatever stands there, and a map is a vector. An
-//! insertion at the end of a map costs little; one in the midst moves all that is behind it, so what grows large out of
-//! order is better collected and sorted once.
+//! An insertion at the end of a map costs little; one in the middle moves all that is behind it, so a large map whose keys
+//! come out of order is better collected and sorted once.
+//!
+//! Measured with wrappers over `BTreeMap` and `BTreeSet` instead, on the engine, the explorer, the kit, Raft and Multi-Paxos at
+//! `opt-level` 2: the build takes about 1.4 times as long and gives 1.12 times the code. Runs take the same instructions, within 2 %.
 
 mod iter;
 mod map;
