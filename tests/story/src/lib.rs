@@ -4,6 +4,7 @@
 
 pub mod clients;
 pub mod hunted;
+pub mod script;
 pub mod shared_log;
 
 use lightcone_kit::chapter::Registered;

@@ -69,7 +69,11 @@ fn no_sentence_begins_with_the_article_a() {
             let code = line.split("// ").next().unwrap_or_default().trim();
             // What a protocol and its examples are called is told of no node.
             let is_title = code.starts_with("(\"A ") || code.starts_with('"') && code.ends_with(';');
-            if is_title || code.starts_with("//") || code.contains("SUMMARY") || code.contains("TITLE") {
+            if is_title
+                || code.starts_with("//")
+                || code.to_uppercase().contains("SUMMARY")
+                || code.contains("TITLE")
+            {
                 continue;
             }
             let begins =

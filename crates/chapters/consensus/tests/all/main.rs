@@ -18,10 +18,14 @@ mod vote;
 mod vr;
 mod zab;
 
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
+
+fn entry(protocol: &str) -> ProtocolEntry {
+    lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == protocol).unwrap().entry
+}
 
 /// Runs a scenario of a protocol of this chapter to its end, or says what is wrong with it.
 fn open(scenario: Scenario) -> Result<lightcone_story::Story, String> {
-    let line = lightcone_consensus::protocols().into_iter().find(|line| line.entry.name == scenario.protocol);
-    lightcone_story::open_with(&line.unwrap().entry, scenario)
+    lightcone_story::open_with(&entry(&scenario.protocol), scenario)
 }

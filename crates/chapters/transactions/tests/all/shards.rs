@@ -3,9 +3,11 @@
 use lightcone_check::Model;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::{answers, can_violate};
+use lightcone_story::script::Script;
 use lightcone_story::*;
 use lightcone_transactions::shards::Shards;
 
@@ -76,4 +78,19 @@ fn read_from_the_old_leader(variant: &str) -> Vec<String> {
 fn a_deposed_leader_must_not_read_at_once() {
     assert_eq!(read_from_the_old_leader("correct"), ["w x 1", "r x 2", "w x 2"]);
     assert_eq!(read_from_the_old_leader("read-at-once"), ["w x 1", "r x 1", "w x 2"]);
+}
+
+/// The second write finds x = 1 already. A lease must not answer it: a late copy of the request would write once more.
+#[test]
+fn a_group_logs_a_write_that_changes_nothing() {
+    const C1: NodeId = NodeId::client(0);
+    const C2: NodeId = NodeId::client(1);
+    let mut script = Script::new(ProtocolEntry::of::<Shards>(), 3);
+    script.op(200, C1, "txn w x 1", A);
+    script.op(400, C1, "txn w x 1", A);
+    let request = script.hold(405, C1, A, "run");
+    script.op(3_000, C2, "txn w x 2", A);
+    script.release(3_200, request);
+    script.op(3_400, C2, "txn r x", A);
+    assert_eq!(answers(&script.play(4_000)), ["w x 1", "w x 1", "w x 2", "r x 2"]);
 }

@@ -3,7 +3,7 @@
 use super::*;
 
 fn chain() -> Script {
-    Script::new("chain", 4).set("lease", Ns::ms(200).0).set("fail_after", Ns::ms(300).0)
+    script("chain", 4).set("lease", Ns::ms(200).0).set("fail_after", Ns::ms(300).0)
 }
 
 /// The master's answer to A's last heartbeat arrives after A has lost its disk, and before the master knows that.

@@ -5,7 +5,7 @@ use super::*;
 /// D's "projection 1 is in force" arrives when the client is about to replace projection 2.
 #[test]
 fn a_client_builds_on_no_projection_that_is_older_than_its_own() {
-    let mut script = Script::new("corfu", 4);
+    let mut script = script("corfu", 4);
     script.act(400, Action::Crash { node: B });
     script.op(500, C1, "put x 1", A);
     let old = script.hold(script.after_next(500, D, "Kept"), D, C1, "Kept");
@@ -19,7 +19,7 @@ fn a_client_builds_on_no_projection_that_is_older_than_its_own() {
 /// The answer to the first read, "the log is empty", arrives during the second.
 #[test]
 fn a_read_takes_no_length_of_the_log_that_was_meant_for_an_earlier_read() {
-    let mut script = Script::new("corfu", 4).set("reads", "sequencer");
+    let mut script = script("corfu", 4).set("reads", "sequencer");
     script.op(500, C1, "get x", A);
     let old = script.hold(515, A, C1, "Position");
     script.op(2_000, C2, "put x 1", A);

@@ -5,7 +5,7 @@ use super::*;
 /// A asks what is chosen, and the question is held. A leads ballot 2 and proposes x=1 for slot 2, which only B accepts. C leads
 /// ballot 3 and chooses x=2 there. Then C answers the old question.
 fn overruled_leader(variant: &str) -> Story {
-    let mut script = Script::new("multi_paxos", 5).set("variant", variant).set("client_timeout", Ns::s(10).0);
+    let mut script = script("multi_paxos", 5).set("variant", variant).set("client_timeout", Ns::s(10).0);
     script.fire(50, C, "no leader heard");
     script.cut(195, C, A, 225);
     script.op(200, C1, "put x 0", C);
@@ -28,17 +28,4 @@ fn a_leader_that_learns_of_another_command_in_its_slot_gives_up() {
     assert_eq!(story.findings(), Vec::<&str>::new());
     assert!(story.noted(A, "Another command was chosen in slot 2"));
     assert_eq!(story.field(B, Ns::ms(1_300), "state machine"), ["x=2"]);
-}
-
-/// The second write finds x = 1 already. A lease must not answer it: a late copy of the request would write once more.
-#[test]
-fn a_group_logs_a_write_that_changes_nothing() {
-    let mut script = Script::new("shards", 3);
-    script.op(200, C1, "txn w x 1", A);
-    script.op(400, C1, "txn w x 1", A);
-    let request = script.hold(405, C1, A, "run");
-    script.op(3_000, C2, "txn w x 2", A);
-    script.release(3_200, request);
-    script.op(3_400, C2, "txn r x", A);
-    assert_eq!(answers(&script.play(4_000)), ["w x 1", "w x 1", "w x 2", "r x 2"]);
 }

@@ -6,7 +6,7 @@ use super::*;
 /// nothing, so only the primary can be the second to ask.
 #[test]
 fn a_primary_that_lacks_a_commit_joins_the_view_change() {
-    let mut script = Script::new("pbft", 4);
+    let mut script = script("pbft", 4);
     script.partition(400, &[C], &[A, B, D], 1_500);
     script.op(500, C1, "put x 1", A);
     script.cut(535, D, A, 545);
@@ -20,7 +20,7 @@ fn a_primary_that_lacks_a_commit_joins_the_view_change() {
 /// Only B hears the first request, and the client restarts. Once its second request is executed, the first one never will be.
 #[test]
 fn a_backup_does_not_wait_for_a_request_that_its_client_has_replaced() {
-    let mut script = Script::new("pbft", 4);
+    let mut script = script("pbft", 4);
     script.cut(505, B, A, 525);
     script.op(500, C1, "put x 1", B);
     script.restart(530, C1, 540);

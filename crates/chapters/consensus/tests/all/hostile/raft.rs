@@ -4,7 +4,7 @@ use super::*;
 
 /// A leads term 1 and asks B to confirm a read. B gets the question when A leads term 3. Then A is cut off and replaced.
 fn late_heartbeat(variant: &str) -> Story {
-    let mut script = Script::new("raft", 3).set("variant", variant).set("read_index", true);
+    let mut script = script("raft", 3).set("variant", variant).set("read_index", true);
     script.fire(50, A, "election");
     script.op(200, C1, "put x 1", A);
     script.op(300, C1, "get x", A);
@@ -30,7 +30,7 @@ fn a_heartbeat_of_an_earlier_term_confirms_no_read() {
 
 /// A leads term 1, and soon term 3. B refuses a heartbeat of term 1, hears none of term 3, and so is free to elect C.
 fn late_heartbeat_with_lease(variant: &str) -> Story {
-    let mut script = Script::new("raft", 3).set("variant", variant).set("lease", Ns::ms(140).0);
+    let mut script = script("raft", 3).set("variant", variant).set("lease", Ns::ms(140).0);
     script = script.set("election_timeout_max", Ns::s(100).0);
     script.fire(50, A, "election");
     script.op(200, C1, "put x 1", A);
@@ -63,7 +63,7 @@ fn a_heartbeat_of_an_earlier_term_grants_no_lease() {
 /// lacks that entry: only C can be elected (dissertation, §4.2.2).
 #[test]
 fn a_leader_that_restarts_during_its_removal_is_elected_again() {
-    let mut script = Script::new("raft", 3).set("members", 2);
+    let mut script = script("raft", 3).set("members", 2);
     script.fire(50, A, "election");
     script.op(200, C1, "add-server C", A);
     script.op(400, C1, "remove-server B", A);
@@ -83,7 +83,7 @@ fn a_leader_that_restarts_during_its_removal_is_elected_again() {
 /// leader stays for long.
 #[test]
 fn repeated_requests_do_not_outgrow_the_followers() {
-    let mut script = Script::new("raft", 5).set("max_entries", 1).set("transfer_after", Ns::ms(700).0);
+    let mut script = script("raft", 5).set("max_entries", 1).set("transfer_after", Ns::ms(700).0);
     script = script.set("client_timeout", Ns::ms(100).0);
     script.0.network.latency = Latency::Constant(Ns::ms(20));
     let workload = &mut script.0.workload;
