@@ -242,8 +242,9 @@ impl Protocol for LamportMutex {
     }
 
     fn promises(&self) -> Promises {
-        // The specification has no faults, only steps in any order.
-        Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift])).in_order()
+        // The specification has no faults, only steps in any order. A pause can break the order of a channel: a message that
+        // arrives at the instant at which the pause ends is handled before those that have waited.
+        Promises::invariants(Hazards::of(&[Hazard::Timer, Hazard::Drift])).in_order()
     }
 }
 

@@ -110,8 +110,8 @@ impl Mistake {
             Malformed(kind, why) => format!(
                 "{node} sent a malformed reply to `{kind}`: {why}. The operation's outcome counts as unknown."),
             NeverAnswered(kind) => format!(
-                "No `{kind}` request was ever answered; the first went to {node}. Check that the program handles `{kind}`, and \
-                 flushes standard output after each message."),
+                "No `{kind}` request was ever answered; the first went to {node}. Unless a fault or another problem \
+                 explains that, check that the program handles `{kind}`, and flushes standard output after each message."),
             Unread => format!(
                 "{node} has {} MiB of unread messages, so further ones are lost. It has stopped reading its input, or a sender \
                  floods it.", limits::UNREAD / MIB),
