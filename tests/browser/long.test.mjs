@@ -56,7 +56,7 @@ async function computedRun(t, events, share) {
 test("a long run opens at once, says how far it is, and answers meanwhile", UNTHROTTLED, async (t) => {
   const { page, shot, fast } = await slowly(t);
   const { bar, percent } = progress(page);
-  const resuming = page.waitForRequest(/-resume\.wasm$/);
+  const resuming = page.waitForRequest(/-link_raft\.wasm$/);
   await bar.waitFor();
   await resuming;
   await pause(page);
