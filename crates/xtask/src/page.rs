@@ -107,7 +107,7 @@ impl Quality {
                 "Compiling the page (on 2 cores some 7 minutes the first time, 3 after a change)."
             }
             Quality::Draft => {
-                "Compiling a draft of the page (on 2 cores some 3 minutes the first time, under 1 after a change)."
+                "Compiling a draft of the page (on 2 cores some 4 minutes the first time, under 1 after a change)."
             }
         }
     }
