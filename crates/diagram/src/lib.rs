@@ -17,7 +17,7 @@ mod svg;
 pub use base::palette::{Theme, css, rules, variables};
 pub use base::scene::{Anchor, Geometry, Layer, Scene, Shape, Target, shapes};
 pub use base::view::{
-    Flow, Frame, Labels, MIN_TEXT_PX, PRESENTER_TEXT_PX, Selected, Space, Stamps, TimeScale, View,
+    Flow, Focus, Frame, Labels, MIN_TEXT_PX, PRESENTER_TEXT_PX, Selected, Space, Stamps, TimeScale, View,
 };
 pub use base::{palette, text};
 #[doc(hidden)]

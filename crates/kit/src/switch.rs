@@ -7,6 +7,7 @@
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Beside, Layer, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -218,6 +219,10 @@ impl<P: Protocol> Protocol for Switched<P> {
 
     fn log(&self, port: Option<&Self::State>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
         self.inside.log(port.map(|port| &port.inside), disk, before, count)
+    }
+
+    fn pictures(&self, port: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
+        self.inside.pictures(port.map(|port| &port.inside), disk)
     }
 
     fn describe(&self, packet: &Packet<P::Msg>) -> MsgView {

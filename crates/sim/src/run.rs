@@ -8,6 +8,7 @@ use std::marker::PhantomData;
 use crate::engine::{Adapter, Engine, Factory, Playback};
 use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
 use crate::order::Key;
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::any::{cast, cast_some};
 use crate::protocol::{LogView, MsgView, Protocol, Status};
@@ -145,6 +146,10 @@ impl<P: Protocol> Session for Run<P> {
 
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView> {
         self.engine.log(node, now, before, count)
+    }
+
+    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
+        self.engine.pictures(node, now)
     }
 
     fn pending(&self, now: Key) -> Vec<Pending> {

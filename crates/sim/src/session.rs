@@ -4,6 +4,7 @@ use std::any::Any;
 
 use crate::ids::{EventId, MsgId, NodeId, OpId, TimerId};
 use crate::order::Key;
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::{LogView, MsgView, Status, View};
 use crate::scenario::Scenario;
@@ -29,6 +30,11 @@ pub trait Session {
 
     /// At most `count` entries of a server's log after the first `before`, at a moment; `None`: it keeps no log.
     fn log(&self, node: NodeId, now: Key, before: u64, count: u64) -> Option<LogView>;
+
+    /// The pictures that the protocol describes of a node's state at a moment.
+    fn pictures(&self, _node: NodeId, _now: Key) -> Vec<Picture> {
+        Vec::new()
+    }
 
     /// What may happen next: messages under way and timers set, soonest first.
     fn pending(&self, now: Key) -> Vec<Pending>;

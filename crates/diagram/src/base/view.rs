@@ -4,6 +4,7 @@ use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 /// How to look at a run. It travels in links, so every part has a default.
@@ -35,6 +36,13 @@ pub struct View {
     /// The request whose critical path is lit, by the event at which it begins.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<EventId>,
+    /// What the picture is about; `None`: all of the run alike.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub focus: Option<Focus>,
+    /// The pictures of state that stand at the lanes' ends, by name. A field of a node's view can be named, too. `None`: the
+    /// usual ones in a picture with a focus, and otherwise none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<Vec<String>>,
     /// Whether what happens after now is left out instead of being faint.
     pub hide_future: bool,
     /// Size of the smallest text in px: 12, or 18 before an audience. Never less than 12.
@@ -50,6 +58,19 @@ pub struct View {
     /// travels in no link.
     #[serde(skip)]
     pub overview: bool,
+}
+
+/// What a picture is about. That fills the room and has labels; the rest is dim.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Focus {
+    /// Its subjects, such as `B:12`, `B#7` or `RequestVote from B`. Without any, it is about what happened last in the span,
+    /// and the messages that caused it.
+    pub on: Vec<String>,
+    /// Where the search for the subjects begins; `None`: at the beginning of the run.
+    pub from: Option<Ns>,
+    /// Where it ends; `None`: at the end of the run.
+    pub to: Option<Ns>,
 }
 
 /// Text is never smaller than this.
@@ -73,6 +94,8 @@ impl Default for View {
             labels: Labels::default(),
             stamps: Stamps::default(),
             request: None,
+            focus: None,
+            state: None,
             hide_future: false,
             text_px: MIN_TEXT_PX,
             lane_gap_px: 56.0,

@@ -279,6 +279,11 @@ impl Layout {
         self.gutter
     }
 
+    /// How much room the pictures of state take at the lanes' ends, in px along the time axis.
+    pub fn tail(&self) -> f64 {
+        0.0
+    }
+
     /// The view that it was made for, with sizes made sane.
     pub fn view(&self) -> &View {
         &self.view

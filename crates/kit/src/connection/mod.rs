@@ -21,6 +21,7 @@ use std::marker::PhantomData;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Beside, Layer, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -163,6 +164,10 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
 
     fn log(&self, host: Option<&Self::State>, disk: &P::Stable, before: u64, count: u64) -> Option<LogView> {
         self.inside.log(host.map(|host| &host.inside), disk, before, count)
+    }
+
+    fn pictures(&self, host: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
+        self.inside.pictures(host.map(|host| &host.inside), disk)
     }
 
     fn describe(&self, msg: &Segment<P::Msg>) -> MsgView {

@@ -11,6 +11,7 @@ use serde_json::Value as Json;
 
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Monitor, Report, Seen};
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
 use crate::protocol::any_ctx::AnyCtx;
@@ -134,6 +135,7 @@ pub(crate) trait AnyProtocol: Any {
     fn status(&self, state: &dyn Any, stable: &dyn Any) -> Status;
     fn view(&self, state: &dyn Any, stable: &dyn Any) -> View;
     fn log(&self, state: Option<&dyn Any>, stable: &dyn Any, before: u64, count: u64) -> Option<LogView>;
+    fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture>;
     fn describe(&self, msg: &dyn Any) -> MsgView;
     fn describe_timer(&self, timer: &dyn Any) -> String;
     fn epoch_name(&self, epoch: u64) -> String;
@@ -238,6 +240,10 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
 
     fn log(&self, state: Option<&dyn Any>, stable: &dyn Any, before: u64, count: u64) -> Option<LogView> {
         self.0.log(cast_some(state), cast(stable), before, count)
+    }
+
+    fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture> {
+        self.0.pictures(cast_some(state), cast(stable))
     }
 
     fn describe(&self, msg: &dyn Any) -> MsgView {

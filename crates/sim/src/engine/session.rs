@@ -10,6 +10,7 @@ use super::replay::Past;
 use crate::hash::PortableHasher;
 use crate::ids::{EventId, MsgId, NodeId, OpId, OpSource, TimerId};
 use crate::order::Key;
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::{Effect, LogView, MsgView};
 use crate::scenario::Scenario;
@@ -57,6 +58,12 @@ impl Session for Engine {
         let index = self.trace.nodes.index(node).filter(|_| !node.is_client())?;
         let past = self.node_after(index, self.trace.node_count_until(node, now));
         self.machine.protocol.log(past.memory.state(), past.memory.written(), before, count)
+    }
+
+    fn pictures(&self, node: NodeId, now: Key) -> Vec<Picture> {
+        let Some(index) = self.trace.nodes.index(node) else { return Vec::new() };
+        let past = self.node_after(index, self.trace.node_count_until(node, now));
+        self.machine.protocol.pictures(past.memory.state(), past.memory.written())
     }
 
     fn pending(&self, now: Key) -> Vec<Pending> {

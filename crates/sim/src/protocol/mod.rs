@@ -8,6 +8,7 @@ pub(crate) mod any_ctx;
 mod ctx;
 pub mod layer;
 pub mod monitor;
+pub mod pictures;
 pub mod promise;
 pub mod registry;
 
@@ -21,6 +22,7 @@ use serde::de::DeserializeOwned;
 pub use self::ctx::Ctx;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::monitor::Monitor;
+use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::scenario::Scenario;
 use crate::time::Ns;
@@ -111,6 +113,12 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         _count: u64,
     ) -> Option<LogView> {
         None
+    }
+
+    /// The node's state as pictures, the most telling first. While a node is down it has no state, and only its disk can be
+    /// shown. A protocol that has a [`Protocol::log`] gets a picture `log` without describing it here.
+    fn pictures(&self, _state: Option<&Self::State>, _stable: &Self::Stable) -> Vec<Picture> {
+        Vec::new()
     }
 
     /// A message for arrows, lists and the inspector.
