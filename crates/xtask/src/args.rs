@@ -23,6 +23,8 @@ pub enum Task {
         /// The path below which the page appears.
         under: Prefix,
     },
+    /// Build a draft of the page.
+    BuildDraft,
     /// Build the page.
     Build {
         /// The address at which it will be published.
@@ -100,6 +102,7 @@ fn task(name: &str, options: &ArgMatches) -> Option<Task> {
             build: quality(options),
             under: options.get_one("under").cloned().unwrap_or_else(Prefix::root),
         },
+        "build" if options.get_flag("draft") => Task::BuildDraft,
         "build" => Task::Build { address: options.get_one("address").cloned() },
         "package" => Task::Package { build: !options.get_flag("no-build") },
         "pack" => Task::Pack { folder: options.get_one("folder").cloned()?, build: quality(options) },
@@ -137,6 +140,7 @@ fn command() -> Command {
         ]);
     let build = Command::new("build")
         .about("Writes the page to dist/, for any folder of any static host")
+        .arg(flag("draft", "Writes a draft without figures, for this machine").conflicts_with("address"))
         .arg(option(
             "address",
             "URL",
@@ -243,6 +247,7 @@ mod tests {
         assert_eq!(words("build --address https://example.org/").unwrap(), Task::Build { address });
         assert_eq!(words("build").unwrap(), Task::Build { address: None });
         assert!(words("build --address").is_err());
+        assert_eq!(words("build --draft").unwrap(), Task::BuildDraft);
     }
 
     #[test]

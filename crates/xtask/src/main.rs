@@ -63,6 +63,10 @@ fn run() -> Result<ExitCode, Failure> {
     match task {
         Task::Help(_) => {}
         Task::Serve { port, build, under } => serve::run(&project, port, under, build)?,
+        Task::BuildDraft => {
+            page::compile(&project, Quality::Draft, None)?;
+            page::write_draft(&project)?;
+        }
         Task::Build { address } => {
             page::build(&project, Artist::Quick, Quality::Release)?;
             if address.is_some() {
