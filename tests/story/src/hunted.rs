@@ -1,6 +1,6 @@
 //! Hunts of a fixed number of runs.
 
-use lightcone_hunt::{Finding, Fixed, Hunt, story};
+use lightcone_hunt::{Finding, Fixed, Hunt, judge, story};
 use lightcone_sim::promise::Guarantee;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -20,6 +20,11 @@ pub fn breaking(hunt: Hunt, guarantee: Guarantee) -> Option<Scenario> {
     let Finding { scenario, failure, .. } = outcome.finding?;
     assert!(failure.guarantee == guarantee && failure.is_promised(), "{failure:?}");
     Some(scenario)
+}
+
+/// The guarantee that a run breaks, and whether it was promised under the run's faults.
+pub fn failure(story: &crate::Story) -> Option<(Guarantee, bool)> {
+    judge(story.session()).failure.map(|failure| (failure.guarantee, failure.is_promised()))
 }
 
 /// Asserts that so many runs of a hunt break nothing.

@@ -17,9 +17,9 @@
 //!
 //! **What is assumed.** There is one store, A, with one disk, on which a transaction's writes are committed together.
 //! Messages may be late, lost and doubled: requests are numbered, and repeated until they are answered. A crash of the
-//! store aborts what is open; a client that is silent for long loses its transaction. A free lock goes to the first
-//! requester, so many readers can keep a writer waiting for a long time. Other servers, if there are any, pass on what they
-//! are asked.
+//! store aborts what is open; a client that is silent for long loses its transaction. Until then it keeps its locks,
+//! so a client can wait for `idle` once for each client that has crashed. A free lock goes to the first requester, so many
+//! readers can keep a writer waiting for a long time. Other servers, if there are any, pass on what they are asked.
 
 use lightcone_kit::hunted;
 use lightcone_kit::txn::items::Constraint;
@@ -27,7 +27,7 @@ use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::promise::{Hazards, Promises};
+use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -232,9 +232,12 @@ impl Protocol for TxnStore {
             Level::CursorStability | Level::ReadCommitted => "read-committed",
             _ => "read-uncommitted",
         };
+        // Each crashed client keeps its locks for `idle`, one client after another.
+        let frees_soon = (Ns(1)..=Ns::s(1)).contains(&self.params.idle);
+        let crashes: &[Hazard] = if frees_soon { &[] } else { &[Hazard::ClientCrash, Hazard::ClientRestart] };
         Promises::invariants((self.params.level == Level::Serializable).then_some(Hazards::ASYNCHRONOUS))
             .model(model, (self.params.level != Level::Degree0).then_some(Hazards::ASYNCHRONOUS))
-            .service(Hazards::ASYNCHRONOUS)
+            .service(Hazards::ASYNCHRONOUS.without(crashes))
             .option(&["level=snapshot-isolation", "level=repeatable-read", "level=cursor-stability"])
             .option(&["idle=500ms"])
             .workload(hunted::TRANSACTIONS)

@@ -9,10 +9,12 @@ use lightcone_consistency::isolation::{Level, TxnStore};
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::promise::Guarantee;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 use lightcone_story::clients::holds;
+use lightcone_story::hunted::failure;
 use lightcone_story::{A, CALM, Story, example, play, quiet, trouble, with};
 use serde_json::json;
 
@@ -242,6 +244,22 @@ fn whoever_closes_a_circle_of_waiting_is_aborted_and_the_others_go_on() {
         committed(&story, Ns::s(1)),
         [("x", 1), ("y", 1), ("z", 2)].map(|(key, value)| (key.to_owned(), value)).into()
     );
+}
+
+#[test]
+fn crashed_clients_hold_up_others_in_turn_so_service_is_promised_only_with_a_short_idle() {
+    let c3 = NodeId::client(2);
+    let calls =
+        [(0, C1, "txn w x 1, w y 1, wait 1s"), (30, c3, "txn w x 3, wait 1s"), (200, C2, "txn w x 2")];
+    let mut scenario = store_at(Level::Serializable, &calls);
+    for node in [C1, c3] {
+        scenario.push(Ns::ms(50), Action::Crash { node });
+    }
+    scenario.until = Ns::ms(10_055);
+    let (slow, quick) =
+        (play::<TxnStore>(scenario.clone()), play::<TxnStore>(with(scenario, "idle", 500_000_000)));
+    assert_eq!(failure(&slow), Some((Guarantee::Service, false)), "c2 waits twice for 5 s");
+    assert_eq!(failure(&quick), None);
 }
 
 #[test]
