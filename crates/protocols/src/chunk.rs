@@ -32,12 +32,12 @@ fn chunk(protocol: &str) -> Option<&'static Chunk> {
     CHUNKS.iter().find(|chunk| chunk.protocol == protocol)
 }
 
-/// What was fetched of a protocol, if it is in a chunk and that is here.
+/// The protocol's entry, if its chunk has been loaded.
 pub(crate) fn fetched(protocol: &str) -> Option<&'static ProtocolEntry> {
     chunk(protocol)?.here.get().copied()
 }
 
-/// The chunk without which a scenario cannot run, if that is not here.
+/// The chunk that a scenario needs, unless it has been loaded.
 fn missing(scenario: &Scenario) -> Option<&'static Chunk> {
     let is_first = scenario.protocol == Raft::NAME && !scenario.params.contains_key(TRANSPORT);
     chunk(&scenario.protocol).filter(|chunk| !is_first && chunk.here.get().is_none())
@@ -48,13 +48,13 @@ pub fn is_here(scenario: &Scenario) -> bool {
     missing(scenario).is_none()
 }
 
-/// Fetches the code that runs a scenario, unless it is here.
+/// Fetches the code that runs a scenario, unless it has been loaded.
 pub async fn fetch(scenario: &Scenario) -> Result<(), NotFetched> {
     load(missing(scenario)).await
 }
 
-/// Fetches what lets a run of Raft be resumed after an edit, unless it is here. Until then each is computed from its
-/// beginning: short runs never want it.
+/// Fetches the code that resumes a run of Raft after an edit. Without it, each run is computed from its beginning, which
+/// is enough for short runs.
 pub async fn fetch_resuming() -> Result<(), NotFetched> {
     load(chunk(Raft::NAME)).await
 }
@@ -67,7 +67,7 @@ async fn load(chunk: Option<&'static Chunk>) -> Result<(), NotFetched> {
     Ok(())
 }
 
-/// What there is of a protocol before any chunk is fetched.
+/// The protocol's entry before any chunk has been loaded.
 pub(crate) fn first_view(line: Listed) -> ProtocolEntry {
     #[cfg(feature = "split")]
     if line.entry.name == Raft::NAME {
@@ -86,7 +86,7 @@ pub(crate) fn first_view(line: Listed) -> ProtocolEntry {
     line.entry
 }
 
-/// What runs recordings. It is found by its name as protocols are, but nobody chooses it.
+/// The entry that runs recordings. It is found by name like a protocol, but is in no list.
 #[cfg(not(feature = "split"))]
 pub(crate) const RECORDED: Listed = Listed { entry: recorded::ENTRY, chunk: "run_log", fetch: None };
 

@@ -32,15 +32,3 @@ pub(crate) mod of_consensus {
 pub(crate) mod of_transactions {
     pub use lightcone_consistency::isolation::*;
 }
-
-/// The one name of a protocol, for any of its spellings: `multi-paxos` is `multi_paxos`.
-pub fn one_name(spelling: &str) -> String {
-    match spelling {
-        "majority-vote" => "vote",
-        "ben-or" => "benor",
-        "two-generals" => "generals",
-        "gift-card" => "txn_store",
-        other => other,
-    }
-    .replace('-', "_")
-}

@@ -73,3 +73,15 @@ pub fn find(name: &str) -> Option<&'static ProtocolEntry> {
     chunk::fetched(name)
         .or_else(|| all().iter().chain([&chunk::RECORDED.entry]).find(|entry| entry.name == name))
 }
+
+/// The one name of a protocol, for any of its spellings: `multi-paxos` is `multi_paxos`.
+pub fn one_name(spelling: &str) -> String {
+    match spelling {
+        "majority-vote" => "vote",
+        "ben-or" => "benor",
+        "two-generals" => "generals",
+        "gift-card" => "txn_store",
+        other => other,
+    }
+    .replace('-', "_")
+}
