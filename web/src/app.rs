@@ -36,7 +36,7 @@ use crate::store::work::Work;
 use crate::top::banner::banner;
 use crate::top::bar::Bar;
 use crate::top::options::order;
-use crate::top::teach::{NOTES, is_answered, teach, use_lesson};
+use crate::top::teach::{NOTES, is_answered, teach, use_lesson, use_scenes};
 use crate::transport::caption::use_caption;
 use crate::transport::progress::progress;
 use crate::transport::{HealthData, Transport, transport};
@@ -107,8 +107,17 @@ fn Page(props: &PageProps) -> Html {
     use_computing(&work);
     let taught = look.lesson.clone().filter(|_| !dom::is_framed());
     let lesson = use_lesson(&actions, &taught);
+    use_scenes(&actions, &work);
     use_pausing(&actions, &pop);
     use_written(&look);
+    use_effect_with(look.opens.stop == Some(work.now), {
+        let (work, look, pick) = (work.clone(), look.clone(), pick.setter());
+        move |&has_arrived| {
+            if has_arrived {
+                pick.set(picked(&work, &look));
+            }
+        }
+    });
     let picked = use_gone(&work.run, &pick);
     let is_open = Open { pick: picked, pop: (*pop).clone(), is_lit: look.search.request.is_some() };
     use_commands(&actions, &work, is_open, (*lecture, number), preferences.keyless);

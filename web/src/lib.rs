@@ -26,6 +26,7 @@ pub mod link;
 mod memory;
 pub mod panels;
 pub mod parts;
+pub mod pointing;
 pub mod popped;
 pub mod store;
 pub mod style;

@@ -3,6 +3,7 @@
 
 use std::sync::OnceLock;
 
+use lightcone_diagram::Focus;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -31,7 +32,8 @@ pub struct Lesson {
     pub ask: String,
     /// The answer to that.
     pub answer: String,
-    /// How much larger than usual its diagram is.
+    /// Never set: each stop is framed by its focus.
+    #[doc(hidden)]
     pub zoom: Option<f64>,
     /// The moments of its story, in order. It opens at the first one.
     #[serde(rename = "stop")]
@@ -48,11 +50,26 @@ pub struct Stop {
     pub at: Ns,
     /// What the class reads there.
     pub says: String,
+    /// Where its scene begins.
+    #[serde(deserialize_with = "written")]
+    pub from: Ns,
+    /// The subjects of its sentence.
+    #[serde(rename = "focus")]
+    pub subjects: Vec<String>,
+    /// The pictures of state that it speaks of.
+    pub state: Option<Vec<String>>,
     /// What must hold there, for that to be true.
     pub that: Predicate,
     /// Whether the run has answered the lesson's question by then.
     #[serde(default)]
     pub answers: bool,
+}
+
+impl Stop {
+    /// What its picture is about.
+    pub fn focus(&self) -> Focus {
+        Focus { on: self.subjects.clone(), from: Some(self.from), to: Some(self.at) }
+    }
 }
 
 #[derive(Deserialize)]

@@ -19,6 +19,7 @@ pub mod other;
 pub mod over;
 pub mod overview;
 pub mod pane;
+pub mod scene;
 pub mod scroll;
 pub mod span;
 pub mod target;

@@ -27,11 +27,13 @@ use crate::diagram::layer::Layer;
 use crate::diagram::marks::{MARKS, MarksProps};
 use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
+use crate::diagram::scene::{Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
 use crate::lazy::{self, Lazy};
+use crate::pointing::use_pointing;
 use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
@@ -125,6 +127,16 @@ impl Shown {
         self.0.borrow_mut().take();
     }
 
+    /// How much of the run passes from `now` on while the playhead goes this share of a way, evenly on the screen.
+    pub fn share(&self, (from, to): (Key, Key), now: Key, share: f64) -> Ns {
+        let evenly = Ns((to.at.since(from.at).0 as f64 * share) as u64 + 1);
+        let Some(Plan(layout)) = self.plan() else { return evenly };
+        let x = |moment: Key| layout.x_of(moment.instant());
+        let passed = layout.time_at(x(now) + (x(to) - x(from)) * share).since(now.at);
+        // Where time takes no room, it must still pass.
+        passed.max(Ns(evenly.0 / 3 + 1))
+    }
+
     /// How much of the run passes where so much would at an even pace: more in a break of the axis.
     pub fn pace(&self, now: Key, passed: Ns) -> Ns {
         let shown = self.0.borrow();
@@ -155,9 +167,10 @@ pub fn Pane(props: &PaneProps) -> Html {
     let size = use_size(&node);
     let work = &props.work;
     let natural = use_memo(work.run.clone(), |run| Layout::natural_zoom(&*run.session()));
-    let view = view(props, *natural);
+    let staged = use_scene(work, &props.look);
+    let view = view(props, &staged, *natural);
     let (flow, overview) = (view.flow, view.overview);
-    let space = size.map(|size| space(size, flow, *natural * props.look.zoom));
+    let space = size.map(|size| zoomed(&view, space(size, flow, *natural), props.look.zoom));
     // Lanes that run from left to right come closer before one has to scroll to see them all.
     let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
     let tight = flow == Flow::LeftToRight || compares || props.look.bare;
@@ -173,6 +186,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let steady = props.steady;
     let playing = Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady };
     let scroll = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
+    use_motion(&node, plan.clone(), work.scenario.seed);
+    use_pointing(&node, (&work.run, plan.clone()), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
     use_shown(&props.look, plan.as_ref(), space, *natural * stretch, &actions);
     let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
@@ -285,7 +300,8 @@ pub fn Pane(props: &PaneProps) -> Html {
     let map = plan
         .clone()
         .zip(size)
-        .filter(|(plan, size)| !props.fixed && is_of_use(plan, &work.run, *size, is_log && !compares));
+        .filter(|_| !props.fixed && view.focus.is_none())
+        .filter(|(plan, size)| is_of_use(plan, &work.run, *size, is_log && !compares));
     let map = map.map(|(plan, _)| {
         let (run, scroll, until) = (work.run.clone(), node.clone(), work.scenario.until);
         let with =
@@ -302,6 +318,7 @@ pub fn Pane(props: &PaneProps) -> Html {
                 { stage }
                 { extent(plan.as_ref().filter(|_| overview)) }
             </div>
+            { staged.button }
             <p class="glow-words" hidden={lit_words.is_none()}><span class="glow-sign"></span>{ lit_words }</p>
             <div class={classes!("map", is_log.then_some("above"))} hidden={map.is_none()}>{ map.unwrap_or_default() }</div>
         </section>
@@ -330,15 +347,15 @@ fn unfolds(layout: &Layout, click: &Click) -> Option<LookAction> {
 }
 
 /// The diagram's own view: the person's, and what follows from the window and the document.
-fn view(props: &PaneProps, natural: f64) -> View {
+fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
     let look = &props.look;
     let flow = match (look.turned, props.narrow) {
         (true, _) => look.view.flow,
         (false, true) => Flow::TopToBottom,
         (false, false) => Flow::LeftToRight,
     };
-    let overview = is_far(look, natural, &props.work.run);
-    let mut view = look.view.clone();
+    let overview = staged.focus.is_none() && is_far(look, natural, &props.work.run);
+    let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
     }
@@ -356,7 +373,7 @@ fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: f64)
     let run = work.run.clone();
     let whole = run.is_done();
     *use_memo((work.number, whole, size, view.clone()), move |(_, whole, size, view)| match size {
-        Some(size) if *whole && run.session().trace().order().len() < SHORT => {
+        Some(size) if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT => {
             Layout::stretch(&*run.session(), view, space(*size, view.flow, natural))
         }
         _ => 1.0,
@@ -421,6 +438,7 @@ fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool) ->
         let mut before = before.borrow_mut();
         let session = run.session();
         let layout = match (before.take(), (*space)?) {
+            (_, space) if view.focus.is_some() => Layout::framed(&*session, view, space),
             // Zooming asks for the same run again and again.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
             (_, space) => Layout::new(&*session, view, space),

@@ -159,6 +159,9 @@ fn kept_at(
     (is_new, first): (bool, bool),
     room: f64,
 ) -> Option<f64> {
+    if let Some((from, _)) = plan.0.window().filter(|_| anchor.pointed.is_none()) {
+        return is_new.then_some(from);
+    }
     let is_sent =
         || anchor.gone.is_none_or(|(gone, now)| gone != playing.gone || (is_new && now == playing.now));
     if playing.steady && anchor.pointed.is_none() && is_sent() {
@@ -254,6 +257,8 @@ fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: bool) {
 /// How far the playhead comes in what is in sight, and where it stands after it had to be followed, as parts of that.
 fn reach(plan: &Plan, playing: bool) -> (f64, f64) {
     match (playing, plan.0.view().hide_future) {
+        // A scene stays as it was framed.
+        _ if plan.0.window().is_some() => (1.0, NEAR_END),
         (true, _) => (FAR, FAR),
         // What is past tells what happens, and what comes needs no room.
         (false, true) => (NEAR_END, FAR),

@@ -132,6 +132,9 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     }
     let look = Look::from_map(&document.view);
     work.playing |= look.opens.plays;
+    if let Some(stop) = look.opens.stop {
+        work.play_to(stop, matches(STILL));
+    }
     Ok((work, look))
 }
 
@@ -141,7 +144,7 @@ pub fn picked(work: &Work, look: &Look) -> Option<Pick> {
     let is_seen = |pick: &Pick| {
         pick.exists(session.trace()) && (!work.quiz || pick.happened(session.trace(), work.now))
     };
-    look.opens.pick.filter(is_seen)
+    look.opens.pick.filter(is_seen).filter(|_| work.stop.is_none())
 }
 
 /// With its history, if it was kept in this tab.
@@ -383,7 +386,10 @@ fn moved(books: &Books, target: &Document) -> Option<(Work, Look)> {
     let now = target.playhead.filter(|_| *work.scenario == target.scenario)?;
     let mut work = work.clone();
     let look = Look::from_map(&target.view);
-    (work.now, work.quiz, work.playing) = (now, target.quiz, look.opens.plays);
+    (work.now, work.quiz, work.playing, work.stop) = (now, target.quiz, look.opens.plays, None);
+    if let Some(stop) = look.opens.stop {
+        work.play_to(stop, matches(STILL));
+    }
     Some((work, look))
 }
 

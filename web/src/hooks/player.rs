@@ -22,6 +22,9 @@ const READ_MS: f64 = 1_500.0;
 /// However many there are, a run is made longer by no more than this.
 const ALL_MS: f64 = 60_000.0;
 
+/// How long it takes to play to the answer of a question.
+const ANSWER_MS: f64 = 1_800.0;
+
 type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 
 /// Moves the playhead by so many seconds of the run a second, as long as it plays; faster where the diagram shortens
@@ -34,12 +37,17 @@ pub fn use_player(work: &UseReducerHandle<Work>, speed: f64, shown: Shown) -> Rc
     });
     let latest = use_latest((work.now, notable.clone()));
     let dispatcher = work.dispatcher();
-    use_effect_with((work.playing, speed), move |&(playing, speed)| {
+    let from = work.now;
+    use_effect_with((work.playing, speed, work.stop), move |&(playing, speed, stop)| {
         let slot: Slot = Rc::default();
         if playing {
             let pass = move |passed_ms: f64| {
                 let passed = Ns((passed_ms * speed * 1e6) as u64);
                 let (now, notable) = latest.borrow().clone();
+                if let Some(stop) = stop {
+                    let passed = shown.share((from, stop), now, passed_ms / ANSWER_MS);
+                    return dispatcher.dispatch(WorkAction::Tick(passed));
+                }
                 let read_ms = READ_MS.min(ALL_MS / notable.len() as f64);
                 let most = readable(&notable, now, passed_ms / read_ms * speed / USUAL_SPEED);
                 dispatcher.dispatch(WorkAction::Tick(shown.pace(now, passed).min(most)));

@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Labels, Stamps, TimeScale, View};
+use lightcone_diagram::{Flow, Focus, Labels, Stamps, TimeScale, View};
 use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
@@ -94,6 +95,8 @@ pub struct Opens {
     pub pick: Option<Pick>,
     /// Whether it plays at once.
     pub plays: bool,
+    /// Where it then stops. What is picked is picked there.
+    pub stop: Option<Key>,
 }
 
 impl Default for Look {
@@ -158,6 +161,8 @@ pub enum LookAction {
     Show(Ns, Ns),
     /// The zoom at which it is, as the window was measured.
     Shown(f64),
+    /// A lesson has come to a scene with this focus and these pictures of state, or has left its scenes.
+    Scene(Option<Focus>, Option<Vec<String>>),
     /// Its lesson is over.
     EndLesson,
     /// The reader has picked something, so the pick of the link no longer counts.
@@ -231,6 +236,8 @@ impl Look {
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
         let view_name = text(SIGHT);
+        let stop =
+            text("plays").and_then(|stop| stop.parse().ok().or_else(|| stop.parse().ok().map(Key::end_of)));
         let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
         Look {
             sight: sight.unwrap_or_default(),
@@ -245,7 +252,8 @@ impl Look {
                 from: text("from").and_then(|from| from.parse().ok()),
                 to: text("to").and_then(|to| to.parse().ok()),
                 pick: text("pick").and_then(Pick::parse),
-                plays: map.get("plays").and_then(Value::as_bool).unwrap_or(false),
+                plays: stop.is_some() || map.get("plays").and_then(Value::as_bool).unwrap_or(false),
+                stop,
             },
             written: text("explore").map(Rc::from),
             search: Search {
@@ -319,6 +327,9 @@ impl Reducible for Look {
                 look.opens.to = None;
             }
             LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
+            LookAction::Scene(focus, state) => {
+                (look.view.focus, look.view.state, look.zoom) = (focus, state, 1.0);
+            }
             LookAction::EndLesson => look.lesson = None,
             LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
                 look.zoom = zoom;

@@ -21,7 +21,7 @@ use crate::parts::button::Button;
 use crate::store::look::{LESSON, LookAction};
 use crate::store::opening::Opening;
 use crate::store::preferences::PreferencesAction;
-use crate::store::work::{Story, Work, WorkAction};
+use crate::store::work::{Scene, Story, Work, WorkAction};
 
 /// What the notes of a lesson are.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
@@ -68,7 +68,10 @@ impl Taught for Lesson {
         // What led there is in sight.
         let from = ("from".to_owned(), text(format!("{}ns", Lesson::at(self).0)));
         let mut view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
-        view.extend(self.zoom.map(|zoom| ("zoom".to_owned(), Value::from(zoom))));
+        if let Some(first) = self.stops.first() {
+            view.extend(serde_json::to_value(first.focus()).map(|focus| ("focus".to_owned(), focus)));
+            view.extend(first.state.clone().map(|state| ("state".to_owned(), Value::from(state))));
+        }
         let scenario = self.scenario(&here)?;
         Ok(Document { playhead: Some(Taught::at(self)), view, ..Document::from(scenario) })
     }
@@ -76,7 +79,8 @@ impl Taught for Lesson {
     fn story(&self) -> Option<Story> {
         let stops = self.stops.iter().map(|stop| (Key::end_of(stop.at), stop.says.clone())).collect();
         let answered = Key::end_of(self.stops.iter().find(|stop| stop.answers)?.at);
-        Some(Story { scenario: self.document().ok()?.scenario, stops, answered })
+        let scenes = self.stops.iter().map(|stop| Scene { focus: stop.focus(), state: stop.state.clone() });
+        Some(Story { scenario: self.document().ok()?.scenario, stops, scenes: scenes.collect(), answered })
     }
 }
 
@@ -126,6 +130,19 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
         }
     });
     (*lesson).clone().filter(|_| name.is_some())
+}
+
+/// Keeps the look at the lesson's scene, so that links and exported pictures show it, too.
+#[hook]
+pub fn use_scenes(actions: &Actions, work: &Work) {
+    let had_scene = use_mut_ref(|| false);
+    let look = actions.look.clone();
+    use_effect_with(work.scene().cloned(), move |scene| {
+        if had_scene.replace(scene.is_some()) || scene.is_some() {
+            let (focus, state) = scene.clone().map(|scene| (scene.focus, scene.state)).unzip();
+            look.dispatch(LookAction::Scene(focus, state.flatten()));
+        }
+    });
 }
 
 /// A row with every lesson, and below it the notes of the one that is open. The log of a real system needs that room.

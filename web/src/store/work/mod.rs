@@ -19,7 +19,7 @@ use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use yew::{AttrValue, Reducible};
 
-pub use self::story::Story;
+pub use self::story::{Scene, Story};
 use crate::dom;
 use crate::store::opening::Opening;
 use crate::store::run::Run;
@@ -40,6 +40,8 @@ pub struct Work {
     pub gone: u32,
     /// Whether the playhead moves by itself.
     pub playing: bool,
+    /// Where playing stops: at the answer to a question.
+    pub stop: Option<Key>,
     /// Whether it is a quiz: what lies ahead of the playhead stays hidden, wherever its link opens.
     pub quiz: bool,
     /// Whether the reader hides what lies ahead for the time being.
@@ -272,6 +274,7 @@ impl Work {
             now: now.unwrap_or(Key::START),
             gone: 0,
             playing: false,
+            stop: None,
             quiz,
             is_veiled: false,
             is_lesson: false,
@@ -445,6 +448,7 @@ impl Reducible for Work {
             WorkAction::Dismiss => (work.trouble, work.missed) = (None, None),
             WorkAction::Forget => work.left = None,
         }
+        work.stop = work.stop.filter(|_| work.playing);
         work.settled(&base)
     }
 }

@@ -197,8 +197,26 @@ impl Work {
         }
     }
 
+    /// Plays up to a moment. Where motion is unwelcome, it is there at once.
+    pub fn play_to(&mut self, stop: Key, is_still: bool) {
+        let stop = stop.min(Key::end_of(self.scenario.until));
+        self.playing = !is_still && stop > self.now;
+        self.stop = self.playing.then_some(stop);
+        if !self.playing {
+            self.now = stop;
+        }
+    }
+
     pub(super) fn tick(&mut self, passed: Ns) {
         let mut at = self.now.at + passed;
+        if let Some(stop) = self.stop {
+            self.now = Key::end_of(at).min(stop);
+            if self.now == stop {
+                self.playing = false;
+                self.arrive(stop);
+            }
+            return;
+        }
         if let Some(end) = self.last_moment().filter(|&end| at >= end) {
             at = end;
             self.playing = false;

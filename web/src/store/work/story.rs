@@ -1,5 +1,6 @@
 //! The story of a lesson: the moments at which the clicker stops, and what the class reads there.
 
+use lightcone_diagram::Focus;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 
@@ -12,11 +13,29 @@ pub struct Story {
     pub scenario: Scenario,
     /// Its moments in order, each with its sentence.
     pub stops: Vec<(Key, String)>,
+    /// What each of them shows.
+    pub scenes: Vec<Scene>,
     /// From here on the run has answered the lesson's question.
     pub answered: Key,
 }
 
+/// What a stop of a lesson shows.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scene {
+    /// What it is about.
+    pub focus: Focus,
+    /// Its pictures of state.
+    pub state: Option<Vec<String>>,
+}
+
 impl Work {
+    /// The scene of the story's next stop, once the playhead has come to its span.
+    pub fn scene(&self) -> Option<&Scene> {
+        let story = self.story()?;
+        let next = story.stops.partition_point(|(stop, _)| *stop < self.now);
+        story.scenes.get(next).filter(|scene| scene.focus.from.is_none_or(|from| from <= self.now.at))
+    }
+
     /// The story of the lesson that is open, unless the run was edited: then its sentences may be untrue.
     pub fn story(&self) -> Option<&Story> {
         let until = self.scenario.until;

@@ -1,0 +1,120 @@
+//! A scene in the pane: when its focus holds, how it is framed, and the motion from one scene to the next.
+
+use std::rc::Rc;
+
+use js_sys::{Function, JSON, Reflect};
+use lightcone_diagram::{Flow, Focus, Layout, Space, View};
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::diagram::pane::Plan;
+use crate::diagram::scroll::{offset, room};
+use crate::hooks::layout::use_layout_effect;
+use crate::hooks::media::{STILL, matches};
+use crate::store::look::Look;
+use crate::store::work::Work;
+
+/// Zoomed out farther than this, a scene gives way to the whole run.
+const FARTHEST: f64 = 0.3;
+/// How long the picture moves between two scenes, in ms.
+const MOTION_MS: f64 = 320.0;
+/// The picture begins to move at most this many times wider or narrower than it ends.
+const MOST_STRETCH: f64 = 2.5;
+
+/// What the pane shows of a scene.
+pub struct Staged {
+    /// The focus, as long as it holds.
+    pub focus: Option<Focus>,
+    /// The pictures of state.
+    pub state: Option<Vec<String>>,
+    /// The button that leaves the focus, or comes back to it.
+    pub button: Html,
+}
+
+/// The scene of the lesson's stop, or else that of the document. Its focus holds while the playhead is within its span, or
+/// between that and where the document opened. After an edit it is about the whole span, so that the edit's effects are seen.
+#[hook]
+pub fn use_scene(work: &Work, look: &Look) -> Staged {
+    let (focus, state) = match work.scene() {
+        Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
+        None => (look.view.focus.clone(), look.view.state.clone()),
+    };
+    let scene = (work.number, look.replaced, focus.clone());
+    let opened = use_memo(scene.clone(), |_| (work.scenario.clone(), work.now.at));
+    let left = use_state_eq(|| None);
+    let is_left = left.as_ref() == Some(&scene);
+    let (scenario, first): &(Rc<Scenario>, Ns) = &opened;
+    let last = look.opens.stop.map_or(*first, |stop| stop.at);
+    let focus = focus.filter(|focus| {
+        let span = focus.from.unwrap_or(Ns::ZERO).min(*first)..=focus.to.unwrap_or(Ns::NEVER).max(last);
+        span.contains(&work.now.at) && look.fitted.is_none() && look.zoom >= FARTHEST
+    });
+    let onclick = Callback::from(move |_: MouseEvent| left.set((!is_left).then(|| scene.clone())));
+    let button = html! {
+        <button type="button" class="whole-run" hidden={focus.is_none()} {onclick}>
+            { if is_left { "Back to the scene" } else { "Show all" } }
+        </button>
+    };
+    let is_edited = scenario.script != work.scenario.script;
+    let widened = |focus| if is_edited { Focus { on: vec!["all".to_owned()], ..focus } } else { focus };
+    Staged { focus: focus.filter(|_| !is_left).map(widened), state, button }
+}
+
+/// The room that a view is laid out in. A focus fills it, so it is the room that grows with the zoom.
+pub fn zoomed(view: &View, space: Space, zoom: f64) -> Space {
+    match view.focus {
+        Some(_) => Space { along_px: space.along_px * zoom, ..space },
+        None => Space { px_per_s: space.px_per_s * zoom, ..space },
+    }
+}
+
+/// Moves the picture from where the previous scene of this run had it. Call it after the hook that scrolls.
+#[hook]
+pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
+    let before = use_mut_ref(|| None::<(Plan, f64, u64)>);
+    let node = node.clone();
+    use_layout_effect(plan, move |plan| {
+        let (Some(element), Some(plan)) = (node.cast::<Element>(), plan) else { return };
+        let (layout, flow) = (&*plan.0, plan.0.view().flow);
+        let scrolled = offset(&element, flow);
+        let Some((Plan(old), old_scrolled, old_seed)) = before.replace(Some((plan.clone(), scrolled, seed)))
+        else {
+            return;
+        };
+        let is_other_scene = old.view().focus != layout.view().focus && layout.view().focus.is_some();
+        if is_other_scene && old_seed == seed && old.view().flow == flow && !matches(STILL) {
+            let sight = (scrolled, room(&element, flow, layout.gutter()));
+            animate(&element, flow, first_place((&old, old_scrolled), layout, sight));
+        }
+    });
+}
+
+/// The factor and the shift that put what is in sight where the previous layout had it, or as near as still shows some of it.
+fn first_place(
+    (old, old_scrolled): (&Layout, f64),
+    layout: &Layout,
+    (scrolled, room): (f64, f64),
+) -> (f64, f64) {
+    let was = |x: f64| old.x_of((layout.time_at(x), 0)) - old_scrolled;
+    let (from, to) = (was(scrolled), was(scrolled + room));
+    let factor = ((to - from) / room).clamp(MOST_STRETCH.recip(), MOST_STRETCH);
+    let start = from.min(room * 0.6).max(room * (0.4 - factor));
+    (factor, scrolled + start - scrolled * factor)
+}
+
+/// web-sys offers `Element.animate` only as an unstable interface.
+fn animate(element: &Element, flow: Flow, (factor, shift): (f64, f64)) -> Option<()> {
+    let matrix = match flow {
+        Flow::LeftToRight => format!("matrix({factor},0,0,1,{shift},0)"),
+        Flow::TopToBottom => format!("matrix(1,0,0,{factor},0,{shift})"),
+    };
+    let frames = format!(
+        r#"{{"transform":["{matrix}","none"],"transformOrigin":["0 0","0 0"],"opacity":[0.4,1],"easing":"ease-out"}}"#
+    );
+    let body = element.query_selector("svg.body").ok()??;
+    let animate: Function = Reflect::get(&body, &"animate".into()).ok()?.dyn_into().ok()?;
+    animate.call2(&body, &JSON::parse(&frames).ok()?, &MOTION_MS.into()).ok().map(drop)
+}
