@@ -5,6 +5,7 @@ pub mod bully;
 pub mod chain;
 pub mod commit;
 pub mod corfu;
+mod drawn;
 pub mod fast;
 pub mod generalized;
 pub mod humming;

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::words::TextOr;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Proposal};
@@ -72,6 +73,31 @@ fn server_view(paxos: &Paxos, server: &Server, stable: &Stable) -> View {
         view = view.field("heard", format!("{proposal} from [{}]", who.iter().join(" ")));
     }
     view.field("learned", server.learner.learned.as_ref().text_or("none"))
+}
+
+pub(super) fn pictures(paxos: &Paxos, server: Option<&Server>, stable: &Stable) -> Vec<Picture> {
+    let mut pictures = Vec::new();
+    let mut add = |picture: Picture, ballot| pictures.push(picture.of_epoch(paxos.number(ballot)));
+    let count = |name, have| Picture::count(name, have, paxos.quorum(), paxos.acceptors.len());
+    if let Some(ballot) = server.map_or(stable.promised, |server| server.acceptor.as_ref()?.promised) {
+        add(Picture::value("promised", Item::new(ballot)), ballot);
+    }
+    if let Some(Proposal { ballot, value }) = &stable.accepted {
+        add(Picture::value("accepted", Item::new(value).version(ballot)), *ballot);
+    }
+    let Some(server) = server else { return pictures };
+    match server.proposer.as_ref().map(|proposer| &proposer.phase) {
+        Some(Phase::Prepare { ballot, promises }) => add(count("promises", promises.len()), *ballot),
+        Some(Phase::Accept { proposal }) => {
+            add(
+                count("accepts", server.learner.heard.get(proposal).map_or(0, |who| who.len())),
+                proposal.ballot,
+            );
+        }
+        _ => {}
+    }
+    pictures.extend(server.learner.learned.iter().map(|value| Picture::value("learned", Item::new(value))));
+    pictures
 }
 
 pub(super) fn message(paxos: &Paxos, msg: &Msg) -> MsgView {

@@ -42,6 +42,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -342,6 +343,14 @@ impl Protocol for Paxos {
 
     fn view(&self, state: &State, stable: &Stable) -> View {
         describe::view(self, state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        match state {
+            Some(State::Client(_)) => Vec::new(),
+            Some(State::Server(server)) => describe::pictures(self, Some(server), stable),
+            None => describe::pictures(self, None, stable),
+        }
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

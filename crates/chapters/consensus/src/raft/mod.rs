@@ -68,6 +68,7 @@ mod model;
 mod monitors;
 mod narrowed;
 mod params;
+mod pictures;
 mod prevote;
 mod read_index;
 mod replication;
@@ -82,6 +83,7 @@ use std::sync::Arc;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -204,6 +206,13 @@ impl Protocol for Raft {
 
     fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(describe::log(state, stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        match state {
+            Some(State::Server(server)) => pictures::of_server(self, server, stable),
+            _ => Vec::new(),
+        }
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

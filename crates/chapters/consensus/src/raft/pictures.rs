@@ -1,0 +1,55 @@
+//! A server's state as a teacher draws it. Its log is drawn without being described here.
+
+use lightcone_kit::quorum::majority;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Deadline, Form, Picture};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::time::Ns;
+
+use super::Raft;
+use super::messages::Timer;
+use super::state::{Role, Server, Stable};
+use crate::drawn;
+
+pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Picture> {
+    let config = raft.config(&stable.log);
+    // In a joint configuration, the count is that of the servers which come.
+    let count = |name, counts: &dyn Fn(NodeId) -> bool| {
+        let have = config.voters.iter().filter(|&&voter| counts(voter)).count();
+        Picture::count(name, have, majority(config.voters.len()), config.voters.len())
+    };
+    let mut pictures = vec![Picture::timer("election timer", raft.describe_timer(&Timer::Election))];
+    match &server.role {
+        Role::Follower { .. } => {}
+        Role::Candidate { votes } | Role::PreCandidate { votes } => {
+            pictures.push(count("votes", &|voter| votes.contains(&voter)));
+        }
+        Role::Leader { progress } => {
+            // A leader has voted for itself.
+            let is_me = |voter| Some(voter) == stable.voted_for;
+            let index = server.commit_index.next().min(stable.log.last_index());
+            let stores = |voter: NodeId| {
+                is_me(voter)
+                    || progress.get(usize::from(voter.number())).is_some_and(|it| it.match_index >= index)
+            };
+            if index.0 > 0 {
+                pictures.push(count("copies", &stores));
+            }
+            let answered = |voter: NodeId| {
+                let at = server.lease.answered.get(usize::from(voter.number()))?;
+                if is_me(voter) { Some(Ns(u64::MAX)) } else { *at }
+            };
+            let lease = raft.params.lease;
+            if let Some(end) =
+                config.reached(answered).flatten().and_then(|since| since.0.checked_add(lease.0))
+            {
+                pictures.push(Picture::new("lease", Form::Countdown(Deadline::Monotonic(Ns(end), lease))));
+            }
+        }
+    }
+    for picture in &mut pictures {
+        picture.epoch = Some(stable.current_term.0);
+    }
+    pictures.push(drawn::store(&server.machine));
+    pictures
+}
