@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { choose, painted, playhead, press, ready, renderSlowly, script, telling, until } from "./hands.mjs";
+import { choose, fromMore, painted, playhead, press, ready, renderSlowly, script, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { longRun } from "./long-run.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
@@ -116,8 +116,7 @@ test("bars are drawn anew in another light", async (t) => {
   const { page } = await open(t, { url: longRun(EVENTS), viewport: SIZE });
   await far(page);
   const before = (await drawn(page, ".stage canvas")).colours[0][0];
-  const before_dark = page.getByRole("button", { name: /^Colours/ });
-  for (let press = 0; press < 2; press += 1) await before_dark.click();
+  for (let press = 0; press < 2; press += 1) await fromMore(page, /^Colours/);
   await until(async () => (await drawn(page, ".stage canvas")).colours[0][0] !== before, "other colours");
 });
 

@@ -112,13 +112,13 @@ test("where everything waits, messages come first in a list that has room for te
   const { page, shot } = await raft(t);
   const list = page.getByRole("list", { name: "What may happen next" });
   const low = (await list.boundingBox()).height;
-  await telling(page, () => page.getByRole("switch", { name: "hold all" }).click());
+  await telling(page, () => page.getByRole("switch", { name: "Choose the next message" }).click());
   const kinds = await list.locator("> li").evaluateAll((rows) => rows.map((row) => row.classList.contains("timer")));
   assert.deepEqual(kinds, [...kinds].sort());
   assert.ok(kinds.length > 5 && kinds.includes(true) && kinds.includes(false));
   const { height } = await list.boundingBox();
   assert.ok(height > low, `${height} px`);
-  await shot("hold-all");
+  await shot("choosing");
   const first = await list.locator("> li").first().getAttribute("data-pending");
   await press(page, "ArrowRight");
   assert.equal(await list.locator(`[data-pending="${first}"]`).count(), 0, "a step takes the first");

@@ -7,12 +7,74 @@ import { inFirefox } from "./browser.mjs";
 import { open } from "./harness.mjs";
 
 /** The page has started, shows a diagram, and no longer says that anything is on its way. */
-export async function ready(page) {
+export async function firstScreen(page) {
   await page.waitForFunction(() => {
     const isDrawn = !document.getElementById("starting") && document.querySelector("svg.body [data-target]") !== null;
     return isDrawn && !document.querySelector(".place")?.textContent.includes("computing");
   });
   await effects(page);
+}
+
+/**
+ * The same, with all panels and the diagram's toolbar opened, because most stories read or use them. A frame stays as the
+ * page around it wants it.
+ */
+export async function ready(page) {
+  await firstScreen(page);
+  await showTools(page);
+}
+
+/**
+ * Presses *View* and *Panels* of a page that is not in a frame, unless they are pressed.
+ * @param {import("playwright-core").Page | import("playwright-core").Frame} page
+ */
+export function showTools(page) {
+  return switchOn(page, ".page:not(.framed) :is(.tools-key, .panels-key)");
+}
+
+/**
+ * Presses *Panels* unless it is pressed, also in a lab's frame. Its toolbar comes with them.
+ * @param {import("playwright-core").Page | import("playwright-core").Frame} page
+ */
+export function showPanels(page) {
+  return switchOn(page, ".panels-key");
+}
+
+/** Presses those of these buttons that are in sight and not pressed. The pointer and the focus stay where the story has them. */
+async function switchOn(page, selector) {
+  const pressed = await page.evaluate((selector) => {
+    const buttons = [...document.querySelectorAll(`${selector}[aria-pressed="false"]`)].filter((button) => button.checkVisibility());
+    for (const button of buttons) button.click();
+    return buttons.length;
+  }, selector);
+  if (pressed === 0) return;
+  await effects(page);
+  await painted(page);
+}
+
+/**
+ * Presses a button of the menu *More*, and closes the menu if it is still open.
+ * @param {import("playwright-core").Page | import("playwright-core").Frame} page
+ * @param {string | RegExp} name
+ */
+export async function fromMore(page, name) {
+  const more = page.getByRole("button", { name: "More", exact: true });
+  await more.click();
+  await page.locator('[data-sheet="more"]').getByRole("button", { name }).click();
+  await effects(page);
+  if ((await page.locator('[data-sheet="more"]').count()) > 0) await more.click();
+}
+
+/**
+ * Opens a lesson of *Teach this* by its title.
+ * @param {import("playwright-core").Page} page
+ * @param {string} title
+ */
+export async function openLesson(page, title) {
+  await page.getByRole("button", { name: "Teach this" }).click();
+  const sheet = page.locator('[data-sheet="teach"]');
+  await sheet.getByRole("button", { name: title, exact: true }).click();
+  await sheet.waitFor({ state: "detached" });
 }
 
 /** Waits for the effects of what was rendered. After a slow render, Yew runs them and the rest of the render from a timer. */
@@ -111,6 +173,7 @@ export async function stepUntil(page, sight, what, limit = 400) {
 
 /** What stands in the script, in words. */
 export async function script(page) {
+  await showPanels(page);
   const panel = page.locator('[data-panel="script"]');
   const lines = () => panel.getByRole("list", { name: "Script" }).locator(".script-words").allTextContents();
   // What shows them is fetched when there is something to show; the panel's head knows how much that is.
@@ -141,6 +204,7 @@ export function playhead(page) {
 
 /** Every node's card: [{ node, role, epoch, condition, fields: { name: value }, log: [...] }]. */
 export async function cards(page) {
+  await showPanels(page);
   await effects(page);
   return page.evaluate(() => {
     const field = (row) => [row.dataset.field, row.querySelector(".value").textContent];
@@ -169,7 +233,7 @@ export async function playing(page, role) {
 /** Opens the menu of a node by its name in the list of nodes. */
 export async function laneMenu(page, name) {
   const card = page.locator(`article[data-node="${name}"] .card-name`);
-  // A phone that shows two runs has no room for cards.
+  // Where the panels are put away, there are no cards.
   const head = page.locator(`.head-name[data-target="lane ${name}"]`).first();
   await ((await card.isVisible()) ? card : head).click();
   const menu = page.locator('[data-sheet="lane"]');
@@ -324,7 +388,8 @@ export async function drop(page, name, text, times = 1) {
 }
 
 /** How many invariants hold, and which are violated. */
-export function invariants(page) {
+export async function invariants(page) {
+  await showPanels(page);
   return page.evaluate(() => {
     const rows = [...document.querySelectorAll("[data-monitor]")];
     const violated = rows.filter((row) => row.dataset.violated === "true").map((row) => row.dataset.monitor);

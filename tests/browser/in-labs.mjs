@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./browser.mjs";
-import { ready, until } from "./hands.mjs";
+import { ready, showPanels, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 export const DESK = { width: 1440, height: 900 };
@@ -73,6 +73,7 @@ export async function drop(page, name, text, place = ".page") {
 
 /** Loses a message that is on its way, by the list of what may happen next. */
 export async function lose(sandbox, way, label) {
+  await showPanels(sandbox);
   const rows = sandbox.getByRole("list", { name: "What may happen next" }).getByRole("listitem");
   const row = rows.filter({ has: sandbox.getByText(way, { exact: true }) }).filter({ hasText: label }).first();
   await row.getByRole("button", { name: "Drop" }).click();

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { laneMenu, painted, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
+import { fromMore, laneMenu, painted, pause, pickMessage, press, ready, telling, toNode } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
@@ -31,6 +31,8 @@ const SIGHTS = {
   },
   share: (page) => page.getByRole("button", { name: "Share" }).click(),
   options: (page) => page.getByRole("button", { name: "Diagram options" }).click(),
+  more: (page) => page.getByRole("button", { name: "More", exact: true }).click(),
+  skew: (page) => page.getByRole("button", { name: "Skew a clock" }).click(),
   help: (page) => page.keyboard.press("?"),
   jump: (page) => page.keyboard.press("J"),
   message: async (page) => {
@@ -162,7 +164,7 @@ test("on a phone Undo and Redo keep their places, so that a second tap does the 
 test("large text for a lecture hall is large", async (t) => {
   const { page, shot } = await open(t, { url: "#raft?t=950ms", viewport: DESK });
   await ready(page);
-  await page.getByRole("button", { name: "Large text" }).click();
+  await fromMore(page, "Large text");
   await page.locator(".page.large").waitFor();
   assert.deepEqual(await smallText(page, 18), []);
   assert.deepEqual(await overlaps(page), []);

@@ -11,7 +11,7 @@ test("two proposers pre-empt each other as long as we like, and one value is cho
   await ready(page);
   await openExample(page, "A duel by hand: every message waits for you");
   await pause(page);
-  await page.getByRole("switch", { name: "hold all", checked: true }).waitFor();
+  await page.getByRole("switch", { name: "Choose the next message", checked: true }).waitFor();
   assert.equal((await playhead(page)).clock, "0.000 s", "nothing has played: everything waits");
 
   /** One asks with B's help until it may propose. */

@@ -177,7 +177,7 @@ test("what a logical clock shows stands at every event", async (t) => {
   const { page, shot } = await open(t, { url: "#gossip?t=700ms", viewport: SIZE });
   await ready(page);
   await pause(page);
-  await page.getByRole("button", { name: "More" }).click();
+  await page.getByRole("button", { name: "Diagram options" }).click();
   const stamps = page.locator("svg.body text.stamp");
   for (const [words, form] of [
     ["Lamport clock", /^\d+$/], ["vector clock", /^\[\d+( \d+)*\]$/], ["dotted version vector", /^\(.*\)/], ["interval tree clock", /^\(/],

@@ -11,6 +11,7 @@ import {
   choose,
   copyLink,
   drawing,
+  fromMore,
   marks,
   openFile,
   pause,
@@ -58,10 +59,10 @@ test("keys work wherever one has clicked before", async (t) => {
     "a panel's heading": () => page.getByRole("button", { name: "Script", exact: true }).click(),
     "a node's card": () => page.locator('article[data-node="B"] .card-body').click(),
     "a word in the bar": () => page.getByText("Lightcone").first().click(),
-    "the button for large text": () => page.getByRole("button", { name: "Large text" }).click(),
+    "the button for large text": () => fromMore(page, "Large text"),
     "the zoom": () => page.getByRole("button", { name: "Zoom in" }).click(),
     "the scrubber": () => page.getByRole("slider", { name: "Moment of the run" }).click({ position: { x: 400, y: 8 } }),
-    "the hint": () => page.getByRole("button", { name: "Dismiss the hint" }).click(),
+    "a button that opens a menu": () => page.getByRole("button", { name: "Skew a clock" }).click(),
   };
   for (const [where, click] of Object.entries(clicks)) {
     await click();
@@ -106,7 +107,7 @@ test("Space plays and pauses once, whatever has the focus", async (t) => {
   const { now } = await playhead(page);
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   assert.equal((await playhead(page)).now, now);
-  await page.locator("body").click({ position: { x: 700, y: 26 } });
+  await page.locator(".bar-gap").click({ force: true });
   await page.keyboard.press("k");
   await plays();
   await page.keyboard.press("k");

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { copyLink, openExample, pause, playhead, press, telling, until } from "./hands.mjs";
+import { copyLink, openExample, pause, playhead, press, showTools, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
@@ -27,6 +27,7 @@ async function at(t, url, options = {}) {
 
 async function started(page) {
   await page.waitForFunction(() => !document.getElementById("starting") && document.querySelector(".sights"));
+  await showTools(page);
   await pause(page);
 }
 

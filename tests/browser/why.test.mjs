@@ -53,7 +53,7 @@ test("what may happen next says what it waits for: time, a clock, a hand, a node
   await toNode(page, to, "Pause");
   assert.match(await why(same), new RegExp(`${to} is paused and will handle it after resuming`));
   await press(page, "u");
-  await telling(page, () => page.getByRole("switch", { name: "hold all" }).click());
+  await telling(page, () => page.getByRole("switch", { name: "Choose the next message" }).click());
   assert.match(await why(page.locator(".next-row.timer").first()), /^Everything waits for you/);
 });
 

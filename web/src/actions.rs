@@ -70,6 +70,14 @@ pub enum Pop {
     Pattern,
     /// Files from elsewhere, and what becomes of them.
     Files(Vec<web_sys::File>, Goes),
+    /// Whose clock to skew, and how.
+    Skew,
+    /// The ways to change a run, before an audience.
+    WhatIf,
+    /// The list of lessons.
+    Teach,
+    /// What has no place in a bar.
+    More,
 }
 
 /// Where a log goes that is being opened.
@@ -137,6 +145,11 @@ impl Actions {
     pub fn popping(&self, pop: Option<Pop>) -> Callback<MouseEvent> {
         let set = self.pop.clone();
         Callback::from(move |_| set.set(pop.clone()))
+    }
+
+    /// A callback that opens `pop`, or closes it if it is `open`.
+    pub fn toggling(&self, open: &Option<Pop>, pop: &Pop) -> Callback<MouseEvent> {
+        self.popping((open.as_ref() != Some(pop)).then(|| pop.clone()))
     }
 
     /// Moves the playhead.

@@ -21,24 +21,28 @@ use crate::hooks::media::{DARK, NARROW, use_hall_px, use_media};
 use crate::hooks::pausing::use_pausing;
 use crate::hooks::player::use_player;
 use crate::lazy::Lazy;
+use crate::lecture::choices::choices;
 use crate::lecture::stage::{STAGE, StageProps};
 use crate::lecture::state::Lecture;
 use crate::panels::consistency::use_marks;
 use crate::panels::explore::use_written;
 use crate::panels::side::Side;
 use crate::popped;
+use crate::store::gesture;
 use crate::store::look::{Look, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::preferences::{Preferences, Shade};
 use crate::store::run::Run;
 use crate::store::verdict::Chosen;
 use crate::store::work::Work;
-use crate::top::banner::banner;
-use crate::top::bar::Bar;
+use crate::top::banner::banners;
+use crate::top::bar::{Bar, slim_buttons};
+use crate::top::chrome::Chrome;
 use crate::top::options::order;
 use crate::top::teach::{NOTES, is_answered, teach, use_lesson};
 use crate::transport::caption::use_caption;
 use crate::transport::progress::progress;
+use crate::transport::verbs::verbs;
 use crate::transport::{HealthData, Transport, transport};
 use crate::views::sights::offered;
 use crate::views::{VIEW, ViewProps};
@@ -135,11 +139,20 @@ fn Page(props: &PageProps) -> Html {
         Shade::Dark => true,
     };
     let is_bare = lecture.on || (look.bare && dom::is_framed());
+    // A lab's text is about the diagram, so its selection opens no panel.
+    let is_lab_pick = dom::is_framed() && picked == look.opens.pick;
+    let is_looking = picked.is_some() && !is_lab_pick;
+    let chrome = Chrome::new(&work, &look, &preferences, is_looking || elsewhere.is_some());
+    let is_choosing = is_bare
+        && (lecture.on || (chrome.is_slim && chrome.shows("next")))
+        && gesture::holds_all(&*work.run.session(), work.now);
     let mut class = classes!(
         "page",
         if dark { "dark" } else { "light" },
         preferences.large.then_some("large"),
-        (preferences.aside && !narrow).then_some("no-side"),
+        chrome.classes(),
+        is_looking.then_some("looking"),
+        is_choosing.then_some("choosing"),
         narrow.then_some("narrow"),
         dom::is_framed().then_some("framed"),
         is_bare.then_some("presenting large"),
@@ -169,6 +182,12 @@ fn Page(props: &PageProps) -> Html {
         quiz: work.hides(),
         speed: preferences.speed,
         health: HealthData::at(&*work.run.session(), work.now),
+        buttons: html! {
+            <>
+                if chrome.has_verbs { { verbs(&actions, &work, &pop) } }
+                if chrome.is_slim { { slim_buttons(&actions, &chrome, &work, &pop) } }
+            </>
+        },
     };
     let options_open = *pop == Some(Pop::Options);
     let sight = offered(look.sight, &*work.run.session());
@@ -177,9 +196,6 @@ fn Page(props: &PageProps) -> Html {
     let is_over = preferences.over && !is_recorded(&work.scenario);
     let (compared, over) = if is_over { (None, compared) } else { (compared, None) };
     class.push(compared.as_ref().map(|_| "comparing"));
-    // A lab's text is about the diagram, so on a phone its selection opens no panel.
-    let is_lab_pick = dom::is_framed() && picked == look.opens.pick;
-    class.push(picked.filter(|_| !is_lab_pick).map(|_| "looking"));
     class.push(taught.as_ref().map(|_| "teaching"));
     let sight = match (sight, over) {
         (ViewKind::SpaceTime, Some(branch)) => {
@@ -239,14 +255,17 @@ fn Page(props: &PageProps) -> Html {
     html! {
         <ContextProvider<Actions> context={actions.clone()}>
             <div {class} ~style={size} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} ondrop={dropped(actions.clone())}>
-                <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} preferences={Rc::new((*preferences).clone())} pop={(*pop).clone()} lesson={taught.clone()} />
-                { teach(&actions, preferences.taught, &taught, &lesson, &work) }
-                { banner(&actions, &work, preferences.hinted, narrow) }
+                if !chrome.is_slim {
+                    <Bar scenario={work.scenario.clone()} origin={work.origin.clone()} can_undo={work.can_undo()} can_redo={work.can_redo()} chrome={chrome.clone()} pop={(*pop).clone()} lesson={taught.clone()} />
+                }
+                { teach(&actions, &taught, &lesson, &work) }
+                { banners(&actions, &work) }
                 <main class="main">
                     { sight }
                     { beside }
                     { progress(&actions, computing) }
-                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} {is_lab_pick} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} />
+                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} {is_lab_pick} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} only={chrome.only.clone()} />
+                    { if is_choosing { choices(&actions, &work) } else { html! { <span key="no choices" hidden=true /> } } }
                 </main>
                 { stage }
                 { transport(&actions, &keys) }

@@ -1,5 +1,6 @@
 //! Keyboard commands and their targets.
 
+use gloo::utils::document;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::landmarks::Landmark;
 use lightcone_sim::order::Key;
@@ -13,6 +14,7 @@ use crate::diagram::menu::crash_or_recover;
 use crate::dom;
 use crate::hooks::keys::{Command, use_keys};
 use crate::hooks::latest::use_latest;
+use crate::lecture::choices::focus_choice;
 use crate::lecture::stage::{open_notes, toggle as toggle_lecture};
 use crate::lecture::state::{Lecture, LectureAction};
 use crate::panels::hunt;
@@ -22,6 +24,7 @@ use crate::store::pick::Pick;
 use crate::store::preferences::PreferencesAction;
 use crate::store::search::SearchAction;
 use crate::store::work::{Intervention, Work, WorkAction};
+use crate::transport::verbs::choose;
 use crate::views::sights::offered;
 use crate::words;
 
@@ -119,7 +122,9 @@ fn obey(
             }
         }
         Command::Large => actions.preferences.dispatch(PreferencesAction::Enlarge),
-        Command::Aside => actions.preferences.dispatch(PreferencesAction::Aside),
+        Command::Aside => dom::press(".panels-key"),
+        Command::Choose => choose(actions, work),
+        Command::Choice(is_down) => focus_choice(is_down),
         Command::Fit => actions.look.dispatch(LookAction::Fit),
         Command::GoToPick => {
             // A session that is being read cannot be computed further, so its reader is gone before anything is done.
@@ -146,7 +151,7 @@ fn obey(
                 toggle_lecture(actions, true);
             }
         }
-        Command::Search => dom::focus(".search-field"),
+        Command::Search => search(),
         Command::Found(back) => {
             actions.look.dispatch(LookAction::Search(SearchAction::Step(back)));
             let difference = if back { "before" } else { "next" };
@@ -190,6 +195,14 @@ fn obey(
             }
         }
     }
+}
+
+/// Goes to the search field. A toolbar that is put away cannot take the focus, but stays while it has it.
+fn search() {
+    let Ok(Some(toolbar)) = document().query_selector(".toolbar") else { return };
+    let _ = toolbar.set_attribute("data-called", "");
+    dom::focus(".search-field");
+    let _ = toolbar.remove_attribute("data-called");
 }
 
 /// Crashes the node whose menu is open or whose event is picked, or recovers it; else asks which.

@@ -6,6 +6,18 @@ pub mod app {
     pub use crate::popped::overlay;
 }
 
+pub mod banner {
+    use yew::Html;
+
+    use crate::actions::Actions;
+    use crate::store::work::Work;
+
+    /// See [`crate::top::banner::banners`].
+    pub fn banner(actions: &Actions, work: &Work, _hinted: bool, _narrow: bool) -> Html {
+        crate::top::banner::banners(actions, work)
+    }
+}
+
 pub mod branches {
     pub use crate::diagram::compared::compared;
 }

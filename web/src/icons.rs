@@ -93,6 +93,14 @@ pub enum Sign {
     Screen,
     /// The slowest request.
     Hourglass,
+    /// A crash.
+    Bolt,
+    /// A choice by hand.
+    Pointer,
+    /// A menu with more.
+    Dots,
+    /// Lessons.
+    Book,
 }
 
 impl Sign {
@@ -119,6 +127,10 @@ impl Sign {
             Sign::Hold => ("M8 5v14M16 5v14", false),
             Sign::Later => ("M12 4a8 8 0 1 0 .01 0M12 8v4l3 2", false),
             Sign::Hourglass => ("M6 4h12M6 20h12M8 4v3l8 10v3M16 4v3L8 17v3", false),
+            Sign::Bolt => ("M13.5 3 5 13.5h6L10.5 21 19 10.5h-6z", false),
+            Sign::Pointer => ("M5 4l5.5 16 2.6-6.9L20 10.5z", false),
+            Sign::Dots => ("M5 11a1 1 0 1 0 .01 0M12 11a1 1 0 1 0 .01 0M19 11a1 1 0 1 0 .01 0", true),
+            Sign::Book => ("M12 7c-2-2-5-2-9-2v13c4 0 7 0 9 2 2-2 5-2 9-2V5c-4 0-7 0-9 2v13", false),
             Sign::Plus => ("M12 5v14M5 12h14", false),
             Sign::Minus => ("M5 12h14", false),
             Sign::Fit => ("M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5", false),

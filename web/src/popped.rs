@@ -22,10 +22,13 @@ use crate::store::pick::Pick;
 use crate::store::preferences::Preferences;
 use crate::store::work::Work;
 use crate::top::help::HELP;
+use crate::top::more::More;
 use crate::top::options::Options;
 use crate::top::share::{SHARE, ShareProps};
+use crate::top::teach;
 use crate::top::topics::TOPICS;
-use crate::words;
+use crate::transport::verbs::verbs;
+use crate::{dom, words};
 
 /// What is open above the page.
 pub fn overlay(
@@ -38,6 +41,7 @@ pub fn overlay(
     (shelf, shown): (Shelf, Shown),
 ) -> Html {
     let scenario = work.scenario.clone();
+    let nodes = || Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
     match pop.clone() {
         None => html! { <span key="nothing" /> },
         Some(Pop::Lane(node, at, when)) => {
@@ -60,9 +64,19 @@ pub fn overlay(
             let with = JumpProps { work: work.clone(), node: pick.map(Pick::node) };
             html! { <Sheet key="jump" {title} name="jump"><Lazy part={JUMP.with(with)} /></Sheet> }
         }
-        Some(Pop::Crash) => {
-            let crash = Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
-            menus("crash".to_owned(), Menu::Crash(crash))
+        Some(Pop::Crash) => menus("crash".to_owned(), Menu::Crash(nodes())),
+        Some(Pop::Skew) => menus("skew".to_owned(), Menu::Skew(nodes())),
+        Some(Pop::WhatIf) => {
+            html! { <Sheet key="what-if" title="What if…" name="what-if">{ verbs(actions, work, pop) }</Sheet> }
+        }
+        Some(Pop::Teach) => {
+            // A lesson that opens closes the sheet, like every document.
+            html! { <Sheet key="teach" title="Teach this" name="teach"><div class="lesson-list">{ teach::choices(actions, &look.lesson) }</div></Sheet> }
+        }
+        Some(Pop::More) => {
+            let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
+            let is_slim = look.panels.is_some() && dom::is_framed();
+            menus("more".to_owned(), Menu::More(More { actions, work, preferences, is_slim }))
         }
         Some(Pop::Partition(first, when)) => {
             let now = when.map_or(work.now, Key::end_of);

@@ -44,6 +44,12 @@ impl Failure {
         self.beyond == Some(Hazards::NONE)
     }
 
+    /// Whether the clients' history shows it. An invariant and convergence are judged on the servers' state.
+    pub fn is_of_clients(&self) -> bool {
+        matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service)
+            && convergence::field(self.guarantee).is_none()
+    }
+
     /// The assumption that the run broke, in a sentence. `None`: it broke none, so the protocol is wrong.
     pub fn excuse(&self) -> Option<String> {
         let guarantee = self.guarantee;

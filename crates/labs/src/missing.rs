@@ -332,7 +332,7 @@ fn noun(kind: &str) -> &str {
         "amnesia" => "crash with amnesia",
         "rewrite" => "rewritten message",
         "byzantine" => "byzantine node",
-        "hold-all" => "hold all",
+        "hold-all" => "Choose the next message",
         "clock" => "clock set",
         "fire" => "fire a timer",
         "suppress" => "suppress a timer",

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_diagram::clock_words;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
@@ -136,8 +137,8 @@ pub fn crash_or_recover(session: &dyn Session, now: Key, node: NodeId) -> Action
     }
 }
 
-/// What [`crash_list`] asks about.
-#[derive(Clone, PartialEq)]
+/// What [`crash_list`] and [`Skew`] ask about.
+#[derive(Clone, Properties, PartialEq)]
 pub struct Crash {
     /// Ways to change the stores.
     pub actions: Actions,
@@ -154,14 +155,44 @@ pub fn crash_list(Crash { actions, work, lanes }: &Crash) -> Html {
         let action = crash_or_recover(&*session, work.now, node);
         let (sign, word) = match action {
             Action::Recover { .. } => (Sign::Play, "Recover"),
-            _ => (Sign::Cross, "Crash"),
+            _ => (Sign::Bolt, "Crash"),
         };
         let label = format!("{word} {}", words::name(&work.scenario, node));
-        html! { <key={node.to_string()}>{ Button::new(sign, label, actions.at_and_close(None, action)).worded().html() }</> }
+        let status = session.trace().status(node, work.now);
+        html! {
+            <li key={node.to_string()}>
+                { Button::new(sign, label, actions.at_and_close(None, action)).worded().html() }
+                <span class="small">{ status.map(|status| session.role_words(status)) }</span>
+            </li>
+        }
     };
     html! {
         <Sheet key="crash" title={format!("Crash at {}", words::clock(work.now.at))} name="crash">
-            <div class="menu-life">{ for lanes.iter().filter(|node| !node.is_client()).map(one) }</div>
+            <ul class="crash-list">{ for lanes.iter().filter(|node| !node.is_client()).map(one) }</ul>
+            <p class="small">{ "Click a lane for more: a pause, a lost disk, a crash at another time." }</p>
+        </Sheet>
+    }
+}
+
+/// Asks whose clock to skew, and how.
+#[component]
+pub fn Skew(props: &Crash) -> Html {
+    let Crash { actions, work, lanes } = props;
+    let chosen = use_state_eq(|| None::<NodeId>);
+    let Some(node) = chosen.or(lanes.first().copied()) else { return html! { <span /> } };
+    let name = |node: NodeId| words::name(&work.scenario, node);
+    let one = |&other: &NodeId| {
+        let chosen = chosen.setter();
+        let onclick = Callback::from(move |_| chosen.set(Some(other)));
+        html! { <button key={other.to_string()} type="button" class="button" aria-pressed={(other == node).to_string()} {onclick}>{ name(other) }</button> }
+    };
+    let skew = clock_words(work.run.session().trace(), node, work.now);
+    let skew = if skew.is_empty() { "true time" } else { skew.trim_start_matches("clock ") };
+    html! {
+        <Sheet key="skew" title={format!("Skew a clock at {}", words::clock(work.now.at))} name="skew">
+            <div class="menu-life" role="group" aria-label="Node">{ for lanes.iter().map(one) }</div>
+            { clock_form(actions, node, (&work.run, work.now.at), None) }
+            <p role="status">{ format!("{}'s clock: {skew}", name(node)) }</p>
         </Sheet>
     }
 }

@@ -2,10 +2,11 @@
 
 use yew::prelude::*;
 
-use crate::diagram::menu::{Crash, LaneMenu, LaneMenuProps, crash_list};
+use crate::diagram::menu::{Crash, LaneMenu, LaneMenuProps, Skew, crash_list};
 use crate::diagram::message_menu::{MessageMenu, MessageMenuProps};
 use crate::diagram::span::{SpanMenu, SpanMenuProps};
 use crate::lazy;
+use crate::top::more::{More, more};
 use crate::top::options::{Options, options};
 
 /// A menu, and what it is about.
@@ -21,6 +22,10 @@ pub enum Menu {
     Crash(Crash),
     /// How the diagram is drawn.
     Options(Options),
+    /// Whose clock is skewed.
+    Skew(Crash),
+    /// What has no place in a bar.
+    More(More),
 }
 
 lazy::chunk! {
@@ -31,5 +36,7 @@ lazy::chunk! {
         Menu::Message(props) => html! { <MessageMenu ..props.clone() /> },
         Menu::Crash(crash) => crash_list(crash),
         Menu::Options(shown) => options(shown),
+        Menu::Skew(nodes) => html! { <Skew ..nodes.clone() /> },
+        Menu::More(shown) => more(shown),
     };
 }

@@ -106,5 +106,5 @@ pub fn labels(actions: &Actions, shown: Labels) -> Html {
 pub fn more(actions: &Actions, open: bool) -> Html {
     let button =
         Button::new(Sign::Sliders, "Diagram options", actions.popping((!open).then_some(Pop::Options)));
-    html! { <span data-pops="">{ button.text("More").class("quiet").expanded(open).html() }</span> }
+    html! { <span data-pops="">{ button.text("Options").class("quiet").expanded(open).html() }</span> }
 }

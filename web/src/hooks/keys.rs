@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
+use crate::dom;
 use crate::hooks::latest::use_latest;
 use crate::store::look::ViewKind;
 
@@ -112,6 +113,10 @@ pub enum Command {
     Share,
     /// The panels are put away or come back.
     Aside,
+    /// *Choose the next message* is switched on or off.
+    Choose,
+    /// To the next of the messages to choose from, or (`false`) to the one before.
+    Choice(bool),
 }
 
 /// A key as it was pressed.
@@ -191,6 +196,9 @@ pub fn command(pressed: Pressed<'_>) -> Option<Command> {
         ("4", _) => Command::See(ViewKind::Table),
         ("p", _) => Command::Partition,
         ("c", _) => Command::Crash,
+        ("C", _) => Command::Choose,
+        ("ArrowDown", _) => Command::Choice(true),
+        ("ArrowUp", _) => Command::Choice(false),
         ("t", _) => Command::Large,
         ("s", _) => Command::Share,
         ("h", _) => Command::Aside,
@@ -262,7 +270,14 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
             let (run, keyless) = latest.borrow().clone();
             // Letters and signs, but not Space, arrows and what is pressed with Ctrl, can be turned off.
             let single = key.chars().count() == 1 && key != " " && !pressed.ctrl;
-            if let Some(command) = command(pressed).filter(|_| !(keyless && single)) {
+            // Without a list to choose from, ↑ and ↓ scroll.
+            let is_ours = |command: &Command| match command {
+                Command::Choice(_) => {
+                    dom::middle(".choices, .waits").is_some() && dom::middle(".sheet").is_none()
+                }
+                _ => !(keyless && single),
+            };
+            if let Some(command) = command(pressed).filter(is_ours) {
                 event.prevent_default();
                 run.emit(command);
             }

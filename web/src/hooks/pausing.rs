@@ -10,7 +10,7 @@ use crate::store::work::WorkAction;
 pub fn use_pausing(actions: &Actions, pop: &Option<Pop>) {
     let changes = matches!(
         pop,
-        Some(Pop::Lane(..) | Pop::Span(..) | Pop::Message(..) | Pop::Crash | Pop::Partition(..))
+        Some(Pop::Lane(..) | Pop::Span(..) | Pop::Message(..) | Pop::Crash | Pop::Skew | Pop::Partition(..))
     );
     use_effect_with(changes, {
         let work = actions.work.clone();

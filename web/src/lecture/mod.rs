@@ -2,6 +2,7 @@
 //! presenter notes.
 
 pub mod channel;
+pub mod choices;
 pub mod notes;
 pub mod stage;
 pub mod state;

@@ -3,13 +3,14 @@
 use gloo::events::EventListener;
 use gloo::utils::document;
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::actions::Actions;
+use crate::actions::{Actions, Pop};
 use crate::dom;
 use crate::icons::Sign;
 use crate::lazy;
@@ -73,6 +74,7 @@ fn Stage(props: &StageProps) -> Html {
             <p class="caption-place">{ format!("event {events}") }</p>
             // For a hand without keys; who has them needs no more than the caption.
             <div class="row caption-keys" role="group" aria-label="Lecture">
+                <span hidden={is_recorded(&work.scenario)}>{ Button::new(Sign::Pointer, "What if…", actions.popping(Some(Pop::WhatIf))).worded().class("quiet").html() }</span>
                 { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).class("quiet").html() }
                 { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).class("quiet").html() }
                 { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("Page Down").class("quiet").html() }

@@ -60,12 +60,12 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
                     { Button::new(Sign::Go, "Go to where it was sent", going(actions, sent)).worded().html() }
                 }
             </div>
-            <div class="row">
+            <div class="row message-acts">
                 <span hidden={!under_way}>{ Button::new(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id))).worded().html() }</span>
                 <span hidden={is_lost}>{ Button::new(Sign::Cross, "Drop", actions.acting(drop)).worded().html() }</span>
                 <span hidden={undo.is_none()}>{ undo.unwrap_or_default() }</span>
             </div>
-            <div hidden={!under_way}>
+            <div class="message-acts" hidden={!under_way}>
                 if under_way { { more_message(actions, id, record.is_held()) } }
             </div>
         </div>

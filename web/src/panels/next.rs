@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::ids::MsgId;
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Pending, PendingWhat, Session};
+use lightcone_sim::session::{Pending, PendingWhat};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
@@ -107,22 +107,11 @@ pub fn Next(props: &NextProps) -> Html {
     };
     html! {
         <div class={classes!("next", waits.then_some("waits"))}>
+            <p class="next-ask" hidden={!waits || pending.is_empty()}>{ "Everything waits. Choose what happens next." }</p>
             <p class="small" hidden={!pending.is_empty()}>{ nothing }</p>
             <ul class="next-list" aria-label="What may happen next">{ for pending.iter().take(SHOWN).map(row) }</ul>
             <p class="small next-count">{ counted }</p>
         </div>
-    }
-}
-
-/// The switch by which everything waits for the person.
-pub fn hold_all(actions: &Actions, session: &dyn Session, now: Key) -> Html {
-    let on = gesture::holds_all(session, now);
-    html! {
-        <button type="button" class="switch" role="switch" aria-checked={if on { "true" } else { "false" }}
-            title="Everything waits for you: nothing arrives, no timer fires and no client calls until you say so"
-            onclick={actions.now(Action::HoldAll { on: !on })}>
-            <span class="switch-box" aria-hidden="true"></span>{ "hold all" }
-        </button>
     }
 }
 
@@ -206,13 +195,14 @@ impl Row<'_> {
         match self.pending.what {
             PendingWhat::Message { id, .. } => vec![
                 quiet(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id)))
+                    .text("Deliver")
                     .disabled(self.cut)
                     .html(),
                 quiet(Sign::Cross, "Drop", actions.now(Action::Drop { message: id })).html(),
                 quiet(Sign::Later, "Delay, copy, hold", self.onopen.clone()).expanded(self.is_open).html(),
             ],
             PendingWhat::Timer(timer) => vec![
-                quiet(Sign::Go, "Fire now", actions.acting(Intervention::Fire(timer))).html(),
+                quiet(Sign::Go, "Fire now", actions.acting(Intervention::Fire(timer))).text("Fire").html(),
                 quiet(Sign::Cross, "Suppress", actions.now(Action::Suppress { timer })).html(),
             ],
         }

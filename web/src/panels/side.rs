@@ -6,7 +6,7 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Pop, use_actions};
+use crate::actions::{Actions, use_actions};
 use crate::diagram::other::Elsewhere;
 use crate::find::{FIND, Find};
 use crate::icons::Sign;
@@ -17,7 +17,7 @@ use crate::panels::consistency::{CONSISTENCY, Consistency};
 use crate::panels::event::{LOOK, LookProps};
 use crate::panels::explore::{EXPLORE, ExploreProps};
 use crate::panels::hunt::{HUNT, HuntProps};
-use crate::panels::next::{Next, hold_all};
+use crate::panels::next::Next;
 use crate::panels::nodes;
 use crate::panels::roles::{ROLES, RolesProps, is_large};
 use crate::panels::script::{SCRIPT, ScriptProps};
@@ -25,6 +25,7 @@ use crate::panels::setup::{SETUP, SetupProps};
 use crate::panels::write::{WRITE, WriteProps, is_text};
 use crate::parts::button::Button;
 use crate::parts::fold::fold;
+use crate::store::gesture;
 use crate::store::look::LookAction;
 use crate::store::pick::Pick;
 use crate::store::preferences::Preferences;
@@ -53,6 +54,9 @@ pub struct SideProps {
     pub request: Option<EventId>,
     /// What a link asks the explorer.
     pub written: Option<Rc<str>>,
+    /// The panels in sight, which do not fold. `None`: all of them.
+    #[prop_or_default]
+    pub only: Option<Vec<&'static str>>,
 }
 
 const TABS: [(&str, &str); 12] = [
@@ -88,6 +92,15 @@ pub fn Side(props: &SideProps) -> Html {
             }
         }
     });
+    // So does the list of what waits, when the reader is to choose from it.
+    use_effect_with(gesture::holds_all(&*props.work.run.session(), props.work.now), {
+        let tab = tab.setter();
+        move |&waits| {
+            if waits {
+                tab.set("next");
+            }
+        }
+    });
     let is_recorded = is_recorded(&props.work.scenario);
     let (is_text, is_large) = (is_text(&props.work.scenario), is_large(&props.work.scenario));
     let has = |name: &str| match name {
@@ -95,14 +108,22 @@ pub fn Side(props: &SideProps) -> Html {
         "roles" => is_large && !is_recorded,
         _ => !is_recorded || RECORDED.contains(&name),
     };
-    let shows = |name: &str| has(name) && (!props.narrow || *tab == name);
-    // A hunt and its result stay while the reader looks at the failure under other tabs.
-    let has_hunt = use_mut_ref(|| false);
-    let keeps_hunt = shows("hunt") || (has("hunt") && *has_hunt.borrow());
-    has_hunt.replace(keeps_hunt && !folded(props, "hunt"));
+    let offers = |name: &str| has(name) && props.only.as_ref().is_none_or(|only| only.contains(&name));
+    let offered: Vec<_> = TABS.into_iter().filter(|(name, _)| offers(name)).collect();
+    let front =
+        offered.iter().find(|(name, _)| name == &*tab).or(offered.first()).map_or("", |(name, _)| name);
+    let shows = |name: &str| offers(name) && (!props.narrow || front == name);
+    // A search and its result stay while the reader looks elsewhere.
+    let kept = use_mut_ref(|| [false; 2]);
+    let keeps = |place: usize, name: &str| {
+        let keeps = shows(name) || (has(name) && kept.borrow()[place]);
+        kept.borrow_mut()[place] = keeps && !(shows(name) && folded(props, name));
+        keeps
+    };
+    let (keeps_explore, keeps_hunt) = (keeps(0, "explore"), keeps(1, "hunt"));
     html! {
         <aside class="side" aria-label="Panels">
-            { tabs(props.narrow, *tab, &tab.setter(), &has) }
+            { tabs(props.narrow, front, &tab.setter(), &offered) }
             <div class="side-panels">
                 <div key="look" class="slot" hidden={!shows("look")}>{ if shows("look") { html! { <>{ request(&actions, props) }{ look(&actions, props) }</> } } else { Html::default() } }</div>
                 <div key="roles" class="slot" hidden={!shows("roles")}>{ if shows("roles") { roles(&actions, props) } else { Html::default() } }</div>
@@ -114,7 +135,7 @@ pub fn Side(props: &SideProps) -> Html {
                 <div key="branches" class="slot" hidden={!shows("branches")}>{ if shows("branches") { branches(&actions, props) } else { Html::default() } }</div>
                 <div key="setup" class="slot" hidden={!shows("setup")}>{ if shows("setup") { setup(&actions, props) } else { Html::default() } }</div>
                 <div key="saw" class="slot" hidden={!shows("saw")}>{ if shows("saw") { consistency(&actions, props) } else { Html::default() } }</div>
-                <div key="explore" class="slot" hidden={!shows("explore")}>{ if shows("explore") { explore(&actions, props) } else { Html::default() } }</div>
+                <div key="explore" class="slot" hidden={!shows("explore")}>{ if keeps_explore { explore(&actions, props) } else { Html::default() } }</div>
                 <div key="hunt" class="slot" hidden={!shows("hunt")}>{ if keeps_hunt { hunt(&actions, props) } else { Html::default() } }</div>
             </div>
         </aside>
@@ -123,9 +144,9 @@ pub fn Side(props: &SideProps) -> Html {
 
 fn tabs(
     narrow: bool,
-    shown: &'static str,
+    shown: &str,
     set: &UseStateSetter<&'static str>,
-    has: &dyn Fn(&str) -> bool,
+    offered: &[(&'static str, &'static str)],
 ) -> Html {
     let tab = |(name, word): (&'static str, &'static str)| {
         let set = set.clone();
@@ -134,11 +155,11 @@ fn tabs(
                 onclick={Callback::from(move |_| set.set(name))}>{ word }</button>
         }
     };
-    html! { <div class="tabs" role="tablist" aria-label="Panels" hidden={!narrow}>{ for TABS.into_iter().filter(|(name, _)| has(name)).map(tab) }</div> }
+    html! { <div class="tabs" role="tablist" aria-label="Panels" hidden={!narrow || offered.len() < 2}>{ for offered.iter().copied().map(tab) }</div> }
 }
 
 fn folded(props: &SideProps, name: &str) -> bool {
-    !props.narrow && props.preferences.is_folded(name)
+    !props.narrow && props.only.is_none() && props.preferences.is_folded(name)
 }
 
 /// What the request that is lit consisted of.
@@ -208,18 +229,15 @@ fn write(actions: &Actions, props: &SideProps) -> Html {
 
 fn next(actions: &Actions, props: &SideProps) -> Html {
     let work = &props.work;
-    let hold = hold_all(actions, &*work.run.session(), work.now);
-    fold(actions, "next", "Next", hold, folded(props, "next"), &|| {
+    fold(actions, "next", "Next", Html::default(), folded(props, "next"), &|| {
         html! { <Next run={work.run.clone()} scenario={work.scenario.clone()} now={work.now} pick={props.pick} quiz={work.hides()} /> }
     })
 }
 
 fn nodes(actions: &Actions, props: &SideProps) -> Html {
-    let part = Button::new(Sign::Split, "Partition…", actions.popping(Some(Pop::Partition(None, None))))
-        .worded()
-        .hint("p");
-    let part = html! { <span data-pops="" hidden={is_recorded(&props.work.scenario)}>{ part.class("quiet").html() }</span> };
-    fold(actions, "nodes", "Nodes", part, folded(props, "nodes"), &|| nodes::nodes(&props.work, &props.lanes))
+    fold(actions, "nodes", "Nodes", Html::default(), folded(props, "nodes"), &|| {
+        nodes::nodes(&props.work, &props.lanes)
+    })
 }
 
 fn checks(actions: &Actions, props: &SideProps) -> Html {

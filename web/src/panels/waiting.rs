@@ -33,7 +33,10 @@ pub fn waits_for(
                 _ => String::new(),
             };
             let way = match pending.due {
-                _ if everything => "Everything waits for you: deliver it, or turn “hold all” off.".to_owned(),
+                _ if everything => {
+                    "Everything waits for you: deliver it, or switch “Choose the next message” off."
+                        .to_owned()
+                }
                 None => "You hold it: release it, or deliver it.".to_owned(),
                 Some(_) if quiz => "It is on its way.".to_owned(),
                 Some(due) => format!(
@@ -52,7 +55,8 @@ pub fn waits_for(
                     format!("{who} is paused. The timer fires when {who} resumes.")
                 }
                 _ if everything => {
-                    "Everything waits for you: let it fire, or turn “hold all” off.".to_owned()
+                    "Everything waits for you: let it fire, or switch “Choose the next message” off."
+                        .to_owned()
                 }
                 (_, None) => "You are keeping it from firing.".to_owned(),
                 _ if quiz => format!("It fires when it is due by {who}'s clock."),

@@ -15,7 +15,7 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
         let fold = format!("[data-panel={panel}] .fold");
         // The panels may be hidden, the right tab closed, and this panel folded: open one after another.
         for selector in [
-            ".no-side .bar [aria-label=\"Show panels\"]",
+            &format!(".page:not(:has(.slot:not([hidden]) > #panel-{panel})) .panels-key[aria-pressed=false]"),
             &format!(".tabs:not([hidden]) [data-tab={panel}]"),
             &format!("{fold}[aria-expanded=false]"),
         ] {

@@ -51,6 +51,8 @@ const BARE: &str = "bare";
 const FIND: &str = "find";
 /// The request whose critical path is shown.
 const REQUEST: &str = "request";
+/// The name of [`Look::panels`] there.
+const PANELS: &str = "panels";
 /// The name of [`Look::lesson`] there.
 pub const LESSON: &str = "lesson";
 
@@ -71,6 +73,10 @@ pub struct Look {
     pub cramped: bool,
     /// Whether a page that shows this one in a frame, such as a lab before an audience, wants the diagram alone.
     pub bare: bool,
+    /// The panels that the document asks for, by name. `None`: as the reader prefers.
+    pub panels: Option<Vec<String>>,
+    /// Whether the reader has asked for all panels where the document has few, or for none where a frame has all.
+    pub other_panels: bool,
     /// The classic lesson that it tells, by name: its notes stand above the diagram.
     pub lesson: Option<String>,
     /// What it opened with, if the link said: where the part in sight begins, what is picked, and whether it plays. None of it travels further.
@@ -106,6 +112,8 @@ impl Default for Look {
             fitted: None,
             cramped: false,
             bare: false,
+            panels: None,
+            other_panels: false,
             lesson: None,
             opens: Opens::default(),
             written: None,
@@ -158,6 +166,8 @@ pub enum LookAction {
     Show(Ns, Ns),
     /// The zoom at which it is, as the window was measured.
     Shown(f64),
+    /// All panels come, or go.
+    OtherPanels,
     /// Its lesson is over.
     EndLesson,
     /// The reader has picked something, so the pick of the link no longer counts.
@@ -189,6 +199,9 @@ impl Look {
         }
         if self.bare {
             map.insert(BARE.to_owned(), Value::Bool(true));
+        }
+        if let Some(panels) = &self.panels {
+            map.insert(PANELS.to_owned(), Value::from(panels.as_slice()));
         }
         if let Some(lesson) = &self.lesson {
             map.insert(LESSON.to_owned(), Value::from(lesson.as_str()));
@@ -240,6 +253,9 @@ impl Look {
             fitted: fits.then_some(1.0),
             cramped: false,
             bare: map.get(BARE).and_then(Value::as_bool).unwrap_or(false),
+            panels: (map.get(PANELS).and_then(Value::as_array))
+                .map(|names| names.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
+            other_panels: false,
             lesson: text(LESSON).map(str::to_owned),
             opens: Opens {
                 from: text("from").and_then(|from| from.parse().ok()),
@@ -265,7 +281,8 @@ impl Reducible for Look {
         let mut look = (*self).clone();
         match action {
             LookAction::Replace(other) => {
-                look = Look { replaced: self.replaced + 1, ..*other };
+                let other_panels = self.other_panels && self.panels == other.panels;
+                look = Look { replaced: self.replaced + 1, other_panels, ..*other };
             }
             LookAction::See(sight) => look.sight = sight,
             LookAction::Scale(scale) => look.view.scale = scale,
@@ -319,6 +336,7 @@ impl Reducible for Look {
                 look.opens.to = None;
             }
             LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
+            LookAction::OtherPanels => look.other_panels = !look.other_panels,
             LookAction::EndLesson => look.lesson = None,
             LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
                 look.zoom = zoom;

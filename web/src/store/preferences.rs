@@ -32,11 +32,13 @@ pub struct Preferences {
     pub speed: f64,
     /// The panels that are folded, or unfolded in the case of `FOLDED_UNLESS_LISTED`. Ask [`Preferences::is_folded`].
     pub folded: Vec<String>,
-    /// Whether the side panel is put away.
+    /// Whether the panels are put away, except those that are needed.
     pub aside: bool,
-    /// Whether the hint for newcomers was put away.
+    /// Whether the diagram's toolbar is in sight.
+    pub tools: bool,
+    /// Whether the hint of earlier releases was put away.
     pub hinted: bool,
-    /// Whether the row of lessons was put away.
+    /// Whether their row of lessons was put away.
     pub taught: bool,
     /// Whether two branches that are compared lie over one another, and not side by side.
     pub over: bool,
@@ -51,7 +53,8 @@ impl Default for Preferences {
             large: false,
             speed: USUAL_SPEED,
             folded: ["setup", "explore", "saw"].map(str::to_owned).to_vec(),
-            aside: false,
+            aside: true,
+            tools: false,
             hinted: false,
             taught: false,
             over: false,
@@ -82,6 +85,8 @@ pub enum PreferencesAction {
     Fold(String),
     /// The side panel is put away or comes back.
     Aside,
+    /// The diagram's toolbar comes or goes.
+    Tools,
     /// The hint was read.
     Hinted,
     /// The row of lessons is put away.
@@ -138,6 +143,7 @@ impl Preferences {
                 }
             }
             PreferencesAction::Aside => self.aside = !shows.aside,
+            PreferencesAction::Tools => self.tools = !shows.tools,
             PreferencesAction::Hinted => self.hinted = true,
             PreferencesAction::Taught => self.taught = true,
             PreferencesAction::Over(over) => self.over = over,

@@ -1,19 +1,18 @@
-//! The error banner above the diagram, and the hint for newcomers.
+//! The error banner above the diagram.
 
-use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Pop};
+use crate::actions::Actions;
+#[doc(hidden)]
+pub use crate::compat::banner::*;
 use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::parts::button::Button;
 use crate::parts::retry::Retry;
-use crate::store::preferences::PreferencesAction;
 use crate::store::work::{Work, WorkAction};
 
-/// Lines above the diagram: what could not be done, that the future is hidden, and the hint, unless it was put away
-/// or the run was recorded: nobody can crash anything in that.
-pub fn banner(actions: &Actions, work: &Work, hinted: bool, narrow: bool) -> Html {
+/// Lines above the diagram: what could not be done, what is being loaded, and that the future is hidden.
+pub fn banners(actions: &Actions, work: &Work) -> Html {
     let (trouble, left, quiz) = (work.trouble.as_ref(), work.left, work.quiz);
     html! {
         <div class="banners">
@@ -35,19 +34,6 @@ pub fn banner(actions: &Actions, work: &Work, hinted: bool, narrow: bool) -> Htm
                 { icon(Sign::Eye) }
                 <span class="banner-text">{ "What happens next? The rest of this run is hidden." }</span>
                 { Button::new(Sign::Eye, "Reveal", actions.working(WorkAction::Reveal)).worded().html() }
-            </section>
-            <section class="banner hint" aria-label="Hint" hidden={hinted || is_recorded(&work.scenario)}>
-                <span class="banner-text">
-                    if narrow {
-                        <span>{ "Step moves one event. Tap a lane to crash or cut it off." }</span>
-                    } else {
-                        <span>
-                            <kbd>{ "Space" }</kbd>{ " plays, " }<kbd>{ "→" }</kbd>{ " steps one event, click a lane to crash it or cut it off, click an arrow to see what it says." }
-                        </span>
-                    }
-                </span>
-                <span class="wide-only">{ Button::new(Sign::Help, "All keys", actions.popping(Some(Pop::Help))).worded().class("quiet").html() }</span>
-                { Button::new(Sign::Cross, "Dismiss the hint", actions.preferring(PreferencesAction::Hinted)).class("quiet").html() }
             </section>
         </div>
     }

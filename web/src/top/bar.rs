@@ -1,4 +1,4 @@
-//! The bar: which protocol, which example, which seed; undo, share, look, help.
+//! The bar: protocol and example, lessons and labs, undo, and the ways to all else.
 
 use std::rc::Rc;
 
@@ -7,20 +7,18 @@ use lightcone_protocols::all;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use web_sys::FileList;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Goes, Pop, use_actions};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::lecture::stage;
 use crate::parts::button::Button;
-use crate::parts::file_field::FileField;
 use crate::parts::pick_list::PickList;
 use crate::store::opening::Opening;
-use crate::store::preferences::{Preferences, PreferencesAction, Shade};
 use crate::store::run::protocol;
-use crate::store::work::WorkAction;
+use crate::store::work::{Work, WorkAction};
+use crate::top::chrome::Chrome;
 use crate::top::teach;
 
 /// The entry in the list of protocols that opens the search. No protocol has this name.
@@ -37,8 +35,8 @@ pub struct BarProps {
     pub can_undo: bool,
     /// Whether there is something to redo.
     pub can_redo: bool,
-    /// What stays with the reader.
-    pub preferences: Rc<Preferences>,
+    /// What stands around the diagram.
+    pub chrome: Chrome,
     /// What is open.
     pub pop: Option<Pop>,
     /// The lesson that is told.
@@ -49,40 +47,55 @@ pub struct BarProps {
 #[component]
 pub fn Bar(props: &BarProps) -> Html {
     let actions = use_actions();
-    let preferences = &props.preferences;
-    let (shade, next, word) = match preferences.shade {
-        Shade::Auto => (Sign::Half, Shade::Light, "automatic"),
-        Shade::Light => (Sign::Sun, Shade::Dark, "light"),
-        Shade::Dark => (Sign::Moon, Shade::Auto, "dark"),
+    let opens = |sign, label: &'static str, pop: Pop| {
+        Button::new(sign, label, actions.toggling(&props.pop, &pop)).expanded(props.pop == Some(pop))
     };
-    let large = if preferences.large { "Usual text" } else { "Large text" };
-    let aside = if preferences.aside { "Show panels" } else { "Hide panels" };
-    let onfiles = {
-        let actions = actions.clone();
-        Callback::from(move |files: Option<FileList>| actions.take(files, Goes::Here))
-    };
-    let toggles = |pop: Pop| actions.popping((props.pop.as_ref() != Some(&pop)).then_some(pop));
     html! {
         <header class="bar">
             <h1 class="brand">{ "Lightcone" }</h1>
             { chooser(&actions, &props.scenario, &props.origin, &props.lesson) }
-            <a class="button labs-link" href="labs/" title="Labs: lessons on a run">{ icon(Sign::Flask) }<span class="button-text">{ "Labs" }</span></a>
-            <span class="wide-only"><FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} /></span>
+            <div class="bar-group bar-learn" role="group" aria-label="Learn" data-pops="">
+                { opens(Sign::Book, "Teach this", Pop::Teach).worded().hint("ten classic stories").html() }
+                <a class="button labs-link" href="labs/" title="Labs: lessons on a run">{ icon(Sign::Flask) }<span class="button-text">{ "Labs" }</span></a>
+            </div>
             <span class="bar-gap"></span>
             <div class="bar-group" role="group" aria-label="History">
-                { Button::new(Sign::Undo, "Undo", actions.working(WorkAction::Undo)).worded().hint("u, Ctrl+Z").disabled(!props.can_undo).html() }
-                { Button::new(Sign::Redo, "Redo", actions.working(WorkAction::Redo)).worded().hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
+                { undo(&actions, props.can_undo) }
+                { Button::new(Sign::Redo, "Redo", actions.working(WorkAction::Redo)).hint("Ctrl+Shift+Z").disabled(!props.can_redo).html() }
             </div>
-            <div class="bar-group" role="group" aria-label="Page" data-pops="">
-                { Button::new(Sign::Link, "Share", toggles(Pop::Share)).worded().hint("s").expanded(props.pop == Some(Pop::Share)).html() }
-                { Button::new(Sign::Screen, "Present", presenting(&actions)).hint("v: only the diagram, large").class("wide-only present").html() }
-                { Button::new(Sign::Large, large, actions.preferring(PreferencesAction::Large(!preferences.large))).hint("t, for a lecture hall").class("wide-only").pressed(preferences.large).html() }
-                { Button::new(shade, format!("Colours: {word}"), actions.preferring(PreferencesAction::Shade(next))).class("shade").html() }
-                { Button::new(Sign::Panel, aside, actions.preferring(PreferencesAction::Aside)).hint("h").class("wide-only").pressed(!preferences.aside).html() }
-                { Button::new(Sign::Help, "Help", toggles(Pop::Help)).hint("?").expanded(props.pop == Some(Pop::Help)).html() }
+            <div class="bar-group bar-page" role="group" aria-label="Page" data-pops="">
+                { props.chrome.tools_button(&actions) }
+                { props.chrome.panels_button(&actions) }
+                { opens(Sign::Link, "Share", Pop::Share).worded().hint("s").html() }
+                { Button::new(Sign::Screen, "Present", presenting(&actions)).worded().hint("v: only the diagram, large").class("present").html() }
+            </div>
+            <div class="bar-group" data-pops="">
+                { opens(Sign::Help, "Help", Pop::Help).hint("?").html() }
+                { more(&actions, &props.pop) }
             </div>
         </header>
     }
+}
+
+/// The buttons that the transport takes over where it is the only bar.
+pub fn slim_buttons(actions: &Actions, chrome: &Chrome, work: &Work, pop: &Option<Pop>) -> Html {
+    html! {
+        <div class="bar-group slim-buttons" data-pops="">
+            <span hidden={!chrome.has_verbs}>{ undo(actions, work.can_undo()) }</span>
+            { chrome.panels_button(actions) }
+            { more(actions, pop) }
+        </div>
+    }
+}
+
+fn undo(actions: &Actions, can_undo: bool) -> Html {
+    let button = Button::new(Sign::Undo, "Undo", actions.working(WorkAction::Undo));
+    button.hint("u, Ctrl+Z").class("quiet").disabled(!can_undo).html()
+}
+
+fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
+    let button = Button::new(Sign::Dots, "More", actions.toggling(pop, &Pop::More));
+    button.class("quiet more-key").expanded(*pop == Some(Pop::More)).html()
 }
 
 fn presenting(actions: &Actions) -> Callback<MouseEvent> {
@@ -90,7 +103,7 @@ fn presenting(actions: &Actions) -> Callback<MouseEvent> {
     Callback::from(move |_| stage::toggle(&actions, false))
 }
 
-/// Which protocol, which example, which seed.
+/// Which protocol, and which example.
 fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson: &Option<String>) -> Html {
     let recorded = is_recorded(scenario).then(|| title(scenario));
     // Chapters stand in the order in which their first protocols are registered.
@@ -113,18 +126,12 @@ fn chooser(actions: &Actions, scenario: &Rc<Scenario>, origin: &Scenario, lesson
             _ => actions.open.emit(Opening::Link(name)),
         })
     };
-    let seed = format!("seed {}", scenario.seed);
-    let seed =
-        Button::new(Sign::Dice, "New seed", dice(actions, scenario)).text(seed).hint("another random run");
-    let reset = Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset));
     let examples = protocol(&scenario.protocol).map(|entry| (entry.examples)()).unwrap_or_default();
     html! {
         <div class="chooser" role="group" aria-label="Document">
             <PickList label="Protocol" labelled={false} {choices} {groups} value={scenario.protocol.clone()} {onpick} name="protocol" />
             if recorded.is_none() {
                 { list_of(actions, examples, origin, lesson) }
-                { seed.class("quiet seed").html() }
-                { reset.hint("back to the run as you opened it").class("quiet").html() }
             }
         </div>
     }

@@ -23,6 +23,8 @@ const KEYS: &[(&str, &str)] = &[
     ("1, 2, 3, 4", "show the run as space-time diagram, cluster, logs, table"),
     ("c", "crash the node that is selected, or recover it"),
     ("p", "partition the network"),
+    ("C", "choose the next message: everything waits for you, or goes on by itself"),
+    ("↓, ↑", "while you choose: move through the waiting messages; Enter delivers one"),
     ("u, Ctrl+Z", "undo an edit"),
     ("Ctrl+Shift+Z", "redo it"),
     ("B", "branch here: keep this run, and try another beside it"),
@@ -47,7 +49,7 @@ const KEYS: &[(&str, &str)] = &[
     ("[, ]", "zoom out, zoom in"),
     ("f", "fit the run so far into the window, and back"),
     ("t", "large text, for a lecture hall"),
-    ("h", "hide the panels, or show them"),
+    ("h", "show all panels, or put them away"),
     ("s", "share: link and file"),
     ("Esc", "close what is open"),
     ("?", "this list"),
@@ -73,9 +75,10 @@ const LAB_KEYS: &[(&str, &str)] = &[
 
 const FIRST: &[&str] = &[
     "Time runs along the lanes; each lane is a node, each arrow a message. The colour is the term (or ballot, or transaction).",
+    "Partition, Crash and Skew a clock act at the playhead. “Panels” shows each node's state, the invariants and the set-up; “View” has other views, search and zoom.",
     "Click a lane at any point to crash the node, pause it, skew its clock, or cut it off from others. Click an arrow or a dot to see what it is and why it happened. Right-click an arrow to drop, copy or hold the message.",
     "Drag an arrowhead to change when a message arrives. Drag along a lane for a temporary fault, or across lanes to cut them off. Drag a node's name sideways to skew its clock, or up and down to change its speed. Escape cancels.",
-    "“Next” lists what may happen next. Deliver, drop, delay or copy any of it, and Lightcone recomputes the future.",
+    "“Choose the next message” stops the network and lists what may happen next. Deliver, drop, delay or copy any of it, and Lightcone recomputes the future.",
     "Nothing is lost: undo takes edits back, the script lists them, and the address holds the whole scenario, ready to share.",
 ];
 

@@ -2,8 +2,10 @@
 
 pub mod banner;
 pub mod bar;
+pub mod chrome;
 pub mod help;
 pub mod legend;
+pub mod more;
 pub mod options;
 pub mod share;
 pub mod teach;

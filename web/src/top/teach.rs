@@ -7,7 +7,6 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Lesson, OFFERED, lessons};
 use lightcone_protocols::{all, chunk, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::{Map, Value};
@@ -20,7 +19,6 @@ use crate::lazy::{self, NotFetched};
 use crate::parts::button::Button;
 use crate::store::look::{LESSON, LookAction};
 use crate::store::opening::Opening;
-use crate::store::preferences::PreferencesAction;
 use crate::store::work::{Story, Work, WorkAction};
 
 /// What the notes of a lesson are.
@@ -128,22 +126,11 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
     (*lesson).clone().filter(|_| name.is_some())
 }
 
-/// A row with every lesson, and below it the notes of the one that is open. The log of a real system needs that room.
-pub fn teach(
-    actions: &Actions,
-    put_away: bool,
-    open: &Option<String>,
-    lesson: &Option<Rc<dyn Taught>>,
-    work: &Work,
-) -> Html {
-    let close = if open.is_some() {
-        Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson))
-    } else {
-        Button::new(Sign::Cross, "Put the lessons away", actions.preferring(PreferencesAction::Taught))
-            .hint("they stay in the list of examples")
-    };
+/// While a lesson is open: a row with every lesson, and below it the notes.
+pub fn teach(actions: &Actions, open: &Option<String>, lesson: &Option<Rc<dyn Taught>>, work: &Work) -> Html {
+    let close = Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson));
     html! {
-        <section class="teach" aria-label="Teach this" hidden={(put_away || is_recorded(&work.scenario)) && open.is_none()}>
+        <section class="teach" aria-label="Teach this" hidden={open.is_none()}>
             <div class="lessons">
                 <span class="teach-title">{ "Teach this" }</span>
                 { choices(actions, open) }

@@ -2,6 +2,7 @@
 
 pub mod caption;
 pub mod progress;
+pub mod verbs;
 
 use lightcone_sim::decimal;
 use lightcone_sim::ids::EventId;
@@ -12,7 +13,7 @@ use lightcone_sim::time::Ns;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Pop};
+use crate::actions::Actions;
 use crate::icons::{Sign, icon};
 use crate::panels::checks;
 use crate::parts::button::Button;
@@ -22,6 +23,7 @@ use crate::store::preferences::{PreferencesAction, SPEEDS};
 use crate::store::work::WorkAction;
 use crate::store::work::computing::Computing;
 use crate::transport::caption::Caption;
+use crate::words;
 
 /// What the button to the next event that matters is called.
 pub const NEXT_HIGHLIGHT: &str = "Next highlight";
@@ -50,6 +52,8 @@ pub struct Transport {
     pub speed: f64,
     /// Whether the invariants hold.
     pub health: HealthData,
+    /// What stands at the end of its row.
+    pub buttons: Html,
 }
 
 /// The transport.
@@ -57,24 +61,22 @@ pub fn transport(actions: &Actions, shown: &Transport) -> Html {
     let (play, label) = if shown.playing { (Sign::Pause, "Pause") } else { (Sign::Play, "Play") };
     html! {
         <section class="transport" aria-label="Transport">
-            <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
-            { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
-            <div class={classes!("transport-row", shown.health.first.is_some().then_some("has-violation"))}>
+            <div class={classes!("transport-words", shown.health.first.is_some().then_some("has-violation"))}>
+                <p class={classes!("last-event", shown.caption.is_wrong.then_some("wrong"))}>{ shown.caption.text.clone() }</p>
+                <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span>
+                { health(actions, &shown.health, shown.quiz) }
+            </div>
+            <div class="transport-row">
+                { scrubber(actions, shown.now, shown.until, shown.when.clone()) }
                 <div class="transport-keys" role="group" aria-label="Playhead">
-                    { Button::new(Sign::ToStart, "To start", actions.working(WorkAction::ToStart)).hint("Home").html() }
+                    { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("strong main-key").html() }
                     { Button::new(Sign::StepBack, "Step back", actions.working(WorkAction::StepBack)).hint("←").html() }
-                    { Button::new(play, label, actions.working(WorkAction::TogglePlay)).worded().hint("Space").class("main-key").html() }
-                    { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").class("main-key").html() }
-                    <span class="wide-only">{ Button::new(Sign::Previous, "Previous highlight", actions.working(WorkAction::Highlight(false))).hint("a").html() }</span>
+                    { Button::new(Sign::Step, "Step", actions.working(WorkAction::Step)).worded().hint("→").html() }
                     { Button::new(Sign::Next, NEXT_HIGHLIGHT, actions.working(WorkAction::Highlight(true))).hint("d").html() }
-                    { Button::new(Sign::ToEnd, "To end", actions.working(WorkAction::ToEnd)).hint("End").html() }
-                    <span hidden={shown.quiz} data-pops="">{ Button::new(Sign::Later, "Jump to…", actions.popping(Some(Pop::Jump))).text("Jump to…").hint("J").class("quiet wide-only").html() }</span>
                 </div>
                 <output class="clock" aria-label="True time" data-now={shown.now.to_string()}>{ shown.when.clone() }</output>
-                <span class="place" data-place={shown.place.0.to_string()}>{ place(shown) }</span>
-                { health(actions, &shown.health) }
-                <span class="transport-gap"></span>
-                { pace(actions, shown.speed) }
+                <span class="speed">{ speeds(actions, shown.speed) }</span>
+                { shown.buttons.clone() }
             </div>
         </section>
     }
@@ -98,7 +100,8 @@ fn still(shown: &Transport) -> &'static str {
     if shown.is_done || shown.quiz || is_stopped { "" } else { ", still computing" }
 }
 
-fn pace(actions: &Actions, speed: f64) -> Html {
+/// The list of speeds.
+pub fn speeds(actions: &Actions, speed: f64) -> Html {
     let choices: Vec<(AttrValue, AttrValue)> =
         SPEEDS.iter().map(|speed| (speed.to_string().into(), format!("{speed}×").into())).collect();
     let onpick = {
@@ -109,13 +112,7 @@ fn pace(actions: &Actions, speed: f64) -> Html {
             }
         })
     };
-    html! {
-        <div class="speed" role="group" aria-label="Speed">
-            { Button::new(Sign::Minus, "Slower", actions.preferring(PreferencesAction::Faster(false))).hint("−").class("quiet").html() }
-            <PickList label="Speed" labelled={false} {choices} value={speed.to_string()} {onpick} name="speed" />
-            { Button::new(Sign::Plus, "Faster", actions.preferring(PreferencesAction::Faster(true))).hint("+").class("quiet").html() }
-        </div>
-    }
+    html! { <PickList label="Speed" labelled={false} {choices} value={speed.to_string()} {onpick} name="speed" /> }
 }
 
 /// A line over the whole run, with the playhead on it.
@@ -144,6 +141,8 @@ pub struct HealthData {
     pub broken: usize,
     /// The first that broke: its name, the sentence, and the event.
     pub first: Option<(&'static str, String, EventId, Key)>,
+    /// Where one breaks after the playhead, if none has so far: the event, and its moment in words.
+    pub ahead: Option<(EventId, Key, String)>,
 }
 
 impl HealthData {
@@ -155,31 +154,45 @@ impl HealthData {
             Some((broken.monitor, broken.text.clone(), broken.event, key))
         });
         let broken = if first.is_some() { checks::broken(session, now) } else { 0 };
-        HealthData { watched: session.monitors().len(), broken, first }
+        let ahead = trace.violations().first().filter(|_| first.is_none()).and_then(|broken| {
+            let key = trace.event(broken.event)?.key;
+            Some((broken.event, key, words::moment(trace, key.at)))
+        });
+        HealthData { watched: session.monitors().len(), broken, first, ahead }
     }
 }
 
-/// Whether the invariants hold, in a word; if not, a press goes to where it broke first, and looks into that.
-fn health(actions: &Actions, health: &HealthData) -> Html {
-    match &health.first {
-        // Where nothing is judged nothing is well.
-        None if health.watched == 0 => html! { <span class="health small">{ "nothing is watched" }</span> },
-        None => html! {
-            <span class="health holds">{ icon(Sign::Check) }<span>{ holding(health.watched) }</span></span>
-        },
-        Some((monitor, text, event, key)) => {
+/// Whether the invariants hold, in a word; if not, a press goes to where one breaks first, and looks into that. The diagram
+/// draws a violation of the future, too, unless the future `is_hidden`.
+fn health(actions: &Actions, health: &HealthData, is_hidden: bool) -> Html {
+    let leading = |class: &'static str, word: String, title: String, event: EventId, key: Key| {
+        let actions = actions.clone();
+        let onclick = Callback::from(move |_| {
+            actions.go(key);
+            actions.pick.set(Some(Pick::Event(event)));
+        });
+        html! { <button type="button" {class} {title} {onclick}>{ icon(Sign::Alert) }<span>{ word }</span></button> }
+    };
+    match (&health.first, &health.ahead) {
+        (Some((monitor, text, event, key)), _) => {
             let word = match health.broken {
                 0 | 1 => format!("violated: {monitor}"),
                 broken => format!("{broken} of {} invariants violated", health.watched),
             };
-            let (actions, event, key) = (actions.clone(), *event, *key);
-            let onclick = Callback::from(move |_| {
-                actions.go(key);
-                actions.pick.set(Some(Pick::Event(event)));
-            });
-            html! {
-                <button type="button" class="health violated" title={text.clone()} {onclick}>{ icon(Sign::Alert) }<span>{ word }</span></button>
-            }
+            leading("health violated", word, text.clone(), *event, *key)
+        }
+        (None, Some((event, key, when))) if !is_hidden => leading(
+            "health ahead",
+            format!("violation ahead, at {when}"),
+            "Go there".to_owned(),
+            *event,
+            *key,
+        ),
+        // Where nothing is judged nothing is well.
+        _ if health.watched == 0 => html! { <span class="health small">{ "nothing is watched" }</span> },
+        _ => {
+            let word = holding(health.watched) + if is_hidden { " so far" } else { "" };
+            html! { <span class="health holds" title={word.clone()}>{ icon(Sign::Check) }<span>{ word }</span></span> }
         }
     }
 }

@@ -96,10 +96,12 @@ async fn panels_menus_and_picks_come_and_go() {
     let handle = yew::Renderer::<App>::with_root(root.clone()).render();
     settle().await;
     click(&root, "[aria-label=Pause], [aria-label=Play]").await;
+    click(&root, "[aria-label=Panels]").await;
     for _ in 0..3 {
         click(&root, "[aria-label=Step]").await;
     }
-    for sheet in ["Share", "Help", "Diagram options", "Partition…"] {
+    for sheet in ["Share", "Help", "Diagram options", "Partition…", "Skew a clock…", "Teach this", "More"]
+    {
         for _ in 0..2 {
             click(&root, &format!("[aria-label^='{sheet}']")).await;
             click(&root, "[aria-label=Close]").await;
@@ -109,8 +111,9 @@ async fn panels_menus_and_picks_come_and_go() {
         click(&root, &format!("#panel-{panel} .fold")).await;
         click(&root, &format!("#panel-{panel} .fold")).await;
     }
-    click(&root, "[aria-label='Hide panels']").await;
-    click(&root, "[aria-label='Show panels']").await;
+    for _ in 0..2 {
+        click(&root, "[aria-label=Panels]").await;
+    }
     click(&root, ".card-name").await;
     let rows = |root: &Element| root.query_selector_all(".script-row").map_or(0, |rows| rows.length());
     click(&root, "[aria-label=Crash]").await;

@@ -7,6 +7,7 @@ use crate::base::text::{bold_width, width};
 use crate::base::view::Flow;
 use crate::content::names::name_of;
 use crate::content::status::words_of;
+use crate::layout::lanes::Lanes;
 
 /// The least and the most width of a gutter, by the size of text.
 const GUTTER: (f64, f64) = (7.5, 16.0);
@@ -14,10 +15,25 @@ const GUTTER: (f64, f64) = (7.5, 16.0);
 /// In what steps it grows, by the size of text.
 const STEP: f64 = 3.0;
 
+/// The height of heads above their lanes, by the size of text.
+pub(crate) const ABOVE: f64 = 4.6;
+
+/// From one of their lines to the next, by the size of text.
+pub(crate) const LINE: f64 = 1.1;
+
+/// The least space between two heads side by side, by the size of text. They must not read as one.
+pub(crate) const APART: f64 = 0.5;
+
 /// Width (left to right) or height (top to bottom) of the heads.
-pub(crate) fn gutter(session: &dyn Session, shown: &[NodeId], flow: Flow, text: f64) -> f64 {
+pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, flow: Flow, text: f64) -> f64 {
+    let shown = lanes.shown();
     if flow == Flow::TopToBottom {
-        return text * 4.6;
+        // Roles that are wider than their lanes take turns on two lines.
+        let is_wide = |&node: &NodeId| {
+            let is_wide = |role: String| width(parts(&role).0, text) > lanes.gap - text * APART;
+            roles(session, node).any(is_wide)
+        };
+        return text * if shown.iter().any(is_wide) { ABOVE + LINE } else { ABOVE };
     }
     let scenario = session.scenario();
     let widest = shown.iter().map(|&node| {
@@ -29,7 +45,7 @@ pub(crate) fn gutter(session: &dyn Session, shown: &[NodeId], flow: Flow, text: 
                 lane.clock.segments().iter().map(|segment| words_of(segment, segment.from, corrected));
             states.map(|words| width(&words, text)).fold(0.0, f64::max)
         });
-        name.max(clock).max(roles_width(session, node, text))
+        name.max(clock).max(roles(session, node).map(|role| width(&role, text)).fold(0.0, f64::max))
     });
     let wide = widest.fold(0.0, f64::max) + text * 2.0;
     // In wide steps: a word that is a little longer moves nothing of the picture.
@@ -37,8 +53,13 @@ pub(crate) fn gutter(session: &dyn Session, shown: &[NodeId], flow: Flow, text: 
     (steps * text * STEP).clamp(text * GUTTER.0, text * GUTTER.1).ceil()
 }
 
-fn roles_width(session: &dyn Session, node: NodeId, text: f64) -> f64 {
+/// A role without its last word, and that word, which is the epoch if there is one.
+pub(crate) fn parts(role: &str) -> (&str, &str) {
+    role.rsplit_once(' ').unwrap_or((role, ""))
+}
+
+/// All roles that a node has in the run, in words.
+fn roles(session: &dyn Session, node: NodeId) -> impl Iterator<Item = String> {
     let statuses = session.trace().lane(node).map_or(&[][..], |lane| &lane.statuses);
-    let statuses = statuses.iter().filter_map(|&(_, status)| status);
-    statuses.map(|status| width(&session.role_words(status), text)).fold(0.0, f64::max)
+    statuses.iter().filter_map(|&(_, status)| status).map(|status| session.role_words(status))
 }

@@ -16,6 +16,7 @@ use crate::content::names::name_of;
 use crate::content::stale::Stale;
 use crate::content::status::{clock_words, condition};
 use crate::layout::Layout;
+use crate::layout::gutter::{ABOVE, APART, LINE, parts};
 use crate::shapes::pen::Pen;
 
 /// Draws all heads.
@@ -24,10 +25,10 @@ pub(crate) fn heads(pen: &mut Pen, layout: &Layout, session: &dyn Session, now: 
     if layout.view.stamps == Stamps::Vector && !layout.is_overview() {
         order_of_entries(pen, layout, session);
     }
-    for &node in layout.lanes.shown() {
+    for (place, &node) in layout.lanes.shown().iter().enumerate() {
         match layout.view.flow {
             Flow::LeftToRight => beside(pen, layout, session, node, now),
-            Flow::TopToBottom => above(pen, layout, session, node, now),
+            Flow::TopToBottom => above(pen, layout, session, (node, place), now),
         }
     }
 }
@@ -159,17 +160,32 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     }
 }
 
-fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, now: Key) {
+/// The room of a role where roles take turns on two lines: up to its two neighbours on the same line.
+fn staggered_room(layout: &Layout, session: &dyn Session, place: usize, now: Key) -> f64 {
+    let text = layout.view.text_px;
+    let share = 2.0 * layout.lanes.gap - text * APART;
+    let neighbours = [place.checked_sub(2), Some(place + 2)].into_iter().flatten();
+    let roles = neighbours.filter_map(|place| layout.lanes.shown().get(place));
+    let widest =
+        roles.map(|&node| width(&summary(layout, session, node, now).role, text)).fold(0.0, f64::max);
+    share.max(2.0 * share - widest)
+}
+
+fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (NodeId, usize), now: Key) {
     let Some(x) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
     let summary = summary(layout, session, node, now);
     let name = name_at(layout, session, node);
     let title = title(&name, &summary);
-    // Two heads side by side must not read as one.
-    let room = layout.lanes.gap - text * 0.5;
+    let room = layout.lanes.gap - text * APART;
     let name = distinct(layout, session, name, text, room);
-    let (role, epoch) = summary.role.rsplit_once(' ').unwrap_or((&summary.role, ""));
-    let stale = format!("{epoch} {}", summary.condition);
+    let is_staggered = layout.gutter > text * ABOVE;
+    let role_room = if is_staggered { staggered_room(layout, session, place, now) } else { room };
+    let is_whole = is_staggered && width(&summary.role, text) <= role_room;
+    let (role, epoch) = if is_whole { (summary.role.as_str(), "") } else { parts(&summary.role) };
+    let lower = |is_lower: bool| if is_staggered && is_lower { text * LINE } else { 0.0 };
+    let (role_y, last_y) = (text * 2.8 + lower(place % 2 == 1), text * 3.9 + lower(true));
+    let stale = format!("{epoch} {}", summary.condition).trim_start().to_owned();
     let last = match summary.condition {
         "" => epoch,
         "stale" if width(&stale, text) <= room => stale.as_str(),
@@ -178,20 +194,24 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, no
     let short_clock = summary.clock.trim_start_matches("clock ");
     let lines = [
         ("head-name", name.as_str(), text * 1.25, text * 1.5),
-        ("head-role", role, text, text * 2.8),
-        (if summary.condition.is_empty() { "head-role" } else { "head-condition" }, last, text, text * 3.9),
-        ("head-clock", if last.is_empty() { short_clock } else { "" }, text, text * 3.9),
+        ("head-role", role, text, role_y),
+        (if summary.condition.is_empty() { "head-role" } else { "head-condition" }, last, text, last_y),
+        ("head-clock", if last.is_empty() { short_clock } else { "" }, text, last_y),
     ];
-    for (place, (class, content, size, y)) in lines.into_iter().enumerate() {
+    for (line, (class, content, size, y)) in lines.into_iter().enumerate() {
+        let room = if line == 1 { role_room } else { room };
         let (size, fitting) = match class {
             "head-name" => name_within(content, size, text, room),
             "head-role" => (size, abbreviate(content, size, room).or_else(|| shorten(content, size, room))),
             _ => (size, shorten(content, size, room)),
         };
         let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
+        // The outer lanes' roles stay within the picture.
+        let half = width(&content, size) / 2.0;
+        let x = if line == 1 { x.min(layout.lanes.size - half).max(half) } else { x };
         let words = Words { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
         let epoch = if class == "head-role" { summary.hue } else { None };
-        pen.words(format!("{node}-{place}"), class, &words)
+        pen.words(format!("{node}-{line}"), class, &words)
             .hue(epoch)
             .target(Target::Lane(node))
             .title(title.clone());

@@ -333,6 +333,28 @@ fn on_a_phone_no_head_touches_another() {
 }
 
 #[test]
+fn on_a_phone_roles_are_whole_and_within_the_picture() {
+    let view = View { flow: Flow::TopToBottom, ..View::default() };
+    for entry in lightcone_protocols::all() {
+        let session = run(Scenario { until: Ns::ms(600), ..(entry.scenario)(None) });
+        let space = Space { across_px: 390.0, along_px: 844.0, px_per_s: 2_400.0 };
+        let layout = Layout::new(&*session, &view, space);
+        for now in [100, 250, 600].map(|ms| Key::end_of(Ns::ms(ms))) {
+            let scene = layout.scene(&*session, &Frame::at(now));
+            let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
+            let roles: Vec<_> = heads.filter(|shape| is(shape, "head-role")).filter_map(level).collect();
+            for (place, one) in roles.iter().enumerate() {
+                assert!(!one.3.ends_with(['.', '…']) && !one.3.contains('’'), "{}: {one:?}", entry.name);
+                assert!(one.0 >= -0.01 && one.1 <= layout.across() + 0.01, "{}: {one:?}", entry.name);
+                for other in roles[place + 1..].iter().filter(|other| other.2 == one.2) {
+                    assert!(one.1 + 3.0 <= other.0, "{}: {one:?} and {other:?}", entry.name);
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let mut scenario = raft(1);
     for (node, name) in

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use lightcone_hunt::{Line, Tally};
 use lightcone_sim::order::Key;
-use lightcone_sim::promise::Guarantee;
 use lightcone_sim::scenario::Scenario;
 use web_sys::Element;
 use yew::prelude::*;
@@ -123,7 +122,7 @@ fn failing_run(found: &Found, hunted: &Hunted, present: &Rc<Scenario>, actions: 
     let to_failure = showing(found.scenario.clone(), Key::end_of(found.failure.at));
     let back = showing((*hunted.own.scenario).clone(), hunted.own.now);
     // The invariants' panel and the diagram know nothing of such a failure.
-    let is_of_clients = matches!(found.failure.guarantee, Guarantee::Model(_) | Guarantee::Service);
+    let is_of_clients = found.failure.is_of_clients();
     let to_clients = to_failure.reform(|event| {
         unfold("saw", None);
         event

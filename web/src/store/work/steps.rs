@@ -117,7 +117,7 @@ impl Work {
         }
     }
 
-    /// Under “hold all”, a step lets the first of what waits happen.
+    /// Where everything waits, a step lets the first of what waits happen.
     fn waiting(&self) -> Option<Intervention> {
         let session = self.run.session();
         if !gesture::holds_all(&*session, self.now) {

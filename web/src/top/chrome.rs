@@ -1,0 +1,111 @@
+//! Decides which panels and tools stand around the diagram, and has the buttons that show the rest.
+
+use lightcone_sim::recorded::is_recorded;
+use yew::prelude::*;
+
+use crate::actions::Actions;
+use crate::dom;
+use crate::icons::Sign;
+use crate::panels::write::is_text;
+use crate::parts::button::Button;
+use crate::store::gesture;
+use crate::store::look::{Look, LookAction, ViewKind};
+use crate::store::preferences::{Preferences, PreferencesAction};
+use crate::store::work::Work;
+
+/// The names in the view's key `panels`, and the panels that they stand for.
+const NAMES: [(&str, &str); 12] = [
+    ("event", "look"),
+    ("roles", "roles"),
+    ("write", "write"),
+    ("next", "next"),
+    ("nodes", "nodes"),
+    ("invariants", "checks"),
+    ("script", "script"),
+    ("branches", "branches"),
+    ("setup", "setup"),
+    ("clients", "saw"),
+    ("explore", "explore"),
+    ("hunt", "hunt"),
+];
+
+/// The name there that asks for the buttons which change the run.
+const VERBS: &str = "verbs";
+
+/// What stands around the diagram.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Chrome {
+    /// The panels in sight. `None`: all of them.
+    pub only: Option<Vec<&'static str>>,
+    /// Whether the diagram's toolbar is in sight.
+    pub has_tools: bool,
+    /// Whether the document cannot do without the toolbar.
+    pub needs_tools: bool,
+    /// Whether the buttons that change the run are in sight.
+    pub has_verbs: bool,
+    /// Whether the transport is the only bar, as in a lab.
+    pub is_slim: bool,
+    /// Whether the reader's preference decides about the panels. A document or a frame leaves that preference alone.
+    follows_reader: bool,
+}
+
+impl Chrome {
+    /// For a document. `is_looking`: the reader has selected something.
+    pub fn new(work: &Work, look: &Look, preferences: &Preferences, is_looking: bool) -> Chrome {
+        let is_listed = |name: &str| look.panels.iter().flatten().any(|listed| listed == name);
+        let (is_free, is_log) = (look.panels.is_none(), is_recorded(&work.scenario));
+        let (follows_reader, is_slim) = (is_free && !dom::is_framed(), !is_free && dom::is_framed());
+        // A lab that names no panels may speak of any.
+        let has_all = if follows_reader { !preferences.aside } else { is_free != look.other_panels };
+        let has_verbs = !is_log && (!is_slim || has_all || is_listed(VERBS) || work.can_undo());
+        let is_needed = |panel: &str| match panel {
+            "look" => is_looking || look.search.request.is_some(),
+            "next" => has_verbs && gesture::holds_all(&*work.run.session(), work.now),
+            "write" => is_free && is_text(&work.scenario),
+            _ => false,
+        };
+        let shown = NAMES.into_iter().filter(|(name, panel)| is_listed(name) || is_needed(panel));
+        let needs_tools =
+            !look.search.text.is_empty() || (!is_slim && (is_log || look.sight != ViewKind::SpaceTime));
+        Chrome {
+            only: (!has_all).then(|| shown.map(|(_, panel)| panel).collect()),
+            has_tools: needs_tools || if is_slim { has_all } else { preferences.tools },
+            needs_tools,
+            has_verbs,
+            is_slim,
+            follows_reader,
+        }
+    }
+
+    /// Whether this panel is in sight.
+    pub fn shows(&self, panel: &str) -> bool {
+        self.only.as_ref().is_none_or(|only| only.contains(&panel))
+    }
+
+    /// The page's classes.
+    pub fn classes(&self) -> Classes {
+        classes!(
+            self.only.as_ref().map(|only| if only.is_empty() { "no-side" } else { "few-panels" }),
+            (!self.has_tools).then_some("no-tools"),
+            self.is_slim.then_some("slim"),
+        )
+    }
+
+    /// The button that shows all panels, or puts them away.
+    pub fn panels_button(&self, actions: &Actions) -> Html {
+        let onclick = match self.follows_reader {
+            true => actions.preferring(PreferencesAction::Aside),
+            false => actions.looking(LookAction::OtherPanels),
+        };
+        let has_all = self.only.is_none();
+        let button = Button::new(Sign::Panel, "Panels", onclick).worded();
+        button.hint("h: nodes, invariants, script, set-up").class("quiet panels-key").pressed(has_all).html()
+    }
+
+    /// The button that shows the diagram's toolbar, or puts it away.
+    pub fn tools_button(&self, actions: &Actions) -> Html {
+        let button = Button::new(Sign::Eye, "View", actions.preferring(PreferencesAction::Tools)).worded();
+        let button = button.hint("other views, labels, search, zoom").class("quiet tools-key");
+        button.pressed(self.has_tools).disabled(self.needs_tools).html()
+    }
+}
