@@ -4,7 +4,7 @@ use lightcone_sim::time::Ns;
 use serde::Deserialize;
 
 use crate::blocks::maybe_written;
-use crate::lab::Selection;
+use crate::lab::{Miss, Selection};
 use crate::measure::Measure;
 use crate::predicate::Predicate;
 
@@ -42,6 +42,11 @@ pub(crate) struct LookBlock {
     pub scale: Option<ScaleWord>,
     pub clocks: Option<ClockWord>,
     pub view: Option<ViewWord>,
+    #[serde(default)]
+    pub focus: Vec<String>,
+    pub state: Option<Vec<String>>,
+    pub panels: Option<Vec<String>>,
+    pub crowded: Option<String>,
 }
 
 /// What a run is shown as.
@@ -117,6 +122,15 @@ pub(crate) struct ShowsBlock {
 pub(crate) struct PredictionBlock {
     pub question: String,
     pub choice: Vec<ChoiceBlock>,
+    #[serde(default)]
+    pub reading: bool,
+    #[serde(default)]
+    pub focus: Vec<String>,
+    pub state: Option<Vec<String>>,
+    #[serde(default, deserialize_with = "maybe_written")]
+    pub from: Option<Ns>,
+    #[serde(default, deserialize_with = "maybe_written")]
+    pub at: Option<Ns>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -129,21 +143,63 @@ pub(crate) struct ChoiceBlock {
     pub because: String,
 }
 
+/// An action, which has an `ask`, or a challenge, which has a `goal`.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct ActionBlock {
-    pub ask: String,
+pub(crate) struct TaskBlock {
+    pub ask: Option<String>,
+    pub goal: Option<String>,
     pub when: Predicate,
+    pub hint: Option<String>,
     pub solution: Vec<toml::Table>,
+    #[serde(default)]
+    pub miss: Vec<Miss>,
+    pub late: Option<String>,
+    #[serde(default)]
+    pub focus: Vec<String>,
+    pub state: Option<Vec<String>>,
+    #[serde(default, deserialize_with = "maybe_written")]
+    pub from: Option<Ns>,
+    #[serde(default, deserialize_with = "maybe_written")]
+    pub at: Option<Ns>,
+}
+
+/// See `docs/labs.md`, *control*.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ControlBlock {
+    pub label: String,
+    pub key: Option<String>,
+    pub from: Option<toml::Value>,
+    pub to: Option<toml::Value>,
+    pub step: Option<toml::Value>,
+    pub unit: Option<String>,
+    pub factor: Option<f64>,
+    #[serde(default)]
+    pub values: Vec<toml::Value>,
+    #[serde(default)]
+    pub names: Vec<String>,
+    #[serde(default)]
+    pub option: Vec<OptionBlock>,
+    pub report: Option<ReportBlock>,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct ChallengeBlock {
-    pub goal: String,
-    pub when: Predicate,
-    pub hint: Option<String>,
-    pub solution: Vec<toml::Table>,
+pub(crate) struct OptionBlock {
+    pub name: String,
+    #[serde(default)]
+    pub scenario: toml::Table,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReportBlock {
+    pub when: Option<Predicate>,
+    pub yes: Option<String>,
+    pub no: Option<String>,
+    pub measure: Option<Measure>,
+    pub text: Option<String>,
 }
 
 /// See `docs/labs.md`, *Tables*.

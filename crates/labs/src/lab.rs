@@ -7,8 +7,9 @@ use lightcone_sim::ids::{BadId, EventId, MsgId};
 use lightcone_sim::scenario::{Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
+use crate::control::Control;
 use crate::predicate::Predicate;
 use crate::prose::Block;
 use crate::table::Table;
@@ -73,6 +74,8 @@ pub struct Step {
     pub shows: Vec<Predicate>,
     /// Tables whose cells are runs.
     pub tables: Vec<Table>,
+    /// Sliders and switches in its text.
+    pub controls: Vec<Control>,
     /// A question to think about before one goes on.
     pub prediction: Option<Prediction>,
     /// Something to do or to bring about.
@@ -96,6 +99,28 @@ pub struct Look {
     pub clocks: Option<String>,
     /// What the run is shown as: `space-time`, `cluster`, `logs` or `table`.
     pub view: Option<String>,
+    /// The subjects that the picture is about. Without any, they follow from the other settings.
+    pub focus: Vec<String>,
+    /// The pictures of the nodes' state; `None`: the protocol's first ones.
+    pub state: Option<Vec<String>>,
+    /// The panels beside the diagram. [`Step::panels`] has the default.
+    pub panels: Option<Vec<String>>,
+    /// Why the step has more messages in focus than a strict check allows.
+    pub crowded: Option<String>,
+}
+
+/// What to look at once a question is answered or a solution is shown. What is absent follows from the run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Outcome {
+    /// The subjects that the picture is about.
+    pub focus: Vec<String>,
+    /// The pictures of the nodes' state; `None`: those of the step.
+    pub state: Option<Vec<String>>,
+    /// Where the search for the subjects begins.
+    pub from: Option<Ns>,
+    /// Where the playhead stops.
+    pub at: Option<Ns>,
 }
 
 /// Something in the diagram that a step points at.
@@ -145,6 +170,10 @@ pub struct Prediction {
     pub question: String,
     /// What may be answered; exactly one choice holds in the run.
     pub choices: Vec<Choice>,
+    /// Whether it asks the reader to read the picture, in which the answer is therefore visible.
+    pub reading: bool,
+    /// The scene of the answer.
+    pub outcome: Outcome,
 }
 
 /// One answer to a [`Prediction`].
@@ -183,4 +212,21 @@ pub struct Task {
     pub hint: Option<String>,
     /// Script entries that do it, as a proof that it can be done. Added to the scenario of the step.
     pub solution: Vec<Entry>,
+    /// What to tell a reader whose attempt has failed: the first that applies.
+    pub misses: Vec<Miss>,
+    /// What to tell a reader who has acted too late.
+    pub late: Option<String>,
+    /// The scene of the solution.
+    pub outcome: Outcome,
+}
+
+/// A likely way to fail at a [`Task`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Miss {
+    /// What holds in the reader's run then.
+    pub when: Predicate,
+    /// What the reader is told.
+    pub say: String,
 }

@@ -5,6 +5,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 
 use crate::judge::Judge;
+use crate::lab::Task;
 use crate::measure::{Calls, Measure};
 use crate::place::Place;
 use crate::predicate::{
@@ -21,6 +22,17 @@ impl Judge<'_> {
         let (changes, goals): (Vec<_>, Vec<_>) = missing.into_iter().partition(|(is_change, _)| *is_change);
         let clauses = if goals.is_empty() { changes } else { goals };
         clauses.into_iter().map(|(_, clause)| self.scenario().named(clause)).collect()
+    }
+
+    /// What to tell a reader whose run does not reach a task's goal, in whole sentences. None: it does.
+    pub fn feedback(&self, task: &Task, now: Key) -> Vec<String> {
+        if self.holds(&task.when, now) {
+            return Vec::new();
+        }
+        match task.misses.iter().find(|miss| self.holds(&miss.when, now)) {
+            Some(miss) => vec![miss.say.clone()],
+            None => self.missing(&task.when, now),
+        }
     }
 
     fn scenario(&self) -> &Scenario {

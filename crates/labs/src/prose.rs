@@ -61,6 +61,8 @@ pub enum Target {
     Lab(String),
     /// A page elsewhere, by https.
     Web(String),
+    /// Marks of the diagram, by their subjects: `[B's requests](focus:RequestVote+from+B)`.
+    Focus(Vec<String>),
 }
 
 impl Target {
@@ -71,13 +73,24 @@ impl Target {
             Some(("event", event)) => {
                 event.parse().map(Target::Event).map_err(|error: lightcone_sim::ids::BadId| error.to_string())
             }
+            Some(("focus", list)) if !list.is_empty() => Ok(Target::Focus(subjects(list))),
             Some(("lab", name)) => Ok(Target::Lab(name.to_owned())),
             Some(("https", _)) => Ok(Target::Web(link.to_owned())),
             _ => Err(format!(
-                "`{link}` leads nowhere: links are `at:TIME`, `event:ID`, `lab:NAME` or `https://…`"
+                "`{link}` leads nowhere: links are `at:TIME`, `event:ID`, `focus:SUBJECT`, `lab:NAME` or `https://…`"
             )),
         }
     }
+}
+
+/// The subjects of a link. Commas part them, except within quotes. `+` is a space, and `%2B` a plus.
+fn subjects(list: &str) -> Vec<String> {
+    let mut is_quoted = false;
+    let parts = list.split(|sign| {
+        is_quoted ^= sign == '"';
+        sign == ',' && !is_quoted
+    });
+    parts.map(|subject| subject.replace('+', " ").replace("%2B", "+").trim().to_owned()).collect()
 }
 
 /// What is being put together: blocks, or the inlines of one.

@@ -9,9 +9,11 @@ use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, T
 
 use crate::blocks::parse;
 use crate::catalog::{CHAPTERS, course};
+use crate::control::Control;
 use crate::error::{BadLab, TextError, instead};
-use crate::head::{ActionBlock, ChallengeBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock};
-use crate::lab::{Choice, Lab, Look, Prediction, Step, Task, TaskKind};
+use crate::head::{ControlBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock, TaskBlock};
+use crate::lab::{Choice, Lab, Look, Outcome, Prediction, Step, Task, TaskKind};
+use crate::panels::PANELS;
 use crate::predicate::{Name, Predicate};
 use crate::prose::Builder;
 use crate::table::Table;
@@ -132,7 +134,7 @@ impl<'a> Reader<'a> {
     /// The prose of the step at hand.
     fn add_prose(&mut self, prose: Vec<crate::prose::Block>) {
         match self.lab.steps.last_mut() {
-            Some(step) if step.is_asking() || !step.tables.is_empty() => step.after.extend(prose),
+            Some(step) if step.is_past_prose() => step.after.extend(prose),
             Some(step) => step.prose.extend(prose),
             None => self.lab.intro.extend(prose),
         }
@@ -140,7 +142,8 @@ impl<'a> Reader<'a> {
 
     /// A fenced block of TOML.
     fn block(&mut self, kind: &str, source: &str) -> Result<(), TextError> {
-        const KINDS: [&str; 7] = ["look", "scenario", "shows", "table", "prediction", "action", "challenge"];
+        const KINDS: [&str; 8] =
+            ["look", "scenario", "shows", "table", "control", "prediction", "action", "challenge"];
         if !KINDS.contains(&kind) {
             return Err(TextError::new(format!("there is no block `{kind}`: {}", instead(kind, KINDS))));
         }
@@ -155,14 +158,9 @@ impl<'a> Reader<'a> {
             "shows" => self.shows(source),
             "table" => self.table(source),
             "prediction" => self.prediction(source),
-            "action" => {
-                let block: ActionBlock = parse(source)?;
-                self.task(source, TaskKind::Action, (block.ask, block.when, None), &block.solution)
-            }
-            _ => {
-                let block: ChallengeBlock = parse(source)?;
-                self.task(source, TaskKind::Challenge, (block.goal, block.when, block.hint), &block.solution)
-            }
+            "control" => self.control(source),
+            "action" => self.task(source, TaskKind::Action),
+            _ => self.task(source, TaskKind::Challenge),
         }
     }
 
@@ -178,9 +176,13 @@ impl<'a> Reader<'a> {
         if block.from.zip(block.to).is_some_and(|(from, to)| from >= to) {
             return Err(TextError::new("`from` must come before `to`").near(source, "from"));
         }
+        if let Some(name) = block.panels.iter().flatten().find(|name| !PANELS.contains(&name.as_str())) {
+            let text = format!("there is no panel `{name}`: {}", instead(name, PANELS));
+            return Err(TextError::new(text).near(source, "panels"));
+        }
         if let Some(step) = self.step() {
-            let LookBlock { at, from, to, select, .. } = block;
-            step.look = Look { at, from, to, select, scale, clocks, view };
+            let LookBlock { at, from, to, select, focus, state, panels, crowded, .. } = block;
+            step.look = Look { at, from, to, select, scale, clocks, view, focus, state, panels, crowded };
         }
         Ok(())
     }
@@ -236,7 +238,9 @@ impl<'a> Reader<'a> {
             let given = given.map_err(|error| error.near(source, "if ="))?;
             choices.push(Choice { text: choice.text, given, when: choice.when, because: choice.because });
         }
-        let prediction = Prediction { question: block.question, choices };
+        let PredictionBlock { question, reading, focus, state, from, at, .. } = block;
+        let prediction =
+            Prediction { question, choices, reading, outcome: Outcome { focus, state, from, at } };
         match self.step() {
             Some(Step { prediction: Some(_), .. }) => {
                 Err(TextError::new("a step has one prediction at most"))
@@ -249,22 +253,39 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn task(
-        &mut self,
-        source: &str,
-        kind: TaskKind,
-        (goal, when, hint): (String, Predicate, Option<String>),
-        solution: &[toml::Table],
-    ) -> Result<(), TextError> {
-        self.names(source, &when)?;
-        let entries = scenario::entries(solution, &self.scenario);
+    fn control(&mut self, source: &str) -> Result<(), TextError> {
+        let block: ControlBlock = parse(source)?;
+        if let Some(when) = block.report.as_ref().and_then(|report| report.when.as_ref()) {
+            self.names(source, when)?;
+        }
+        let Some(step) = self.lab.steps.last_mut() else { return Ok(()) };
+        let place = if step.is_past_prose() { (true, step.after.len()) } else { (false, step.prose.len()) };
+        step.controls.push(Control::new(block, place, &self.scenario, self.registry)?);
+        Ok(())
+    }
+
+    fn task(&mut self, source: &str, kind: TaskKind) -> Result<(), TextError> {
+        let TaskBlock { ask, goal, when, hint, solution, miss: misses, late, focus, state, from, at } =
+            parse(source)?;
+        let goal = match (kind, ask, goal) {
+            (TaskKind::Action, Some(words), None) | (TaskKind::Challenge, None, Some(words)) => words,
+            (TaskKind::Action, ..) => return Err(TextError::new("an action has an `ask`, and no `goal`")),
+            (TaskKind::Challenge, ..) => {
+                return Err(TextError::new("a challenge has a `goal`, and no `ask`"));
+            }
+        };
+        for when in misses.iter().map(|miss| &miss.when).chain([&when]) {
+            self.names(source, when)?;
+        }
+        let entries = scenario::entries(&solution, &self.scenario);
         let solution = entries.map_err(|error| error.near(source, "solution"))?;
+        let outcome = Outcome { focus, state, from, at };
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
                 Err(TextError::new("a step has one action or challenge at most"))
             }
             Some(step) => {
-                step.task = Some(Task { kind, goal, when, hint, solution });
+                step.task = Some(Task { kind, goal, when, hint, solution, misses, late, outcome });
                 Ok(())
             }
             None => Ok(()),
@@ -305,8 +326,9 @@ impl<'a> Reader<'a> {
 const NO_STEPS: &str = "a lab has at least one step, which begins with a `## heading`";
 
 impl Step {
-    fn is_asking(&self) -> bool {
-        self.prediction.is_some() || self.task.is_some()
+    /// Whether the text that follows belongs to [`Step::after`].
+    fn is_past_prose(&self) -> bool {
+        self.prediction.is_some() || self.task.is_some() || !self.tables.is_empty()
     }
 
     fn new(title: String, line: usize) -> Step {
@@ -319,6 +341,7 @@ impl Step {
             scenario: None,
             shows: Vec::new(),
             tables: Vec::new(),
+            controls: Vec::new(),
             prediction: None,
             task: None,
         }
@@ -342,6 +365,15 @@ fn inside<'a>(events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>, end:
 /// The invariants of a protocol.
 fn monitors(entry: &ProtocolEntry, scenario: &Scenario) -> Vec<&'static str> {
     (entry.start)(scenario.clone()).map(|session| session.monitors()).unwrap_or_default()
+}
+
+/// The protocol that a scenario names.
+pub(crate) fn protocol_of<'a>(
+    scenario: &Scenario,
+    registry: &'a [ProtocolEntry],
+) -> Result<&'a ProtocolEntry, String> {
+    let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
+    entry.ok_or_else(|| format!("there is no protocol `{}`", scenario.protocol))
 }
 
 /// A run of a scenario, computed to its end; or why there is none.

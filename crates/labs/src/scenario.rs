@@ -48,6 +48,11 @@ pub(crate) fn changed(
     if let (Some(Value::Array(also)), Some(Value::Array(script))) = (also, value.get_mut("script")) {
         script.extend(also);
     }
+    validated(value, entry)
+}
+
+/// A scenario that this protocol can run.
+pub(crate) fn validated(value: Value, entry: &ProtocolEntry) -> Result<Scenario, TextError> {
     let scenario =
         lightcone_sim::validate::from_value(value).map_err(|bad| TextError::new(bad.to_string()))?;
     (entry.start)(scenario.clone()).map_err(|bad| TextError::new(bad.to_string()))?;
@@ -83,7 +88,7 @@ fn merge(base: &mut Value, changes: Value) {
 }
 
 /// TOML as JSON, with times such as `"310ms"` as nanoseconds.
-fn json(value: &toml::Value) -> Value {
+pub(crate) fn json(value: &toml::Value) -> Value {
     match value {
         toml::Value::String(text) => {
             let mut value = Value::from(text.as_str());

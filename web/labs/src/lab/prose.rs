@@ -135,6 +135,7 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
     match to {
         Target::Moment(at) => spot(Spot::Moment(*at), content),
         Target::Event(event) => spot(Spot::Event(*event), content),
+        Target::Focus(_) => content,
         Target::Lab(id) => {
             let href = Place::Lab { id: id.clone(), step: 0 }.fragment();
             html! { <a {href}>{ content }</a> }

@@ -140,7 +140,7 @@ fn inlines(content: &[Inline]) -> String {
                 )
             }
             // They lead into the run, which is not there yet.
-            Target::Moment(_) | Target::Event(_) => {
+            Target::Moment(_) | Target::Event(_) | Target::Focus(_) => {
                 format!("<span class=\"spot\">{}</span>", inlines(content))
             }
         },

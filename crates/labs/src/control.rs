@@ -1,0 +1,288 @@
+//! Sliders and switches in a lab's text. Each setting is a change of the step's scenario.
+
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::error::{TextError, instead};
+use crate::head::{ControlBlock, ReportBlock};
+use crate::judge::{Judge, end};
+use crate::lab::Lab;
+use crate::measure::Measure;
+use crate::predicate::Predicate;
+use crate::read::protocol_of;
+use crate::scenario::{changed, json, of_protocol, validated};
+
+/// A control has at most so many settings.
+const MAX_SETTINGS: usize = 201;
+
+/// A slider or a switch.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Control {
+    /// What it sets.
+    pub label: String,
+    /// Whether its settings are a range of numbers. Otherwise it is a switch.
+    pub is_slider: bool,
+    /// What it can be set to: at least two.
+    pub settings: Vec<Setting>,
+    /// The setting that the step's scenario has.
+    pub initial: usize,
+    /// The line below it.
+    pub report: Option<Report>,
+    /// Whether it stands in [`Step::after`](crate::Step::after) rather than in the step's prose.
+    pub is_after: bool,
+    /// How many blocks of that text stand before it.
+    pub place: usize,
+}
+
+/// One position of a [`Control`].
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Setting {
+    /// What it is called, with its unit: `150 ms`.
+    pub name: String,
+    change: Change,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+enum Change {
+    /// A value at a path such as `params.r`.
+    Value(String, Value),
+    /// What a block `scenario` could say.
+    Scenario(toml::Table),
+}
+
+/// What a [`Control`] tells about the run.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub enum Report {
+    /// The first sentence if a predicate holds, and the second otherwise.
+    Whether(Predicate, String, String),
+    /// A measure, and what it is called.
+    Measure(Measure, String),
+}
+
+impl Report {
+    /// The line for a run that is computed to its end.
+    pub fn of(&self, session: &dyn Session) -> String {
+        match self {
+            Report::Whether(when, yes, no) => {
+                let holds = Judge::new(session, &session.scenario().script).holds(when, end(session));
+                if holds { yes } else { no }.clone()
+            }
+            Report::Measure(measure, text) => match measure.of(session, end(session)) {
+                Some(number) if number.is_finite() => {
+                    format!("{text}: {} {}", measure.in_words(number), measure.unit())
+                }
+                Some(_) => format!("{text}: never"),
+                None => format!("{text}: there are no such calls"),
+            },
+        }
+    }
+
+    fn new(block: ReportBlock) -> Result<Report, TextError> {
+        match block {
+            ReportBlock { when: Some(when), yes: Some(yes), no: Some(no), measure: None, text: None } => {
+                Ok(Report::Whether(when, yes, no))
+            }
+            ReportBlock { when: None, yes: None, no: None, measure: Some(measure), text: Some(text) } => {
+                Ok(Report::Measure(measure, text))
+            }
+            _ => Err(TextError::new("a report has either `when`, `yes` and `no`, or `measure` and `text`")),
+        }
+    }
+}
+
+impl Lab {
+    /// A step's scenario with its controls at these settings, one index for each control; or why the protocol refuses them.
+    pub fn controlled(
+        &self,
+        step: usize,
+        settings: &[usize],
+        registry: &[ProtocolEntry],
+    ) -> Result<Scenario, String> {
+        let controls = self.steps.get(step).into_iter().flat_map(|step| &step.controls);
+        let moved = controls.zip(settings).filter(|(control, setting)| control.initial != **setting);
+        let moved: Vec<(&Control, &Setting)> =
+            moved.filter_map(|(control, &setting)| Some((control, control.settings.get(setting)?))).collect();
+        let changes: Vec<&Change> = moved.iter().map(|(_, setting)| &setting.change).collect();
+        applied(self.scenario_of(step), &changes, registry).map_err(|error| {
+            let named =
+                moved.iter().map(|(control, setting)| format!("{} at {}", control.label, setting.name));
+            format!("There is no run with {}: {}", named.collect::<Vec<_>>().join(" and "), error.text)
+        })
+    }
+}
+
+/// Values are set last and all at once: one may be valid only together with another.
+fn applied(base: &Scenario, changes: &[&Change], registry: &[ProtocolEntry]) -> Result<Scenario, TextError> {
+    let entry = |scenario: &Scenario| protocol_of(scenario, registry).map_err(TextError::new);
+    let mut scenario = base.clone();
+    for change in changes {
+        match change {
+            Change::Scenario(table) if table.contains_key("protocol") => {
+                scenario = of_protocol(table, registry)?.0;
+            }
+            Change::Scenario(table) => scenario = changed(&scenario, table, entry(&scenario)?)?,
+            Change::Value(..) => {}
+        }
+    }
+    let mut whole = serde_json::to_value(&scenario).unwrap_or_default();
+    for change in changes {
+        if let Change::Value(key, value) = change {
+            let place = key.split('.').try_fold(&mut whole, |within, part| match within {
+                Value::Array(items) => items.get_mut(part.parse::<usize>().ok()?),
+                Value::Object(_) | Value::Null => Some(&mut within[part]),
+                _ => None,
+            });
+            *place.ok_or_else(|| TextError::new(format!("the scenario has no `{key}`")))? = value.clone();
+        }
+    }
+    validated(whole, entry(&scenario)?)
+}
+
+impl Control {
+    /// A control as it is written in a step with this scenario.
+    pub(crate) fn new(
+        mut block: ControlBlock,
+        (is_after, place): (bool, usize),
+        scenario: &Scenario,
+        registry: &[ProtocolEntry],
+    ) -> Result<Control, TextError> {
+        let report = block.report.take().map(Report::new).transpose()?;
+        let settings = settings(&block)?;
+        if settings.len() < 2 {
+            return Err(TextError::new("a control has at least two settings"));
+        }
+        let tried = |setting: &Setting| applied(scenario, &[&setting.change], registry);
+        let initial = match &block.key {
+            Some(key) => initial(key, &settings, scenario)?,
+            None => {
+                let runs = settings.iter().map(tried).collect::<Result<Vec<_>, _>>()?;
+                let text = "one option must be the step's own scenario: give it no `scenario`";
+                runs.iter().position(|run| run == scenario).ok_or_else(|| TextError::new(text))?
+            }
+        };
+        // A key that the protocol does not know is refused with every value.
+        let others = || settings.iter().filter(|setting| **setting != settings[initial]).map(tried);
+        if !others().any(|run| run.is_ok()) {
+            others().next().transpose()?;
+        }
+        let is_slider = block.from.is_some();
+        Ok(Control { label: block.label, is_slider, settings, initial, report, is_after, place })
+    }
+}
+
+/// Which setting has the scenario's own value. What a scenario leaves out, such as a clock's drift, is 0 or off.
+fn initial(key: &str, settings: &[Setting], scenario: &Scenario) -> Result<usize, TextError> {
+    let whole = serde_json::to_value(scenario).unwrap_or_default();
+    let at = |key: &str| whole.pointer(&format!("/{}", key.replace('.', "/")));
+    let is_own = |setting: &Setting| match (&setting.change, at(key)) {
+        (Change::Value(_, value), Some(own)) => {
+            value == own || (own.is_number() && value.as_f64() == own.as_f64())
+        }
+        (Change::Value(_, value), None) => *value == 0 || *value == false,
+        (Change::Scenario(_), _) => false,
+    };
+    settings.iter().position(is_own).ok_or_else(|| {
+        TextError::new(match at(key) {
+            Some(own) => {
+                format!("the scenario has `{key}` = {own}, which must be one of the control's values")
+            }
+            None => {
+                let (within, name) =
+                    key.rsplit_once('.').map_or((Some(&whole), key), |(path, name)| (at(path), name));
+                let known = within.and_then(Value::as_object).into_iter().flat_map(|fields| fields.keys());
+                format!("the scenario has no `{key}`: {}", instead(name, known.map(String::as_str)))
+            }
+        })
+    })
+}
+
+fn settings(block: &ControlBlock) -> Result<Vec<Setting>, TextError> {
+    let with_unit = |name: String| block.unit.iter().fold(name, |name, unit| format!("{name} {unit}"));
+    let values: Vec<(String, Value)> = match (&block.key, &block.from, &block.to, &block.values[..]) {
+        (None, None, None, []) if !block.option.is_empty() => {
+            let options = block.option.iter().map(|option| Setting {
+                name: option.name.clone(),
+                change: Change::Scenario(option.scenario.clone()),
+            });
+            return Ok(options.collect());
+        }
+        (Some(_), Some(from), Some(to), []) if block.option.is_empty() => range(block, from, to)?,
+        (Some(_), None, None, values @ [_, ..]) if block.option.is_empty() => {
+            values.iter().map(|value| listed(value, block.factor)).collect()
+        }
+        _ => {
+            let text =
+                "a control has a `key` with `from` and `to`, or a `key` with `values`, or `[[option]]`s";
+            return Err(TextError::new(text));
+        }
+    };
+    if !block.names.is_empty() && block.names.len() != values.len() {
+        return Err(TextError::new(format!("`names` must name all {} values", values.len())));
+    }
+    let setting = |(place, (name, value)): (usize, (String, Value))| Setting {
+        name: block.names.get(place).cloned().unwrap_or_else(|| with_unit(name)),
+        change: Change::Value(block.key.clone().unwrap_or_default(), value),
+    };
+    Ok(values.into_iter().enumerate().map(setting).collect())
+}
+
+fn listed(value: &toml::Value, factor: Option<f64>) -> (String, Value) {
+    match (value, number(value)) {
+        (_, Some(number)) => numbered(number, value.is_str(), factor),
+        (toml::Value::Boolean(is_on), _) => (if *is_on { "on" } else { "off" }.to_owned(), json(value)),
+        (toml::Value::String(text), _) => (text.clone(), json(value)),
+        _ => (value.to_string(), json(value)),
+    }
+}
+
+fn range(
+    block: &ControlBlock,
+    from: &toml::Value,
+    to: &toml::Value,
+) -> Result<Vec<(String, Value)>, TextError> {
+    let step = block.step.as_ref().unwrap_or(&toml::Value::Integer(1));
+    let alike = |value: &toml::Value| number(value).filter(|_| value.is_str() == from.is_str());
+    let (Some(first), Some(last), Some(step)) = (alike(from), alike(to), alike(step)) else {
+        return Err(TextError::new(
+            "`from`, `to` and `step` are three numbers, or three times such as \"50ms\"",
+        ));
+    };
+    let steps = ((last - first) / step + 1e-9).floor();
+    if step <= 0.0 || !(1.0..MAX_SETTINGS as f64).contains(&steps) {
+        return Err(TextError::new(format!(
+            "`step` must lead from `from` up to `to` in 1 to {} steps",
+            MAX_SETTINGS - 1
+        )));
+    }
+    let at = |place: u32| numbered(first + f64::from(place) * step, from.is_str(), block.factor);
+    Ok((0..=steps as u32).map(at).collect())
+}
+
+/// A number, or a time in nanoseconds. A clock's offset has a sign.
+fn number(value: &toml::Value) -> Option<f64> {
+    match value {
+        toml::Value::Integer(number) => Some(*number as f64),
+        toml::Value::Float(number) => Some(*number),
+        toml::Value::String(text) if text.ends_with('s') => {
+            let (sign, size) = text.strip_prefix('-').map_or((1.0, text.as_str()), |size| (-1.0, size));
+            size.parse::<Ns>().ok().map(|size| sign * size.0 as f64)
+        }
+        _ => None,
+    }
+}
+
+/// A number as the reader sees it, and as the scenario has it.
+fn numbered(number: f64, is_time: bool, factor: Option<f64>) -> (String, Value) {
+    // Steps of 0.1 add up to 0.30000000000000004.
+    let tidy = |number: f64| if number.fract() == 0.0 { number } else { (number * 1e6).round() / 1e6 + 0.0 };
+    let sign = if number < 0.0 { "-" } else { "" };
+    let name = if is_time { format!("{sign}{}", Ns(number.abs() as u64)) } else { tidy(number).to_string() };
+    let value = tidy(number * factor.unwrap_or(1.0));
+    (name, if value.fract() == 0.0 { Value::from(value as i64) } else { Value::from(value) })
+}
