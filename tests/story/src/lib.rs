@@ -11,6 +11,7 @@ use lightcone_kit::chapter::Registered;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Form, Item, Standing};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -80,6 +81,28 @@ impl Story {
         let view = self.0.node(node, Key::end_of(at)).and_then(|node| node.view);
         let fields = view.into_iter().flat_map(|view| view.fields);
         fields.filter(|field| field.name == name).map(|field| field.value).collect()
+    }
+
+    /// What a node's picture of this name shows at a moment, in words: `milk A:1`, `[tentative]`, `-gone`, `1 of 2`.
+    pub fn drawn(&self, node: NodeId, at: Ns, name: &str) -> Vec<String> {
+        let word = |item: Item| {
+            let text = format!("{} {}", item.text, item.version).trim_end().to_owned();
+            match item.standing {
+                Standing::Firm => text,
+                Standing::Gone => format!("-{text}"),
+                _ => format!("[{text}]"),
+            }
+        };
+        let pictures = self.0.pictures(node, Key::end_of(at)).into_iter();
+        let words = pictures.filter(|picture| picture.name == name).flat_map(|picture| match picture.form {
+            Form::Value(item) => vec![word(item)],
+            Form::Set(items) => items.into_iter().map(word).collect(),
+            Form::Table { rows, .. } => rows.iter().map(|row| row.join("|")).collect(),
+            Form::Count { have, need, .. } => vec![format!("{have} of {need}")],
+            Form::Span(text) => vec![text],
+            other => vec![format!("{other:?}")],
+        });
+        words.collect()
     }
 
     /// A node's role at a moment; `None` while it is down.

@@ -51,9 +51,9 @@ impl Protocol for Gossip {
                 return ctx.send(at.unwrap_or(NodeId::server(0)), op);
             }
             Event::Message { msg, .. } if heard.insert(msg.clone()) => (Some(msg.clone()), 2),
-            Event::Message { .. } => return ctx.note(|| "I know that, and keep it to myself.".to_owned()),
+            Event::Message { .. } => return ctx.note(|| "The rumour is old, and stops here.".to_owned()),
             Event::Timer(()) => {
-                ctx.note(|| "Somebody may have been left out: I tell an old story.".to_owned());
+                ctx.note(|| "A node may have missed a rumour, so one is told again.".to_owned());
                 ctx.set_timer((), Ns::ms(500), Ns::s(1));
                 (heard.iter().nth(ctx.pick(heard.len() as u64) as usize).cloned(), 1)
             }

@@ -7,6 +7,7 @@ use itertools::Itertools;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Milestone, World};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Protocol, View};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::Map;
@@ -65,6 +66,11 @@ pub fn take<P: Protocol<Stable = Received>>(
 /// Adds a server's messages to its view.
 pub fn view(view: View, disk: &Received) -> View {
     disk.messages.keys().fold(view, |view, text| view.durable("message", text))
+}
+
+/// A server's messages, and after them others that it has only heard of.
+pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Picture {
+    Picture::set("messages", disk.messages.keys().map(Item::new).chain(announced))
 }
 
 /// The messages that a server has taken: two that speak of one message and two arrivals break [`ONCE`].

@@ -16,6 +16,7 @@ pub mod two_phase_commit;
 pub mod versions;
 
 mod compat;
+mod pictures;
 
 lightcone_kit::chapter! {
     run_2pc + connections: two_phase_commit::TwoPhaseCommit => explored,

@@ -31,6 +31,11 @@ impl<T: Copy + Ord> Versions<T> {
         self.0.iter().flat_map(|(key, versions)| versions.iter().map(move |(at, value)| (key, *at, value)))
     }
 
+    /// The newest version of each item.
+    pub(crate) fn newest(&self) -> impl Iterator<Item = (&Key, T, &Value)> {
+        self.0.iter().filter_map(|(key, versions)| versions.get_max().map(|(at, value)| (key, *at, value)))
+    }
+
     fn of<'a>(&'a self, items: &'a Items) -> Box<dyn Iterator<Item = (&'a Key, &'a TreeMap<T, Value>)> + 'a> {
         match items {
             Items::One(key) => Box::new(self.0.get(key).map(|versions| (key, versions)).into_iter()),

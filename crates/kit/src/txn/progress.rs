@@ -43,11 +43,13 @@ impl Progress {
                 }
                 Step::Append(key, element) => Request::Append(key.clone(), *element),
                 Step::If(constraint) if constraint.holds(self.known.iter()) => {
-                    ctx.note(|| format!("So far as I have seen, {constraint}: I go on."));
+                    ctx.note(|| format!("By what the transaction has read, {constraint} holds. It goes on."));
                     continue;
                 }
                 Step::If(constraint) => {
-                    ctx.note(|| format!("What I have seen is not {constraint}: I give up."));
+                    ctx.note(|| {
+                        format!("By what the transaction has read, {constraint} does not hold. It aborts.")
+                    });
                     self.gives_up = Some(Why::Unless(constraint.to_string()));
                     Request::Abort
                 }

@@ -11,6 +11,7 @@ use ecow::EcoString;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -107,6 +108,10 @@ impl Protocol for Broadcast {
 
     fn status(&self, (): &(), _: &Received) -> Status {
         Status { role: "server", weight: Weight::Thin, epoch: None }
+    }
+
+    fn pictures(&self, _: Option<&()>, disk: &Received) -> Vec<Picture> {
+        vec![received::picture(disk, std::iter::empty())]
     }
 
     fn view(&self, (): &(), disk: &Received) -> View {

@@ -11,8 +11,8 @@ impl Program {
         match self {
             Program::Reachable => format!("The root leads to {object}."),
             Program::Deadlock => format!("{object} waits for itself: this is a deadlock."),
-            Program::Garbage => format!("Nothing that I know leads to {object}: I free it."),
-            Program::Balance => format!("There is {object}."),
+            Program::Garbage => format!("No known link leads to {object}, so the server frees it."),
+            Program::Balance => format!("The balance is {object}."),
         }
     }
 }

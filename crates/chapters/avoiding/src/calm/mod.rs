@@ -33,6 +33,7 @@ use std::fmt;
 use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -198,6 +199,13 @@ impl Protocol for Calm {
 
     fn status(&self, state: &State, _: &Disk) -> Status {
         describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        match state {
+            Some(State::Client(_)) => Vec::new(),
+            _ => disk.pictures(self.params.program),
+        }
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

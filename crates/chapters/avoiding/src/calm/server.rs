@@ -5,6 +5,7 @@ use itertools::Itertools;
 use lightcone_kit::list::List;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::{Map, Set};
 
@@ -49,15 +50,33 @@ impl Disk {
         sealed.filter(|name| has_all(*name)).count() == usize::from(clients)
     }
 
-    pub(super) fn view(&self, program: Program) -> View {
-        let name = match program {
-            Program::Reachable => "reachable",
-            Program::Deadlock => "deadlocked",
-            Program::Garbage => "freed",
-            Program::Balance => "balance",
+    /// The facts that it has, and what it concludes from them.
+    pub(super) fn pictures(&self, program: Program) -> Vec<Picture> {
+        let fact = |fact: &Fact| match fact {
+            Fact::Link(from, to) => Item::new(format!("{from}→{to}")),
+            Fact::Money(money) => Item::new(format!("{money:+}")),
+            Fact::Seal => Item::new(fact),
         };
-        let view = View::default().durable(name, self.answer(program));
+        let concluded = match program {
+            Program::Balance => Picture::value(answer_name(program), Item::new(self.balance())),
+            _ => Picture::set(answer_name(program), self.concluded.iter().map(Item::new)),
+        };
+        vec![Picture::set("facts", self.facts.values().map(fact)), concluded]
+    }
+
+    pub(super) fn view(&self, program: Program) -> View {
+        let view = View::default().durable(answer_name(program), self.answer(program));
         self.facts.values().fold(view, |view, fact| view.durable("fact", fact))
+    }
+}
+
+/// What a program's conclusion is called.
+fn answer_name(program: Program) -> &'static str {
+    match program {
+        Program::Reachable => "reachable",
+        Program::Deadlock => "deadlocked",
+        Program::Garbage => "freed",
+        Program::Balance => "balance",
     }
 }
 
@@ -145,7 +164,8 @@ impl Calm {
             }
             disk.concluded.extend(concluded);
         } else {
-            ctx.note(|| "Facts may be missing: I conclude nothing yet.".to_owned());
+            let me = ctx.me();
+            ctx.note(|| format!("Facts may be missing, so {me} concludes nothing yet."));
         }
         ctx.persist(|old| *old = disk);
     }

@@ -1,11 +1,54 @@
-//! Messages for a reader.
+//! Replicas and messages for a reader.
 
 use itertools::Itertools;
+use lightcone_kit::readings::ms;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::MsgView;
 
-use super::data::{Change, Type};
+use super::data::{Change, Data, Entry, Type};
+use super::params::Clock;
 use super::replica::Update;
-use super::{Msg, Ret};
+use super::{Msg, Params, Ret};
+
+/// What a replica keeps, with its tags, timestamps and tombstones. A counter also shows the counts that it adds up.
+pub(super) fn pictures(params: &Params, data: &Data) -> Vec<Picture> {
+    let time = |time: u64| if params.clock == Clock::Logical { time.to_string() } else { ms(time as i64) };
+    let gone = |text| Item::new(text).standing(Standing::Gone);
+    let items = match data {
+        Data::Entries(entries) => {
+            let text = |entry: &Entry| {
+                [&entry.key, &entry.value].into_iter().filter(|part| !part.is_empty()).join("=")
+            };
+            entries.iter().map(|(dot, entry)| Item::new(text(entry)).version(dot)).collect_vec()
+        }
+        Data::Phases(added, removed) => {
+            let left = added.keys().filter(|element| !removed.contains_key(*element));
+            left.map(Item::new).chain(removed.keys().map(gone)).collect_vec()
+        }
+        Data::Latest(latest) => latest
+            .iter()
+            .map(|(at, by, value)| Item::new(value).version(format!("{}, {by}", time(*at))))
+            .collect_vec(),
+        Data::LatestByKey(map) => map
+            .cells()
+            .map(|(key, cell)| {
+                let item = cell
+                    .value
+                    .as_ref()
+                    .map_or_else(|| gone(key), |value| Item::new(format!("{key}={value}")));
+                item.version(time(cell.time))
+            })
+            .collect_vec(),
+        Data::Counts(_) | Data::Number(_) | Data::Text(_) => vec![Item::new(data.read(params.kind))],
+    };
+    let mut pictures = vec![Picture::set("replica", items)];
+    if let Data::Counts(counts) = data {
+        let counts =
+            counts.iter().map(|(node, (added, taken))| Item::new(format!("{node}: {}", added - taken)));
+        pictures.push(Picture::set("counts", counts));
+    }
+    pictures
+}
 
 pub(super) fn message(kind: Type, msg: &Msg) -> MsgView {
     match msg {

@@ -68,6 +68,11 @@ impl LatestMap {
         self.cells.iter().filter_map(|(key, cell)| Some((key, cell.value.as_ref()?)))
     }
 
+    /// Each key with its latest change, tombstones included.
+    pub(super) fn cells(&self) -> impl Iterator<Item = (&EcoString, &Cell)> {
+        self.cells.iter()
+    }
+
     /// How many keys it keeps, tombstones included.
     pub fn size(&self) -> usize {
         self.cells.len()

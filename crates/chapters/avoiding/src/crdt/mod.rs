@@ -33,6 +33,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -88,7 +89,10 @@ impl Crdt {
                 if replica.merge(self.params.kind, news) {
                     self.keep(replica, ctx);
                 } else {
-                    ctx.note(|| "This builds on updates that I have not seen: I cannot merge it.".to_owned());
+                    let me = ctx.me();
+                    ctx.note(|| {
+                        format!("{me} cannot merge this delta: it builds on updates that {me} has not seen.")
+                    });
                 }
             }
             Event::Message { msg: Msg::Updates(updates), .. } => {
@@ -123,7 +127,10 @@ impl Crdt {
         if let Some(time) = change.time_mut() {
             *time = self.params.clock.time(*time, wall(ctx));
             if *time < replica.data.time() {
-                ctx.note(|| "I know a write with a later time than my clock shows.".to_owned());
+                let me = ctx.me();
+                ctx.note(|| {
+                    format!("This write loses: {me} has a value with a later timestamp than its clock shows.")
+                });
             }
         }
         let before = replica.seen.clone();
@@ -155,13 +162,13 @@ impl Crdt {
     /// Another replica has seen these updates.
     fn on_seen(&self, from: NodeId, theirs: &Set<Dot>, asks: bool, ctx: &mut Ctx<'_, Crdt>) {
         let replica = self.replica(ctx);
-        let mine = &replica.seen;
+        let (me, mine) = (ctx.me(), &replica.seen);
         if !mine.is_subset(theirs) {
-            ctx.note(|| format!("{from} lacks what I have seen, so I send it."));
+            ctx.note(|| format!("{me} sends {from} the updates that {from} lacks."));
             ctx.send(from, self.news(&replica, theirs));
         }
         if asks && !theirs.is_subset(mine) {
-            ctx.note(|| format!("{from} has seen more than I: I ask for it."));
+            ctx.note(|| format!("{me} asks {from} for the updates that {me} lacks."));
             ctx.send(from, Msg::Seen(mine.clone(), false));
         }
     }
@@ -176,7 +183,8 @@ impl Crdt {
         if let Data::LatestByKey(map) = &mut replica.data {
             let forgotten = map.forget(before);
             if !forgotten.is_empty() {
-                ctx.note(|| format!("I throw away old tombstones: {}.", forgotten.join(", ")));
+                let me = ctx.me();
+                ctx.note(|| format!("{me} throws away old tombstones: {}.", forgotten.join(", ")));
                 ctx.persist(|disk| *disk = Some(replica));
             }
         }
@@ -185,7 +193,8 @@ impl Crdt {
     /// Writes what has been learned.
     fn keep(&self, replica: Replica, ctx: &mut Ctx<'_, Crdt>) {
         if ctx.stable().as_ref() == Some(&replica) {
-            ctx.note(|| "I know all that.".to_owned());
+            let me = ctx.me();
+            ctx.note(|| format!("The merge changes nothing at {me}."));
         } else {
             ctx.persist(|disk| *disk = Some(replica));
         }
@@ -302,6 +311,10 @@ impl Protocol for Crdt {
     fn status(&self, state: &State, _: &Option<Replica>) -> Status {
         let role = if matches!(state, State::Client(_)) { "client" } else { "replica" };
         Status { role, weight: Weight::Thin, epoch: None }
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Option<Replica>) -> Vec<Picture> {
+        disk.iter().flat_map(|replica| describe::pictures(&self.params, &replica.data)).collect_vec()
     }
 
     fn view(&self, state: &State, disk: &Option<Replica>) -> View {

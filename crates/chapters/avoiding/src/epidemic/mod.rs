@@ -24,6 +24,7 @@ use std::str::FromStr;
 use ecow::EcoString;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{self, Picture, Standing};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -245,6 +246,15 @@ impl Protocol for Epidemic {
     /// The role says it.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
+    }
+
+    fn pictures(&self, site: Option<&Site>, items: &Items) -> Vec<Picture> {
+        let known = items.iter().map(|(key, item)| match &item.value {
+            Some(value) => pictures::Item::new(format!("{key}={value}")),
+            None => pictures::Item::new(key).standing(Standing::Gone),
+        });
+        let picture = Picture::set("knows", known);
+        vec![if site.is_some_and(Site::is_hot) { picture.of_epoch(1) } else { picture }]
     }
 
     fn view(&self, site: &Site, items: &Items) -> View {

@@ -103,7 +103,7 @@ impl Epidemic {
     /// What happened in the last cycle counts: where somebody needed a rumour, it is hot as before. (Several may have asked for
     /// it where sites pull.)
     fn lose_interest(&self, site: &mut Site, ctx: &mut Ctx<'_, Epidemic>) {
-        let k = self.params.k;
+        let (me, k) = (ctx.me(), self.params.k);
         site.hot.retain(|key, rumour| {
             let was = std::mem::take(&mut rumour.was_known);
             rumour.is_older = true;
@@ -120,7 +120,7 @@ impl Epidemic {
                 Interest::Coin => !in_vain || ctx.pick(u64::from(k)) > 0,
             };
             if !stays {
-                ctx.note(|| format!("{key} seems to be old news: I stop telling it."));
+                ctx.note(|| format!("{me} loses interest in {key}, and stops spreading it."));
             }
             stays
         });

@@ -21,6 +21,7 @@ use ecow::EcoString;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -135,7 +136,8 @@ impl Plumtree {
     ) {
         if received::take(text, from, hops, ctx).is_none() {
             if self.params.variant != Variant::NoPrune {
-                ctx.note(|| format!("I have that already. {from} need not send me any more."));
+                let me = ctx.me();
+                ctx.note(|| format!("{me} has “{text}” already, and prunes its link to {from}."));
                 server.make_lazy(from);
                 ctx.send(from, Msg::Prune);
             }
@@ -175,7 +177,8 @@ impl Plumtree {
     ) {
         let Some((neighbour, fewer)) = announced.into_iter().min_by_key(|(_, hops)| *hops) else { return };
         if self.params.threshold > 0 && fewer + self.params.threshold <= hops {
-            ctx.note(|| format!("From {neighbour} it would have come over {fewer} links, and not {hops}."));
+            let me = ctx.me();
+            ctx.note(|| format!("The path through {neighbour} has {fewer} hops instead of {hops}, so {me} grafts that link."));
             server.make_eager(neighbour);
             ctx.send(neighbour, Msg::Graft(None));
             server.make_lazy(from);
@@ -210,8 +213,11 @@ impl Plumtree {
             return;
         }
         let (neighbour, _) = announced.remove(0);
+        let me = ctx.me();
         ctx.note(|| {
-            format!("“{text}” has not come: the tree is broken. I take the link to {neighbour} into it.")
+            format!(
+                "“{text}” was announced but has not come. {me} grafts its link to {neighbour} into the tree."
+            )
         });
         server.make_eager(neighbour);
         ctx.send(neighbour, Msg::Graft(Some(text.clone())));
@@ -317,6 +323,16 @@ impl Protocol for Plumtree {
             true => Status { role: "server", weight: Weight::Thin, epoch: None },
             false => Status { role: "waits", weight: Weight::Dashed, epoch: None },
         }
+    }
+
+    fn pictures(&self, server: Option<&Server>, disk: &Received) -> Vec<Picture> {
+        let tentative = |item: Item| item.standing(Standing::Tentative);
+        let announced = server.into_iter().flat_map(|server| server.missing.keys().map(Item::new));
+        let links = server.map(|server| {
+            let lazy = server.lazy.iter().map(Item::new).map(tentative);
+            Picture::set("links", server.eager.iter().map(Item::new).chain(lazy))
+        });
+        [received::picture(disk, announced.map(tentative))].into_iter().chain(links).collect()
     }
 
     fn view(&self, server: &Server, disk: &Received) -> View {

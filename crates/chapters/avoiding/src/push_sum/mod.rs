@@ -21,6 +21,7 @@ use itertools::Itertools;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -216,7 +217,7 @@ impl Protocol for PushSum {
                     return;
                 }
                 if *messages > before + 1 {
-                    ctx.note(|| "Messages were lost. This one makes up for them.".to_owned());
+                    ctx.note(|| format!("The running sum from {from} makes up for its missing messages."));
                 }
                 ctx.persist(|disk| {
                     disk.mass = disk.mass + (*total - had);
@@ -228,6 +229,18 @@ impl Protocol for PushSum {
 
     fn status(&self, (): &(), _: &Node) -> Status {
         Status { role: "node", weight: Weight::Thin, epoch: None }
+    }
+
+    fn pictures(&self, _: Option<&()>, node: &Node) -> Vec<Picture> {
+        let mass = node.mass;
+        if mass == Mass::default() {
+            return Vec::new();
+        }
+        let parts = format!("{} / {}", mass.sum_in_words(), mass.weight_in_words());
+        vec![
+            Picture::value("estimate", Item::new(mass.estimate_in_words())),
+            Picture::value("sum / weight", Item::new(parts)),
+        ]
     }
 
     fn view(&self, (): &(), node: &Node) -> View {

@@ -7,6 +7,7 @@ use lightcone_kit::txn::items::{Items, Key};
 use lightcone_kit::txn::whole::{Did, Ret};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
 
@@ -153,7 +154,8 @@ impl Client {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         self.tries += 1;
         if self.tries >= TRIES && self.phase != Phase::Commit {
-            ctx.note(|| "I give up. Nobody will see anything of this transaction.".to_owned());
+            let me = ctx.me();
+            ctx.note(|| format!("{me} aborts. Nobody will see any write of this transaction."));
             (self.waits, self.read) = (Map::new(), Map::new());
             return self.finish(Ret::NoAnswer, params, ctx);
         }
@@ -193,7 +195,12 @@ impl Client {
             return self.prepare(params, ctx);
         }
         if params.algorithm == Algorithm::Fast {
-            ctx.note(|| "I have seen a part of a transaction: I ask for the rest.".to_owned());
+            let me = ctx.me();
+            ctx.note(|| {
+                format!(
+                    "{me} may have read only part of a transaction, and asks for the rest in a second round."
+                )
+            });
         }
         self.ask(Phase::Second, missed, params, ctx);
     }
@@ -281,5 +288,13 @@ impl Client {
         let view = View::default().field("call", call).field("phase", phase);
         let read = self.read.iter().filter_map(|(key, version)| Some((key, version.as_ref()?)));
         read.fold(view, |view, (key, version)| view.field("has read", format!("{key}={}", version.value)))
+    }
+
+    /// What it has read.
+    pub(super) fn picture(&self) -> Picture {
+        let read = |(key, version): (&Key, &Option<Version>)| {
+            Item::new(format!("{key}={}", version.as_ref().map(|version| &version.value).text_or("nil")))
+        };
+        Picture::set("items", self.read.iter().map(read))
     }
 }

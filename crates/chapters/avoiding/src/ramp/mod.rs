@@ -40,6 +40,7 @@ use lightcone_kit::txn::whole as language;
 use lightcone_kit::txn::whole::{Ret, Step};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -304,6 +305,13 @@ impl Protocol for Ramp {
 
     fn status(&self, state: &State, _: &Disk) -> Status {
         describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        vec![match state {
+            Some(State::Client(client)) => client.picture(),
+            _ => disk.picture(),
+        }]
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

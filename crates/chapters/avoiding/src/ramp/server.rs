@@ -3,6 +3,7 @@
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::txn::items::Key;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
@@ -34,18 +35,27 @@ impl Disk {
         }
     }
 
+    /// The versions that readers see or will see, as `x=1`, and whether each is committed.
+    fn current(&self) -> impl Iterator<Item = (String, bool)> {
+        self.versions.iter().filter_map(|((key, stamp), version)| {
+            let latest = self.latest.get(key);
+            (latest <= Some(stamp)).then(|| (format!("{key}={}", version.value), latest == Some(stamp)))
+        })
+    }
+
     /// What it has, for the inspector.
     pub(super) fn view(&self) -> View {
-        let mut view = View::default();
-        for ((key, stamp), version) in self.versions.iter() {
-            let text = format!("{key}={}", version.value);
-            match self.latest.get(key) {
-                Some(latest) if stamp < latest => {}
-                Some(latest) if stamp == latest => view = view.durable("committed", text),
-                _ => view = view.durable("prepared", text),
-            }
-        }
-        view
+        self.current().fold(View::default(), |view, (text, is_committed)| {
+            view.durable(if is_committed { "committed" } else { "prepared" }, text)
+        })
+    }
+
+    /// The same as a picture.
+    pub(super) fn picture(&self) -> Picture {
+        let item = |(text, is_committed)| {
+            Item::new(text).standing(if is_committed { Standing::Firm } else { Standing::Tentative })
+        };
+        Picture::set("items", self.current().map(item))
     }
 }
 

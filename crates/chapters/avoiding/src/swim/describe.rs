@@ -1,10 +1,24 @@
-//! Messages for a reader.
+//! Members and messages for a reader.
 
 use itertools::Itertools;
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::MsgView;
 
-use super::members::{Health, News};
+use super::members::{Health, Members, News};
 use super::{Kind, Msg};
+
+/// Whom a member suspects or holds for dead, and how long its first suspect has left. `timer` names a suspicion's timer.
+pub(super) fn pictures(me: NodeId, members: &Members, timer: impl Fn(NodeId) -> String) -> Vec<Picture> {
+    let with = |health: Health, standing| {
+        let item = move |member| Item::new(member).version(health).standing(standing);
+        members.with(health, me).into_iter().map(item)
+    };
+    let failed = with(Health::Suspect, Standing::Tentative).chain(with(Health::Dead, Standing::Gone));
+    let suspect = members.with(Health::Suspect, me).first().copied();
+    let left = suspect.map(|suspect| Picture::timer("time-out", timer(suspect)));
+    [Picture::set("suspects", failed)].into_iter().chain(left).collect_vec()
+}
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg.kind {

@@ -24,6 +24,7 @@ use itertools::Itertools;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -188,7 +189,9 @@ impl Swim {
         if member.pings.is_multiple_of(TRY_THE_DEAD_EVERY) {
             let dead = member.members.with(Health::Dead, member.me);
             if let Some(&one) = dead.get(ctx.pick(dead.len().max(1) as u64) as usize) {
-                ctx.note(|| format!("{one} is held for dead. Has it come back?"));
+                ctx.note(|| {
+                    format!("{} pings {one}, which was declared dead, in case it is back.", member.me)
+                });
                 self.ping(member, one, ctx);
             }
         }
@@ -225,9 +228,7 @@ impl Swim {
         let others =
             member.members.living(member.me).into_iter().filter(|other| *other != silent).collect_vec();
         let helpers = shuffled(others, ctx).into_iter().take(self.params.helpers as usize);
-        ctx.note(|| {
-            format!("{silent} does not answer. Perhaps only I cannot reach it: I ask others to try.")
-        });
+        ctx.note(|| format!("{} gets no ack from {silent}, and asks others to ping it.", member.me));
         for helper in helpers {
             self.send(member, helper, Kind::PingReq(silent), number, ctx);
         }
@@ -266,8 +267,8 @@ impl Swim {
         }
         let health = if self.params.suspicion == Ns::ZERO { Health::Dead } else { Health::Suspect };
         ctx.note(|| match health {
-            Health::Dead => format!("Nobody has heard from {silent}: it is dead."),
-            _ => format!("Nobody has heard from {silent}: I suspect it, and tell the others."),
+            Health::Dead => format!("No ack has come, so {} declares {silent} dead.", member.me),
+            _ => format!("No ack has come, so {} suspects {silent}.", member.me),
         });
         self.hear(member, (silent, Standing { health, ..known }), ctx);
     }
@@ -276,7 +277,9 @@ impl Swim {
     fn on_suspicion(&self, member: &mut Member, suspect: NodeId, ctx: &mut Ctx<'_, Swim>) {
         let known = member.members.of(suspect);
         if known.health == Health::Suspect {
-            ctx.note(|| format!("{suspect} has not refuted the suspicion: it is dead."));
+            ctx.note(|| {
+                format!("{suspect} has not refuted the suspicion, so {} declares it dead.", member.me)
+            });
             self.hear(member, (suspect, Standing { health: Health::Dead, ..known }), ctx);
         }
     }
@@ -309,14 +312,16 @@ impl Swim {
             member.members.say(me, mine);
         } else if said.health == Health::Dead {
             if self.params.variant != Variant::SameLife {
-                ctx.note(|| format!("They hold {me} for dead. It joins again, as another member."));
+                ctx.note(|| {
+                    format!("{me} learns that it was declared dead, and joins again as a new member.")
+                });
                 self.join(member, said.life + 1, ctx);
             }
         } else {
             let raise = u32::from(self.params.variant != Variant::SameIncarnation);
             let incarnation = said.incarnation + raise;
             ctx.note(|| {
-                format!("They suspect {me}. It is alive, and says so with incarnation {incarnation}.")
+                format!("{me} learns that it is suspected, and refutes that with incarnation {incarnation}.")
             });
             member.members.say(me, Standing { incarnation, ..mine });
         }
@@ -423,6 +428,11 @@ impl Protocol for Swim {
             true => Status { role: "member", weight: Weight::Thin, epoch: None },
             false => Status { role: "suspects", weight: Weight::Dashed, epoch: None },
         }
+    }
+
+    fn pictures(&self, member: Option<&Member>, _: &Option<u32>) -> Vec<Picture> {
+        let Some(Member { me, members, .. }) = member else { return Vec::new() };
+        describe::pictures(*me, members, |suspect| self.describe_timer(&Timer::Suspicion(suspect)))
     }
 
     fn view(&self, member: &Member, _: &Option<u32>) -> View {

@@ -7,6 +7,7 @@ mod calm;
 mod crdt;
 mod epidemic;
 mod gossip;
+mod pictures;
 mod push_sum;
 mod ramp;
 mod swim;

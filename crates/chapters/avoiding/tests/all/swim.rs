@@ -39,18 +39,18 @@ fn all_hear_of_a_crash_and_nobody_else_is_declared_dead() {
 #[test]
 fn a_slow_member_refutes_and_is_dead_without_suspicion() {
     let story = play::<Swim>(slow("correct"));
-    assert!(story.noted(B, "They suspect B. It is alive, and says so with incarnation 1."));
+    assert!(story.noted(B, "B learns that it is suspected, and refutes that with incarnation 1."));
     assert_eq!(dead(&story), ["nobody"; 5]);
     assert!(story.broken().is_empty(), "{:?}", story.findings());
     let story = play::<Swim>(with(slow("correct"), "suspicion", 0));
     assert_eq!(story.broken(), [ACCURACY]);
-    assert!(story.noted(B, "They hold B for dead. It joins again, as another member."));
+    assert!(story.noted(B, "B learns that it was declared dead, and joins again as a new member."));
 }
 
 #[test]
 fn a_refutation_needs_a_higher_number() {
     let story = play::<Swim>(slow("same-incarnation"));
-    assert!(story.noted(B, "They suspect B. It is alive, and says so with incarnation 0."));
+    assert!(story.noted(B, "B learns that it is suspected, and refutes that with incarnation 0."));
     assert_eq!(story.broken(), [ACCURACY]);
 }
 

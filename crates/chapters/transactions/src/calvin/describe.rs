@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use lightcone_kit::txn::outcome::{Ret, listed};
 use lightcone_kit::words::TextOr;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::schedule::Waiting;
@@ -40,6 +41,18 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             view.field("transaction", current).field("waiting", client.calls.waiting())
         }
     }
+}
+
+/// A server's items, and whose transactions wait in its schedule.
+pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    if let Some(State::Client(_)) = state {
+        return Vec::new();
+    }
+    let waiting = |waiting: &Waiting| Item::new(waiting.task.call.client).standing(Standing::Tentative);
+    vec![
+        crate::pictures::items(&disk.schedule.items),
+        Picture::set("schedule", disk.schedule.queue.iter().map(waiting)),
+    ]
 }
 
 pub(super) fn question(question: &Question) -> Words {

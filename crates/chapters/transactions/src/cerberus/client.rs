@@ -173,7 +173,10 @@ impl Step<'_, '_> {
         if txn.restarts >= self.cerberus.params.restarts {
             return self.give_up(Why::Other("others were always quicker".to_owned()));
         }
-        self.ctx.note(|| format!("Somebody was here who knew {newer}. The transaction begins again."));
+        let me = self.ctx.me();
+        self.ctx.note(|| {
+            format!("Another transaction has seen {newer}, which is newer. {me} restarts its transaction.")
+        });
         txn.restarts += 1;
         txn.known = None;
         txn.heard.merge(newer);

@@ -2,6 +2,7 @@
 
 use ecow::EcoString;
 use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::View;
 use lightcone_sim::sorted::Map;
 
@@ -29,6 +30,24 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             let view = vectors(View::default().durable("log", disk.log.chosen.last_index()), "GVV", global);
             let view = if all.is_empty() { view } else { view.field("items", items(all)) };
             vectors(vectors(view, "UVV", update), "RVV", read)
+        }
+    }
+}
+
+/// The items, and the version vector that a transaction knows or a keeper holds.
+pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
+    match state {
+        None => Vec::new(),
+        Some(State::Client(client)) => {
+            let known = client.txn.known.iter().filter(|_| client.runner.program.is_some());
+            vec![client.runner.picture(), Picture::set("vectors", known.map(Item::new))]
+        }
+        Some(State::Server(server)) => {
+            let Store { global, items, update, read, .. } = &server.items;
+            let vectors = [("GVV", global), ("UVV", update), ("RVV", read)].into_iter();
+            let vectors = vectors
+                .flat_map(|(name, all)| all.values().map(move |vector| Item::new(vector).version(name)));
+            vec![crate::pictures::items(items), Picture::set("vectors", vectors)]
         }
     }
 }

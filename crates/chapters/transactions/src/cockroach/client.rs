@@ -185,8 +185,9 @@ impl Step<'_, '_> {
                 parts.or_default(group).push(items.clone());
             }
         }
+        let me = self.ctx.me();
         self.ctx
-            .note(|| format!("I have read at {at} and can only commit at {commit}: has anything changed?"));
+            .note(|| format!("{me} read at {at} but must commit at {commit}, so it refreshes its reads."));
         let refresh =
             |(&group, items): (&u16, &Vec<Items>)| (group, Question::Refresh(items.clone(), at, commit));
         let questions = parts.iter().map(refresh).collect_vec();
@@ -224,7 +225,8 @@ impl Step<'_, '_> {
         if restarts >= self.cockroach.params.restarts {
             return self.give_up(why);
         }
-        self.ctx.note(|| format!("The transaction begins again, at {at}: {why}."));
+        let me = self.ctx.me();
+        self.ctx.note(|| format!("{me} restarts its transaction at {at}: {why}."));
         self.client.restarts += 1;
         self.forget();
         if is_aborted {

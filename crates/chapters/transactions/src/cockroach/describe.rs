@@ -3,11 +3,13 @@
 use itertools::Itertools;
 use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::protocol::View;
 
 use super::messages::{Answer, Fate, Question, Reply};
 use super::{Disk, State};
 use crate::groups::asking::Words;
+use crate::pictures::{committed, pending};
 
 /// How many versions are shown.
 const SHOWN: usize = 6;
@@ -38,6 +40,28 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             })
         }
     }
+}
+
+/// Versions and intents with their timestamps, and a transaction's timestamp.
+pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
+    let mut pictures = match state {
+        None => return Vec::new(),
+        Some(State::Client(client)) => {
+            let at = client.runner.program.iter().map(|_| Item::new(client.txn.at));
+            vec![client.runner.picture(), Picture::set("timestamp", at)]
+        }
+        Some(State::Server(server)) => {
+            let store = &server.store;
+            let versions = store.versions.newest().map(|(key, at, value)| committed(key, value).version(at));
+            let intents = store
+                .intents
+                .iter()
+                .map(|(key, intent)| pending(key, intent.value.as_ref()).version(intent.at));
+            vec![Picture::set("items", versions.chain(intents))]
+        }
+    };
+    pictures.push(Picture::new("clock", Form::Clock));
+    pictures
 }
 
 fn fate(fate: &Fate) -> Words {

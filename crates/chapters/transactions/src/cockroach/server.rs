@@ -272,9 +272,7 @@ impl Step<'_, '_> {
         }
         let store = &self.server.store;
         if let Some(newer) = store.versions.newest_between(items, at, limit) {
-            self.ctx.note(|| {
-                format!("Something was written at {newer}. By another clock that may have been before this transaction began.")
-            });
+            self.ctx.note(|| format!("A value from {newer} lies in the read's uncertainty interval: it may be older than the transaction."));
             return self.reply(from, call, Answer::Uncertain(newer));
         }
         let seen = store.versions.as_of(items, at);

@@ -136,7 +136,8 @@ impl<I, A: Clone> Server<I, A> {
             let answer = protocol.run(&mut items, question, ctx);
             if items == self.items {
                 ctx.note(|| {
-                    "This changes nothing, and nobody else leads: it needs no place in the log.".to_owned()
+                    "The request changes nothing, so the leader answers under its lease, without the log."
+                        .to_owned()
                 });
                 return ctx.send(call.client, GroupMsg::Answer(call, answer));
             }

@@ -47,6 +47,10 @@ macro_rules! protocol_items {
             describe::view(state, disk)
         }
 
+        fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<lightcone_sim::pictures::Picture> {
+            describe::pictures(state, disk)
+        }
+
         fn log(
             &self,
             state: Option<&State>,

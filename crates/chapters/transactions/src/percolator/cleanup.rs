@@ -12,11 +12,10 @@ impl Step<'_, '_> {
         let Some(running) = &self.client.running else { return };
         let then = Box::new(running.phase.clone());
         let (key, lock) = (key.clone(), lock.clone());
+        let me = self.ctx.me();
         self.ctx.note(|| {
             let Lock { client, primary, .. } = &lock;
-            format!(
-                "{key} is locked by {client}'s transaction. Its primary lock is at {primary}: how did it end?"
-            )
+            format!("{me} finds {client}'s lock on {key}, and checks its primary lock on {primary}.")
         });
         self.enter(if self.percolator.is(Variant::IgnorePrimary) {
             Phase::Clean(key, lock, Fate::RolledBack, then)

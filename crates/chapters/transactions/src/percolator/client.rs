@@ -317,7 +317,8 @@ impl Step<'_, '_> {
         let Some(running) = &self.client.running else { return };
         let keys = running.program.writes.keys().cloned().collect_vec();
         let (start, commit) = (running.start, running.commit);
-        self.ctx.note(|| format!("The primary is committed at {commit}, and so is the transaction."));
+        self.ctx
+            .note(|| format!("The primary is committed at timestamp {commit}, so the whole transaction is."));
         self.finish_others(&keys[1..], Fate::Committed(commit));
         self.client.committed = Some((start, keys));
         self.end();

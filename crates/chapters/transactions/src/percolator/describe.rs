@@ -3,6 +3,7 @@
 use lightcone_kit::txn::items::{Items, Key, Value};
 use lightcone_kit::txn::outcome::{listed, shown};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Answer, Body, Fate, Lock, Msg, Request};
@@ -74,6 +75,39 @@ fn client_view(client: &Client) -> View {
     running.program.writes.iter().fold(view, |view, (key, value)| {
         view.field("will write", format!("{key} = {}", shown(value.as_ref())))
     })
+}
+
+/// A tablet's three columns, and the timestamps of the oracle and of a transaction.
+pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    let timestamps = match state {
+        Some(State::Oracle(last)) => vec![("last", *last)],
+        Some(State::Client(client)) => client
+            .running
+            .iter()
+            .flat_map(|running| [("start", running.start), ("commit", running.commit)])
+            .collect(),
+        _ if disk.cells.is_empty() => return Vec::new(),
+        _ => {
+            let rows = disk.cells.iter().flat_map(|(key, cell)| rows(key, cell)).collect();
+            return vec![Picture::new("columns", Form::Table { columns: &["data", "lock", "write"], rows })];
+        }
+    };
+    let given = timestamps.into_iter().filter(|(_, at)| *at > 0);
+    vec![Picture::set("timestamps", given.map(|(name, at)| Item::new(format!("{name} {at}"))))]
+}
+
+/// The value that waits under a lock, and the last one that was committed.
+fn rows(key: &Key, cell: &Cell) -> Vec<Vec<String>> {
+    let data = |start| format!("{key}={} @{start}", shown(cell.data.get(&start)));
+    let locked = cell.lock.as_ref().map(|lock| {
+        let place = if lock.primary == *key { "primary".to_owned() } else { format!("see {}", lock.primary) };
+        vec![data(lock.start), place, String::new()]
+    });
+    let written = cell.write.iter().next_back();
+    locked
+        .into_iter()
+        .chain(written.map(|write| vec![data(write.start), String::new(), format!("@{}", write.commit)]))
+        .collect()
 }
 
 fn request(request: &Request) -> (&'static str, String, String) {

@@ -49,6 +49,7 @@ use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -232,6 +233,10 @@ impl Protocol for Percolator {
     /// Each transaction has the colour of its client.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

@@ -134,7 +134,8 @@ impl Percolator {
         }
         if let Some(lock) = lock {
             let client = lock.client;
-            ctx.note(|| format!("The primary lock is old, so {client} counts as dead: I roll back."));
+            let me = ctx.me();
+            ctx.note(|| format!("The primary lock has expired, so {client} counts as dead. {me} rolls its transaction back."));
         }
         Answer::Ended(self.finish(key, start, Fate::RolledBack, ctx))
     }

@@ -1,5 +1,6 @@
 //! Nodes and messages for a reader.
 
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Phase, Ret, State, Step};
@@ -33,6 +34,19 @@ fn server(disk: &Disk) -> View {
         let text = if *step == Step::Done { "done" } else { "undone" };
         view.durable("step", format!("{id}: {text}"))
     })
+}
+
+/// The coordinator's last saga, and a service's last booking.
+pub(super) fn pictures(disk: &Disk) -> Vec<Picture> {
+    let saga = disk.sagas.get_max().map(|(_, (_, phase))| match phase {
+        Phase::Forward(server) => Item::new(format!("do {server}")).standing(Standing::Tentative),
+        Phase::Back(server) => Item::new(format!("undo {server}")).standing(Standing::Tentative),
+        Phase::Ended(ret) => Item::new(ret),
+    });
+    let step = disk.steps.get_max().map(|(_, step)| {
+        Item::new("booking").standing(if *step == Step::Done { Standing::Firm } else { Standing::Gone })
+    });
+    saga.into_iter().chain(step).map(|item| Picture::value("saga", item)).collect()
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

@@ -23,6 +23,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -291,6 +292,10 @@ impl Protocol for Saga {
 
     fn status(&self, state: &State, disk: &Disk) -> Status {
         describe::status(state, disk)
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(disk)
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

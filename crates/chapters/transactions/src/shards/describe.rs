@@ -3,6 +3,7 @@
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::txn::items::{Key, Value};
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::View;
 
 use super::server::{Answer, Piece, Server};
@@ -29,6 +30,11 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             view.field("transaction", current).field("waiting", client.calls.waiting())
         }
     }
+}
+
+pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
+    let Some(State::Server(server)) = state else { return Vec::new() };
+    vec![crate::pictures::items(&server.items)]
 }
 
 pub(super) fn piece(piece: &Piece) -> Words {

@@ -2,6 +2,7 @@
 
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{About, Database, Msg, Record, State};
@@ -54,6 +55,18 @@ pub(super) fn view(state: &State, disk: &Record) -> View {
             }
         }
     }
+}
+
+/// The newest database that a node has, and its number.
+pub(super) fn pictures(state: Option<&State>, disk: &Record) -> Vec<Picture> {
+    let database = match state {
+        Some(State::Writer(writer)) => Some(&writer.record.database),
+        Some(State::Client(client)) => client.database.as_ref(),
+        Some(State::Storage) => Some(&disk.database),
+        None => Some(&disk.database).filter(|database| database.t > 0),
+    };
+    let Some(database) = database else { return Vec::new() };
+    vec![crate::pictures::items(&database.items), Picture::value("database", Item::new(database))]
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

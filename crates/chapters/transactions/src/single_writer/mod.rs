@@ -27,6 +27,7 @@ use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::txn::progress::Progress;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -264,6 +265,10 @@ impl Protocol for SingleWriter {
 
     fn status(&self, state: &State, _: &Record) -> Status {
         describe::status(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Record) -> Vec<Picture> {
+        describe::pictures(state, disk)
     }
 
     fn view(&self, state: &State, disk: &Record) -> View {

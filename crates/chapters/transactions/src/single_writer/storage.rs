@@ -24,12 +24,17 @@ pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<
                 record.beats = 0;
             });
         }
-        Msg::TakeOver(..) => ctx.note(|| "Somebody has shown up since: nothing changes.".to_owned()),
+        Msg::TakeOver(..) => {
+            ctx.note(|| "The storage refuses the takeover: a writer has been active since.".to_owned())
+        }
         Msg::Store(next) if next.t == t + 1 || params.variant == Variant::NoCompare => {
             ctx.persist(|record| record.database = next.clone());
         }
         Msg::Store(next) if next.last != last => ctx.note(|| {
-            format!("It was made from t={}, and there is t={t}: I refuse it.", next.t.saturating_sub(1))
+            format!(
+                "The storage refuses this database: it was made from t={}, but t={t} is stored.",
+                next.t.saturating_sub(1)
+            )
         }),
         _ => {} // A reader looks, or this database came twice.
     }

@@ -167,7 +167,7 @@ impl SingleWriter {
         let wrote = std::mem::replace(&mut writer.writes, record.writer == Some(me));
         if !writer.writes {
             if wrote {
-                ctx.note(|| "Another server writes: I stand by.".to_owned());
+                ctx.note(|| format!("Another server is the writer, so {me} stands by."));
                 (writer.queue, writer.current) = (List::new(), None);
                 ctx.cancel(Timer::Work);
                 ctx.cancel(Timer::Patience);
@@ -176,7 +176,7 @@ impl SingleWriter {
         }
         if !wrote {
             writer.missed = 0;
-            ctx.note(|| "I am the writer.".to_owned());
+            ctx.note(|| format!("{me} is the writer."));
             self.publish(&Msg::Heartbeat(record.database.clone()), ctx);
         }
         let Some(current) = writer.current.as_ref() else { return };
@@ -186,7 +186,7 @@ impl SingleWriter {
             self.publish(&Msg::News(record.database.clone()), ctx);
             self.start_next(writer, ctx);
         } else if record.database.t >= current.next.t {
-            ctx.note(|| "The database has changed since I began: I run the transaction again.".to_owned());
+            ctx.note(|| format!("The database has changed, so {me} runs the transaction again."));
             let task = current.task.clone();
             writer.current = None;
             if !self.has_run(writer, task.id) {
@@ -209,7 +209,8 @@ impl SingleWriter {
         if writer.missed < self.params.missed {
             return ctx.send(STORAGE, Msg::Look(None));
         }
-        ctx.note(|| "The writer is silent: I take over.".to_owned());
+        let me = ctx.me();
+        ctx.note(|| format!("The writer is silent, so {me} tries to take over."));
         writer.missed = 0;
         ctx.send(STORAGE, Msg::TakeOver(epoch, beats));
     }

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::readings::ms;
 use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::outcome::{listed, shown};
+use lightcone_sim::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{Status, View};
 
 use super::client::Client;
@@ -11,6 +12,7 @@ use super::messages::{Answer, Commit, Fate, Question, Timestamp, Writes};
 use super::server::Server;
 use super::{Disk, State};
 use crate::groups::asking::Words;
+use crate::pictures::{committed, pending};
 
 /// How many versions are shown.
 const SHOWN: usize = 6;
@@ -61,6 +63,29 @@ fn client_view(client: &Client) -> View {
         Some(at) => view.field("reads at", ms(at)),
         None => view,
     }
+}
+
+/// Versions and prepared writes with their timestamps, a leader's locks and its commit wait, and the clock.
+pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
+    let server = match state {
+        None => return Vec::new(),
+        Some(State::Client(client)) => return vec![client.runner.picture()],
+        Some(State::Server(server)) => server,
+    };
+    let Server { store, office, .. } = &**server;
+    let versions = store.versions.newest().map(|(key, at, value)| committed(key, value).version(ms(at)));
+    let prepared = store.prepared.values().flat_map(|prepared| prepared.writes.iter());
+    let prepared = prepared.map(|(key, value)| pending(key, value.as_ref()));
+    let locks = office.locks.0.iter().flat_map(|(txn, held)| {
+        let items = held.writes.iter().chain(held.reads.iter().filter(|read| !held.writes.contains(read)));
+        items.map(|items| Item::new(items).version(txn.client).standing(Standing::Tentative))
+    });
+    let mut pictures = vec![Picture::set("items", versions.chain(prepared)), Picture::set("locks", locks)];
+    if server.is_in_commit_wait() {
+        pictures.push(Picture::new("commit wait", Form::Span("commit wait".to_owned())));
+    }
+    pictures.push(Picture::new("clock", Form::Clock));
+    pictures
 }
 
 fn written(writes: &Writes) -> String {

@@ -1,6 +1,7 @@
 //! A group's leader: locks items, gives timestamps, and coordinates transactions with other groups (§4.2.1).
 
 use itertools::Itertools;
+use lightcone_kit::readings::ms;
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::txn::items::Items;
 use lightcone_kit::txn::outcome::{Txn, Why};
@@ -174,7 +175,9 @@ impl Step<'_, '_> {
             self.give_up(txn, Why::Other(format!("{client}'s transaction is older")));
             return false;
         }
-        self.ctx.note(|| format!("{client}'s transaction is older, so {}'s loses its locks.", txn.client));
+        self.ctx.note(|| {
+            format!("{client}'s transaction is older and wounds {}'s, which loses its locks.", txn.client)
+        });
         self.server.office.forget(txn);
         true
     }
@@ -287,7 +290,7 @@ impl Step<'_, '_> {
         self.server.office.last = self.server.office.last.max(latest).max(prepared.saturating_sub(1));
         let at = self.server.office.next_timestamp();
         self.ctx.note(|| {
-            "All are prepared. The transaction gets a timestamp that has not passed anywhere.".to_owned()
+            format!("All groups are prepared. The coordinator picks the commit timestamp {}.", ms(at))
         });
         self.server.office.written.insert(txn, at);
         self.write(Entry::End(txn, Fate::Committed(at), writes));

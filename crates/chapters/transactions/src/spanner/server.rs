@@ -68,6 +68,11 @@ pub(super) struct Step<'a, 'c> {
 }
 
 impl Server {
+    /// Whether it leads, and keeps an agreed commit back until its timestamp has passed.
+    pub(super) fn is_in_commit_wait(&self) -> bool {
+        self.held.is_some() && self.replica.leads().is_some()
+    }
+
     pub(super) fn start(spanner: &Spanner, ctx: &mut Ctx<'_, Spanner>) -> Server {
         let mut server = Server {
             replica: Replica::start(spanner, ctx),

@@ -1,6 +1,7 @@
 //! Servers and messages for a reader.
 
 use itertools::Itertools;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Disk, Msg, Phase, State, Waits};
@@ -44,6 +45,13 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
             view.durable("last", last).durable("transactions", listed)
         }
     }
+}
+
+/// How far a server is with its last transaction.
+pub(super) fn pictures(disk: &Disk) -> Vec<Picture> {
+    let Some((_, phase)) = disk.phases.iter().next_back() else { return Vec::new() };
+    let standing = if phase.is_final() { Standing::Firm } else { Standing::Tentative };
+    vec![Picture::value("state", Item::new(phase.name()).standing(standing))]
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

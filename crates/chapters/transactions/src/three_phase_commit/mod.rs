@@ -30,6 +30,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -104,7 +105,7 @@ impl ThreePhaseCommit {
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
         if ctx.stable().calls.contains(&client.1) {
-            return ctx.note(|| "This call has come before.".to_owned());
+            return ctx.note(|| "The call is a duplicate, and does not run again.".to_owned());
         }
         let me = ctx.me();
         let txn = Txn { by: me, number: ctx.stable().begun + 1 };
@@ -221,7 +222,7 @@ impl ThreePhaseCommit {
             }
             Msg::Vote(txn, false) => {
                 if matches!(all.get(txn), Some(Open { waits: Waits::Votes(_), .. })) {
-                    ctx.note(|| format!("{from} has said no, so all abort."));
+                    ctx.note(|| format!("{from} voted no, so all abort."));
                     self.decide(all, *txn, false, ctx);
                 }
             }
@@ -349,6 +350,10 @@ impl Protocol for ThreePhaseCommit {
     /// The role says it all.
     fn epoch_name(&self, _: u64) -> String {
         String::new()
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(disk)
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

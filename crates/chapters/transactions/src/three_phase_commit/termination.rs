@@ -12,7 +12,8 @@ impl ThreePhaseCommit {
         let Some(open) = all.get_mut(&txn) else { return };
         match open.waits.clone() {
             Waits::Votes(_) => {
-                ctx.note(|| "Not all have voted, so all abort.".to_owned());
+                let me = ctx.me();
+                ctx.note(|| format!("A vote is missing, so {me} aborts {txn}."));
                 self.decide(all, txn, false, ctx);
             }
             // Those that do not know that all said yes are down. They ask when they come back.
@@ -20,7 +21,10 @@ impl ThreePhaseCommit {
             Waits::States(states) => self.terminate(all, txn, &states, ctx),
             Waits::Others => self.ask_how_it_ended(open, txn, ctx),
             Waits::Coordinator(coordinator) => {
-                ctx.note(|| format!("{coordinator}, the coordinator, is silent: it is down."));
+                let me = ctx.me();
+                ctx.note(|| {
+                    format!("{me} times out and assumes that the coordinator, {coordinator}, is down.")
+                });
                 if self.params.variant == Variant::DecideAlone {
                     let commits = ctx.stable().phases.get(&txn) == Some(&Phase::Committable);
                     return self.end(all, txn, commits, ctx);
@@ -46,7 +50,7 @@ impl ThreePhaseCommit {
     /// This server coordinates: how far are the others?
     fn ask_states(&self, open: &mut Open, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let me = ctx.me();
-        ctx.note(|| format!("{me} is the lowest that is up: it finds out how far the others are."));
+        ctx.note(|| format!("{me} is the lowest server that is up. As the new coordinator, it asks the others for their states."));
         for peer in ctx.peers().filter(|peer| !open.down.contains(peer)) {
             ctx.send(peer, Msg::StateRequest(txn));
         }
@@ -116,16 +120,22 @@ impl ThreePhaseCommit {
     ) {
         let is_any = |phase| states.values().any(|state| *state == phase);
         if is_any(Phase::Aborted) {
-            ctx.note(|| "One has aborted, so all abort (TR1).".to_owned());
+            ctx.note(|| "One server has aborted, so all abort (termination rule 1).".to_owned());
             self.decide(all, txn, false, ctx);
         } else if is_any(Phase::Committed) {
-            ctx.note(|| "One has committed, so all commit (TR2).".to_owned());
+            ctx.note(|| "One server has committed, so all commit (termination rule 2).".to_owned());
             self.decide(all, txn, true, ctx);
         } else if !is_any(Phase::Committable) {
-            ctx.note(|| "All are uncertain, so nobody has committed: all abort (TR3).".to_owned());
+            ctx.note(|| {
+                "All servers are uncertain, so nobody has committed: all abort (termination rule 3)."
+                    .to_owned()
+            });
             self.decide(all, txn, false, ctx);
         } else {
-            ctx.note(|| "One knows that all said yes: all are to know it, and then commit (TR4).".to_owned());
+            ctx.note(|| {
+                "One server is committable: all get pre-commit, and then commit (termination rule 4)."
+                    .to_owned()
+            });
             let unaware =
                 states.iter().filter(|(node, phase)| **node != ctx.me() && **phase == Phase::Uncertain);
             let unaware = unaware.map(|(node, _)| *node).collect();
@@ -135,7 +145,8 @@ impl ThreePhaseCommit {
 
     /// A server that was down asks everybody, until one knows.
     pub(super) fn ask_how_it_ended(&self, open: &mut Open, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
-        ctx.note(|| format!("I was down when {txn} went on without me. How did it end?"));
+        let me = ctx.me();
+        ctx.note(|| format!("{me} was down during {txn}, and asks for the decision."));
         for peer in ctx.peers() {
             ctx.send(peer, Msg::HowDidItEnd(txn));
         }

@@ -33,7 +33,8 @@ impl Client {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         if let Some(other) = at.filter(|&node| node != COORDINATOR) {
-            ctx.note(|| format!("{other} cannot coordinate a transaction: I ask {COORDINATOR}."));
+            let me = ctx.me();
+            ctx.note(|| format!("{other} is not the coordinator, so {me} asks {COORDINATOR}."));
         }
         self.calls.submit(Call { id, op, at: None });
         self.start_next(protocol, ctx);

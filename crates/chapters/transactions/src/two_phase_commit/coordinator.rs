@@ -8,7 +8,7 @@ use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
 
 use super::messages::{Msg, Record, Timer, Txn};
-use super::{TwoPhaseCommit, Variant, log};
+use super::{COORDINATOR, TwoPhaseCommit, Variant, log};
 
 /// The coordinator's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -92,7 +92,7 @@ impl TwoPhaseCommit {
         if let Some(&txn) = coordinator.by_op.get(&op) {
             match coordinator.decided.get(&txn) {
                 Some(&decision) => ctx.send(op.client, Msg::Outcome { op, txn, decision }),
-                None => ctx.note(|| format!("That is {txn}, and it is under way: {} will hear.", op.client)),
+                None => ctx.note(|| format!("{COORDINATOR} is already running this call, as {txn}.")),
             }
             return;
         }
@@ -129,9 +129,7 @@ impl TwoPhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        ctx.note(|| {
-            format!("All have done their work on {txn}: can all commit? First my log says that I ask, in case I crash.")
-        });
+        ctx.note(|| format!("All work on {txn} is done. {COORDINATOR} logs start-2pc and asks for votes."));
         log(Record::Start { txn, op }, ctx);
         coordinator.open.insert(txn, Open::Voting { op, missing: self.participants() });
         send_all(self.participants(), &Msg::VoteRequest { txn }, ctx);
@@ -147,21 +145,19 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         let Some(Open::Voting { missing, .. }) = coordinator.open.get_mut(&txn) else {
-            return ctx.note(|| format!("{from}'s {vote} on {txn} decides nothing any more."));
+            return ctx.note(|| {
+                format!("{from}'s {vote} comes too late: {COORDINATOR} no longer counts votes on {txn}.")
+            });
         };
         match vote {
             Vote::No => {
-                ctx.note(|| format!("{from} cannot commit {txn}: so nobody may."));
+                ctx.note(|| format!("{from} voted no, so {COORDINATOR} aborts {txn}."));
                 self.decide(coordinator, txn, Decision::Abort, ctx);
             }
             Vote::Yes => {
                 missing.remove(&from);
                 if missing.is_empty() {
-                    ctx.note(|| {
-                        format!(
-                            "All voted yes on {txn}: commit. It is decided when it is on my disk, not before."
-                        )
-                    });
+                    ctx.note(|| format!("All voted yes. {COORDINATOR} decides to commit {txn}."));
                     self.decide(coordinator, txn, Decision::Commit, ctx);
                 }
             }
@@ -181,7 +177,7 @@ impl TwoPhaseCommit {
         };
         ctx.note(|| {
             format!(
-                "{} kept me waiting too long. Nobody can have committed {txn} yet: abort.",
+                "{COORDINATOR} times out waiting for {}. Nobody can have committed {txn}, so it aborts.",
                 missing.iter().join(", ")
             )
         });
@@ -238,7 +234,7 @@ impl TwoPhaseCommit {
             log(Record::Decided { txn, decision }, ctx);
         }
         ctx.note(|| {
-            format!("Everybody knows that the decision on {txn} was to {decision}: nothing is left to do.")
+            format!("All have acknowledged the decision to {decision} {txn}. {COORDINATOR} logs its end.")
         });
         log(Record::End { txn }, ctx);
         ctx.cancel(Timer::Acks(txn));
@@ -279,15 +275,11 @@ impl TwoPhaseCommit {
         let open = coordinator.open.clone();
         for (&txn, open) in open.iter() {
             if let Open::Telling { decision, .. } = open {
-                ctx.note(|| {
-                    format!("My log says {decision} {txn}, but not that everybody knows: I tell them again.")
-                });
+                ctx.note(|| format!("{COORDINATOR} finds {decision} {txn} in its log, but no end. It sends the decision again."));
                 self.on_acks_timeout(&mut coordinator, txn, ctx);
             } else {
                 ctx.note(|| {
-                    format!(
-                        "My log says that I asked for votes on {txn}, and no decision: so I told none. Abort."
-                    )
+                    format!("{COORDINATOR} finds start-2pc {txn} in its log, but no decision. So it aborts.")
                 });
                 self.decide(&mut coordinator, txn, Decision::Abort, ctx);
             }
@@ -303,9 +295,11 @@ impl Coordinator {
             return ctx.send(from, Msg::Decision { txn, decision });
         }
         if self.open.contains_key(&txn) {
-            return ctx.note(|| format!("{txn} is not decided yet: {from} must wait."));
+            return ctx.note(|| format!("{COORDINATOR} has not decided {txn} yet, so {from} must wait."));
         }
-        ctx.note(|| format!("My log knows nothing of {txn}, so I never decided to commit it: abort."));
+        ctx.note(|| {
+            format!("{COORDINATOR} has no record of {txn}, so it never committed it. It answers abort.")
+        });
         ctx.send(from, Msg::Decision { txn, decision: Decision::Abort });
     }
 }

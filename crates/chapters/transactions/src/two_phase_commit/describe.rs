@@ -5,6 +5,7 @@ use lightcone_kit::commit::{Decision, Vote};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::{LocalNs, Ns};
@@ -46,6 +47,41 @@ fn participant_status(participant: &Participant) -> Status {
 /// Before the first transaction there is no epoch.
 fn epoch(txn: Txn) -> Option<u64> {
     Some(txn.0).filter(|&number| number > 0)
+}
+
+/// Votes, locks and the last decision. A server that is down has what its log says.
+pub(super) fn pictures(state: Option<&State>, stable: &Stable, participants: usize) -> Vec<Picture> {
+    let (votes, locked, decided) = match state {
+        Some(State::Client(_)) => return Vec::new(),
+        Some(State::Coordinator(coordinator)) => {
+            let votes = coordinator.open.values().find_map(|open| match open {
+                Open::Voting { missing, .. } => Some(participants - missing.len()),
+                Open::Telling { decision: Decision::Commit, .. } => Some(participants),
+                _ => None,
+            });
+            let votes = votes.map(|yes| Picture::count("votes", yes, participants, participants));
+            (votes, Vec::new(), coordinator.decided.clone())
+        }
+        Some(State::Participant(Participant { working, uncertain, decided })) => {
+            let vote =
+                uncertain.keys().next().map(|txn| Picture::value("votes", Item::new("yes").version(txn)));
+            (vote, uncertain.keys().chain(working.keys()).copied().collect_vec(), decided.clone())
+        }
+        None => {
+            let decided = on_disk(stable);
+            let uncertain = stable.dt_log.iter().filter_map(|record| match record {
+                Record::Yes { txn } if !decided.contains_key(txn) => Some(*txn),
+                _ => None,
+            });
+            (None, uncertain.collect_vec(), decided)
+        }
+    };
+    let lock = |txn: &Txn| Item::new("locked").version(txn).standing(Standing::Tentative);
+    let locks = (!locked.is_empty()).then(|| Picture::set("locks", locked.iter().map(lock)));
+    let decision = decided
+        .get_max()
+        .map(|(txn, decision)| Picture::value("decision", Item::new(decision).version(txn)).of_epoch(txn.0));
+    [votes, locks, decision].into_iter().flatten().collect_vec()
 }
 
 /// The end of a long log is what matters.

@@ -48,6 +48,7 @@ use lightcone_kit::list::List;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -263,6 +264,10 @@ impl Protocol for TwoPhaseCommit {
 
     fn status(&self, state: &State, stable: &Stable) -> Status {
         describe::status(state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(state, stable, usize::from(self.servers) - 1)
     }
 
     fn view(&self, state: &State, stable: &Stable) -> View {

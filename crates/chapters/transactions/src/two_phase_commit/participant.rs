@@ -89,7 +89,8 @@ impl TwoPhaseCommit {
     fn on_vote_request(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
         if let Some(&decision) = participant.decided.get(&txn) {
             let vote = if decision == Decision::Commit { Vote::Yes } else { Vote::No };
-            ctx.note(|| format!("I know already that {txn} is to {decision}: my vote is {vote}."));
+            let me = ctx.me();
+            ctx.note(|| format!("{me} already knows the decision to {decision} {txn}, and votes {vote}."));
             return ctx.send(COORDINATOR, Msg::Vote { txn, vote });
         }
         if participant.uncertain.contains_key(&txn) {
@@ -97,9 +98,9 @@ impl TwoPhaseCommit {
         }
         let by_chance = ctx.happens(self.params.no_vote_ppm);
         let objection = match participant.working.get(&txn) {
-            None => Some("my work on it is gone"),
-            Some(true) => Some("it breaks a rule of mine"),
-            Some(false) if by_chance => Some("I cannot promise to"),
+            None => Some("its work is lost"),
+            Some(true) => Some("its work breaks a rule"),
+            Some(false) if by_chance => Some("it cannot promise to commit"),
             Some(false) => None,
         };
         match objection {
@@ -110,10 +111,9 @@ impl TwoPhaseCommit {
 
     /// YES: from here on this participant is uncertain. It can give its word only for what is on its disk.
     fn vote_yes(&self, participant: &mut Participant, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
+        let me = ctx.me();
         ctx.note(|| {
-            format!(
-                "I can commit {txn}, and say so: from now on I may neither commit nor abort it on my own."
-            )
+            format!("{me} votes yes on {txn}. It is uncertain: it may neither commit nor abort on its own.")
         });
         // Broken: a crash makes the participant forget its word and its work.
         if self.params.variant != Variant::VoteNotPersisted {
@@ -139,8 +139,9 @@ impl TwoPhaseCommit {
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
         if participant.working.contains_key(&txn) {
+            let me = ctx.me();
             ctx.note(|| {
-                format!("Nobody asks for my vote on {txn}. As I have not said yes, I am free to abort: I do.")
+                format!("{me} gets no vote request for {txn}. It has not voted yes, so it is free to abort.")
             });
             participant.decide(txn, Decision::Abort, ctx);
         }
@@ -156,12 +157,16 @@ impl TwoPhaseCommit {
         let Some(uncertain) = participant.uncertain.get_mut(&txn) else { return };
         // Broken: everybody else may have committed.
         if self.params.variant == Variant::DecideAlone {
-            ctx.note(|| format!("I have waited long enough for a decision on {txn}: I abort."));
+            let me = ctx.me();
+            ctx.note(|| format!("{me} times out waiting for the decision, and aborts {txn} on its own."));
             return participant.decide(txn, Decision::Abort, ctx);
         }
         uncertain.asked = uncertain.asked.saturating_add(1);
+        let me = ctx.me();
         ctx.note(|| {
-            format!("I am blocked: I said yes to {txn}, so I may not abort it, nor commit before I know that all did. I ask.")
+            format!(
+                "{me} is blocked: it voted yes on {txn} and knows no decision. It keeps its locks and asks."
+            )
         });
         self.ask(txn, ctx);
     }
@@ -191,9 +196,8 @@ impl TwoPhaseCommit {
             }
         }
         for &txn in participant.uncertain.keys() {
-            ctx.note(|| {
-                format!("My log says that I voted yes on {txn}, and no more. I cannot recover alone: I ask.")
-            });
+            let me = ctx.me();
+            ctx.note(|| format!("{me} finds yes {txn} in its log, but no decision. It must ask."));
             self.ask(txn, ctx);
         }
         participant
@@ -202,11 +206,8 @@ impl TwoPhaseCommit {
 
 /// NO: that settles it, so this participant aborts without waiting for anyone.
 fn vote_no(participant: &mut Participant, txn: Txn, why: &str, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-    ctx.note(|| {
-        format!(
-            "I cannot commit {txn}: {why}. Then nobody can, so I need not wait and abort it here and now."
-        )
-    });
+    let me = ctx.me();
+    ctx.note(|| format!("{me} votes no on {txn}: {why}. It aborts at once."));
     participant.decide(txn, Decision::Abort, ctx);
     ctx.send(COORDINATOR, Msg::Vote { txn, vote: Vote::No });
 }
@@ -223,9 +224,8 @@ fn on_decision(
     } else if participant.has_not_voted(txn) {
         if decision == Decision::Commit {
             // Never said yes, and yet it is to commit: its disk has lost the vote, and the work with it.
-            ctx.note(|| {
-                format!("I am told to commit {txn}, of which I know nothing. I have nothing to commit.")
-            });
+            let me = ctx.me();
+            ctx.note(|| format!("{me} is told to commit {txn}, but has lost its vote and its work."));
         }
         participant.decide(txn, Decision::Abort, ctx);
     }
@@ -240,14 +240,12 @@ fn on_decision_request(
     ctx: &mut Ctx<'_, TwoPhaseCommit>,
 ) {
     if participant.uncertain.contains_key(&txn) {
-        return ctx.note(|| format!("I am as uncertain about {txn} as {from} is, and cannot help."));
+        let me = ctx.me();
+        return ctx.note(|| format!("{me} is as uncertain about {txn} as {from}, and cannot help."));
     }
     if participant.has_not_voted(txn) {
-        ctx.note(|| {
-            format!(
-                "I have not said yes to {txn}, so it cannot have been committed: I abort, which frees {from}."
-            )
-        });
+        let me = ctx.me();
+        ctx.note(|| format!("{me} has not voted yes on {txn}, so nobody has committed it. {me} aborts, which frees {from}."));
         participant.decide(txn, Decision::Abort, ctx);
     }
     if let Some(&decision) = participant.decided.get(&txn) {

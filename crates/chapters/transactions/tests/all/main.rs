@@ -6,6 +6,7 @@ mod calvin;
 mod cerberus;
 mod cockroach;
 mod percolator;
+mod pictures;
 mod saga;
 mod shards;
 mod single_writer;

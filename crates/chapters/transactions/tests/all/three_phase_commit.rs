@@ -99,7 +99,7 @@ fn a_server_that_was_down_asks_how_it_ended() {
         (Ns::s(1), Action::Recover { node: D }),
     ];
     let story = play::<ThreePhaseCommit>(with_script(quiet::<ThreePhaseCommit>(), script));
-    assert!(story.noted(D, "How did it end?"));
+    assert!(story.noted(D, "asks for the decision"));
     assert_eq!(last(&story), "committed committed committed committed");
 }
 

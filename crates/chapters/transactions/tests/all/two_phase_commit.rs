@@ -47,7 +47,7 @@ fn a_coordinator_that_crashes_after_the_votes_blocks_everybody_until_it_is_back(
         assert_eq!(story.role(participant, Ns::ms(2_900)), Some("blocked"));
         let uncertain = story.field(participant, Ns::ms(2_900), "uncertain").join("");
         assert!(uncertain.starts_with("t1 since 180 ms, asked 9"), "{uncertain}");
-        assert!(story.noted(participant, "I am blocked"));
+        assert!(story.noted(participant, "is blocked: it voted yes on t1"));
         assert_eq!(story.role(participant, Ns::ms(3_100)), Some("committed"));
         assert_eq!(log(&story, participant, Ns::ms(3_100)), ["yes t1", "commit t1"]);
     }
@@ -59,7 +59,7 @@ fn a_coordinator_that_crashes_after_the_votes_blocks_everybody_until_it_is_back(
 fn a_coordinator_that_crashes_before_its_decision_is_on_disk_comes_back_to_abort() {
     let story = story_of("Coordinator crashes before it can write its decision");
     assert_eq!(story.role(B, Ns::ms(2_900)), Some("blocked"));
-    assert!(story.noted(A, "My log says that I asked for votes on t1, and no decision"));
+    assert!(story.noted(A, "A finds start-2pc t1 in its log, but no decision"));
     assert_eq!(log(&story, B, Ns::s(4)), ["yes t1", "abort t1"]);
     assert_eq!(story.answers(), answers(&["aborted t1"]));
     assert_eq!(story.broken(), [""; 0]);
@@ -83,7 +83,7 @@ fn cooperation_does_not_help_if_nobody_knows() {
     let story = story_of("All are uncertain: cooperation does not help");
     for participant in [B, C] {
         assert_eq!(story.role(participant, Ns::s(3)), Some("blocked"));
-        assert!(story.noted(participant, "I am as uncertain about t1"));
+        assert!(story.noted(participant, "is as uncertain about t1"));
     }
     assert_eq!(story.answers(), [None]);
 }
@@ -103,7 +103,7 @@ fn a_participant_that_has_not_voted_aborts_for_one_that_asks() {
     let freed = play::<TwoPhaseCommit>(with(scenario, "cooperative", true));
     assert_eq!(log(&freed, B, Ns::s(1)), ["yes t1", "abort t1"]);
     assert_eq!(log(&freed, C, Ns::s(1)), ["abort t1"]);
-    assert!(freed.noted(C, "I have not said yes to t1"));
+    assert!(freed.noted(C, "C has not voted yes on t1"));
 }
 
 #[test]
@@ -129,20 +129,20 @@ fn a_participant_that_is_not_asked_in_time_aborts_by_itself() {
     let mut scenario = example::<TwoPhaseCommit>("A participant votes no");
     scenario.push(Ns::ms(150), Action::Crash { node: A });
     let story = play::<TwoPhaseCommit>(scenario);
-    assert!(story.noted(B, "I am free to abort"));
+    assert!(story.noted(B, "it is free to abort"));
     assert_eq!(log(&story, B, Ns::s(1)), ["abort t1"]);
 }
 
 #[test]
 fn a_participant_that_crashes_before_its_vote_makes_all_abort_and_one_that_voted_asks() {
     let before = story_of("A participant crashes before it votes");
-    assert!(before.noted(A, "C kept me waiting too long"));
+    assert!(before.noted(A, "A times out waiting for C."));
     assert_eq!(before.answers(), answers(&["aborted t1"]));
     assert_eq!(log(&before, C, Ns::s(3)), ["abort t1"]);
     assert_eq!(log(&before, A, Ns::s(3)), ["start-2pc t1", "abort t1", "end t1"]);
 
     let after = story_of("A participant crashes after its yes");
-    assert!(after.noted(C, "My log says that I voted yes on t1"));
+    assert!(after.noted(C, "C finds yes t1 in its log"));
     assert_eq!(after.answers(), answers(&["committed t1"]));
     assert_eq!(log(&after, C, Ns::s(3)), ["yes t1", "commit t1"]);
 }

@@ -1,0 +1,23 @@
+//! The picture that most protocols of this chapter have: a node's items.
+
+use std::fmt::Display;
+
+use lightcone_kit::tree::TreeMap;
+use lightcone_kit::txn::items::{Key, Value};
+use lightcone_kit::txn::outcome::shown;
+use lightcone_sim::pictures::{Item, Picture, Standing};
+
+/// A committed value: `x=1`.
+pub(crate) fn committed(key: &Key, value: impl Display) -> Item {
+    Item::new(format!("{key}={value}"))
+}
+
+/// A write that is not committed yet.
+pub(crate) fn pending(key: &Key, value: Option<&Value>) -> Item {
+    committed(key, shown(value)).standing(Standing::Tentative)
+}
+
+/// Items that have one version each.
+pub(crate) fn items(items: &TreeMap<Key, Value>) -> Picture {
+    Picture::set("items", items.iter().map(|(key, value)| committed(key, value)))
+}
