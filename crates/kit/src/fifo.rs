@@ -134,13 +134,10 @@ impl<M: Clone> Channels<M> {
                 let number = *number;
                 if ready.is_empty() && number > upto {
                     ctx.note(|| {
-                        format!(
-                            "This is {from}'s message {number} to me, and {} has not come: it waits.",
-                            upto + 1
-                        )
+                        format!("{from}'s message {number} waits until its message {} has arrived.", upto + 1)
                     });
                 } else if ready.is_empty() {
-                    ctx.note(|| format!("I have had {from}'s message {number} before: this is a copy."));
+                    ctx.note(|| format!("{from}'s message {number} is a duplicate, and is ignored."));
                 }
                 ready
             }

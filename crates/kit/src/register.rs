@@ -166,7 +166,12 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
                 self.next(ctx);
             }
             Event::Timer(_) => {
-                ctx.note(|| "No answer: I give up, and do not know whether it is done.".to_owned());
+                let me = ctx.me();
+                ctx.note(|| {
+                    format!(
+                        "{me} gives up without an answer, and does not know whether its call took effect."
+                    )
+                });
                 self.calls.try_next_server(ctx.server_count());
                 self.done(Ret::NoAnswer, None, ctx);
             }

@@ -7,7 +7,7 @@
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::layer::{Beside, Layer, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::pictures::Picture;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -86,11 +86,12 @@ impl<P: Protocol> Switched<P> {
 
     /// A packet comes to the switch.
     fn enqueue(&self, queues: &mut Queues<P::Msg>, packet: &Packet<P::Msg>, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let to = packet.to;
         let queue = queues.waiting.or_default(to);
         if queue.len() >= self.options.queue as usize {
             queues.dropped += 1;
-            return ctx.note(|| format!("My queue to {to} is full: I drop this packet, and tell nobody."));
+            return ctx.note(|| format!("{me} drops the packet without notice: its queue to {to} is full."));
         }
         queue.push_back(packet.clone());
         if queue.len() == 1 {
@@ -222,7 +223,14 @@ impl<P: Protocol> Protocol for Switched<P> {
     }
 
     fn pictures(&self, port: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
-        self.inside.pictures(port.map(|port| &port.inside), disk)
+        let Some(queues) = port.and_then(|port| port.queues.as_ref()) else {
+            return self.inside.pictures(port.map(|port| &port.inside), disk);
+        };
+        let (longest, room) = (queues.waiting.values().map(List::len).max(), self.options.queue as usize);
+        vec![
+            Picture::count("queue", longest.unwrap_or(0), room, room),
+            Picture::value("dropped", Item::new(queues.dropped)),
+        ]
     }
 
     fn describe(&self, packet: &Packet<P::Msg>) -> MsgView {

@@ -10,6 +10,7 @@ use itertools::Itertools;
 use lightcone_kit::readings::{ms, signed};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
@@ -171,6 +172,7 @@ impl Protocol for Berkeley {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Berkeley>, ctx: &mut Ctx<'_, Berkeley>) {
+        let me = ctx.me();
         let clock = ctx.now().saturating_add(state.correction);
         match event {
             Event::Message { from, msg: &Msg::Ask(round) } => {
@@ -188,7 +190,7 @@ impl Protocol for Berkeley {
                 let difference = theirs.saturating_add_unsigned(round_trip.0 / 2).saturating_sub(clock);
                 ctx.note(|| {
                     format!(
-                        "{from} is {} from me, give or take {}.",
+                        "{from}'s clock differs from {me}'s by {}, give or take {}.",
                         signed(difference),
                         Ns(round_trip.0 / 2)
                     )
@@ -235,6 +237,17 @@ impl Protocol for Berkeley {
         })
     }
 
+    fn pictures(&self, state: Option<&State>, _: &u32) -> Vec<Picture> {
+        let Some(state) = state else { return Vec::new() };
+        let heard = state.round.iter().flat_map(|round| &round.differences);
+        let heard = heard.map(|(node, (difference, _))| Item::new(signed(*difference)).version(node));
+        vec![
+            Picture::new("clock", Form::Clock),
+            Picture::value("correction", Item::new(signed(state.correction))),
+            Picture::set("heard", heard),
+        ]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_) => ("ask", "clock?".to_owned(), "What does your clock show?".to_owned()),
@@ -276,6 +289,7 @@ impl Berkeley {
     }
 
     fn end(&self, state: &mut State, ctx: &mut Ctx<'_, Berkeley>) {
+        let me = ctx.me();
         let Some(round) = state.round.take() else { return };
         let heard = std::iter::once((MASTER, (0, Ns::ZERO))).chain(round.differences).collect_vec();
         let differences = heard.iter().map(|(_, (difference, _))| *difference).collect_vec();
@@ -290,9 +304,9 @@ impl Berkeley {
         ctx.note(|| {
             let left_out = match left_out {
                 0 => String::new(),
-                count => format!("; {count} too far off are left out"),
+                count => format!(". It leaves out {count} of the clocks as too far off"),
             };
-            format!("The average is {} from me{left_out}.", signed(average))
+            format!("The average differs from {me}'s clock by {}{left_out}.", signed(average))
         });
         for (node, (difference, round_trip)) in heard {
             let by = average.saturating_sub(difference);
@@ -307,9 +321,10 @@ impl Berkeley {
 
 impl State {
     fn adjust(&mut self, round: u32, by: i64, round_trip: Ns, ctx: &mut Ctx<'_, Berkeley>) {
+        let me = ctx.me();
         self.correction = self.correction.saturating_add(by);
         self.adjusted = Some((round, ctx.now().saturating_add(self.correction), round_trip));
-        ctx.note(|| format!("I correct my clock by {}.", signed(by)));
+        ctx.note(|| format!("{me} corrects its clock by {}.", signed(by)));
     }
 }
 

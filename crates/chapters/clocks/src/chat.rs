@@ -8,6 +8,7 @@
 use lightcone_kit::list::List;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
@@ -112,17 +113,18 @@ impl Protocol for Chat {
     fn boot(&self, _: &mut Ctx<'_, Chat>) {}
 
     fn on(&self, (): &mut (), event: Event<'_, Chat>, ctx: &mut Ctx<'_, Chat>) {
+        let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
                 // A client writes on the phone of the friend with its number.
-                let phone = usize::from(ctx.me().number()) % ctx.server_count();
+                let phone = usize::from(me.number()) % ctx.server_count();
                 ctx.send(at.unwrap_or(NodeId::server(phone as u16)), Msg::Type(op));
                 ctx.reply(id, "typed");
             }
             Event::Message { msg: Msg::Type(text), .. } => write(text.clone(), None, ctx),
             Event::Message { msg: Msg::Wrote(line), .. } => self.read(line, ctx),
             Event::Timer((asker, number)) => {
-                ctx.note(|| format!("I have thought about what {asker} asked."));
+                ctx.note(|| format!("{me} answers {asker}'s question."));
                 write("yes".to_owned(), Some((asker, number)), ctx);
             }
         }
@@ -135,6 +137,10 @@ impl Protocol for Chat {
     fn view(&self, (): &(), lines: &List<Line>) -> View {
         let shown = lines.iter().map(|line| format!("{}: {}", line.which.0, line.text));
         shown.fold(View::default(), |view, line| view.durable("line", line))
+    }
+
+    fn pictures(&self, _: Option<&()>, lines: &List<Line>) -> Vec<Picture> {
+        vec![Picture::set("screen", lines.iter().map(|line| Item::new(&line.text).version(line.which.0)))]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -167,12 +173,13 @@ impl Protocol for Chat {
 impl Chat {
     /// A line comes in: it is shown, and if it is a question, thought about.
     fn read(&self, line: &Line, ctx: &mut Ctx<'_, Chat>) {
+        let me = ctx.me();
         if ctx.stable().iter().any(|shown| shown.which == line.which) {
-            return ctx.note(|| "I have that line already.".to_owned());
+            return ctx.note(|| format!("{me} ignores the duplicate line."));
         }
         ctx.persist(|lines| lines.push_back(line.clone()));
         if line.text.ends_with('?') {
-            ctx.note(|| "That is a question: I think about it.".to_owned());
+            ctx.note(|| format!("{me} thinks about the question."));
             ctx.set_timer(line.which, self.params.think_min, self.params.think_max);
         }
     }

@@ -10,6 +10,7 @@
 use lightcone_kit::readings::{ms, signed};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec, Scenario};
@@ -184,6 +185,7 @@ impl Protocol for Cristian {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Cristian>, ctx: &mut Ctx<'_, Cristian>) {
+        let me = ctx.me();
         match event {
             Event::Message { from, msg: &Msg::Ask(number) } => {
                 let now = ctx.now().saturating_add(state.correction);
@@ -191,7 +193,7 @@ impl Protocol for Cristian {
             }
             Event::Message { msg: &Msg::Time(number, time), .. } => {
                 let Some(asked) = state.asked.filter(|_| number == state.question) else {
-                    return ctx.note(|| "This answer comes too late to say anything.".to_owned());
+                    return ctx.note(|| format!("{me} ignores the answer: it no longer waits for it."));
                 };
                 state.asked = None;
                 self.hear(state, time, ctx.monotonic().since(asked), ctx);
@@ -240,10 +242,18 @@ impl Protocol for Cristian {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, _: &u32) -> Vec<Picture> {
+        let Some(state) = state else { return Vec::new() };
+        let error = state.set.map(|(_, error)| Item::new(format!("±{}", ms(error.0 as i64))));
+        vec![Picture::new("clock", Form::Clock), Picture::set("error when set", error)]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_) => ("ask", "time?".to_owned(), "What time is it?".to_owned()),
-            Msg::Time(_, time) => ("time", ms(*time), format!("When you asked, it was {}.", ms(*time))),
+            Msg::Time(_, time) => {
+                ("time", ms(*time), format!("My clock showed {} when your question arrived.", ms(*time)))
+            }
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
@@ -282,7 +292,7 @@ impl Cristian {
             state.best = Some(Answer { round_trip, came: ctx.monotonic(), time, error });
         }
         if self.params.accept > Ns::ZERO && round_trip > self.params.accept {
-            ctx.note(|| format!("The round trip took {round_trip}, which says too little."));
+            ctx.note(|| format!("The round trip took {round_trip}: too long for an accurate reading."));
             return self.try_again(state, ctx);
         }
         self.set(state, ctx);
@@ -299,6 +309,7 @@ impl Cristian {
 
     /// Sets the clock by the best answer, if there was one, and rests.
     fn set(&self, state: &mut State, ctx: &mut Ctx<'_, Cristian>) {
+        let me = ctx.me();
         if let Some(best) = state.best.take() {
             // It may have come some tries ago.
             let since = ctx.monotonic().since(best.came);
@@ -310,7 +321,7 @@ impl Cristian {
             let round_trip = best.round_trip;
             ctx.note(|| {
                 format!(
-                    "The round trip took {round_trip}: I set my clock to {}, and am wrong by {error} at most.",
+                    "The round trip took {round_trip}: {me} sets its clock to {}, with an error of at most {error}.",
                     ms(clock)
                 )
             });

@@ -13,6 +13,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::readings::{RealTime, ms};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
@@ -202,11 +203,21 @@ impl Protocol for LastWriteWins {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_))) {
+            return Vec::new();
+        }
+        let register = |(key, (stamp, value)): (&String, &Stamped)| {
+            Item::new(format!("{key}={value}")).version(ms(stamp.0))
+        };
+        vec![Picture::set("store", disk.registers.iter().map(register)), Picture::new("clock", Form::Clock)]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op) => ("ask", op.to_string(), format!("Please {op}.")),
             Msg::Ok(_, stamp) => {
-                ("ok", "ok".to_owned(), format!("I have taken your write, with the stamp {}.", ms(stamp.0)))
+                ("ok", "ok".to_owned(), format!("Your write has the timestamp {}.", ms(stamp.0)))
             }
             Msg::Value(_, value) => {
                 let value = value.as_deref().unwrap_or("nil");
@@ -215,7 +226,7 @@ impl Protocol for LastWriteWins {
             Msg::Write(key, (stamp, value)) => (
                 "write",
                 format!("{key}={value}"),
-                format!("{key}={value} was written, with the stamp {}.", ms(stamp.0)),
+                format!("{key}={value} was written, with the timestamp {}.", ms(stamp.0)),
             ),
             Msg::All(all) => ("all", "all".to_owned(), format!("These are all my registers: {}.", all.len())),
         };
@@ -286,11 +297,16 @@ impl LastWriteWins {
 
 /// Of two writes the one with the later stamp stays.
 fn keep(key: &str, stamped: &Stamped, dropped: &mut u32, ctx: &mut Ctx<'_, LastWriteWins>) {
+    let me = ctx.me();
     let (stamp, value) = stamped;
     match ctx.stable().registers.get(key) {
         Some((had, old)) if had > stamp => {
             *dropped += 1;
-            let why = format!("{key}={value} of {} is dropped: I have {old} of {}.", ms(stamp.0), ms(had.0));
+            let why = format!(
+                "{me} drops {key}={value} with timestamp {}: it has {key}={old} with the later timestamp {}.",
+                ms(stamp.0),
+                ms(had.0)
+            );
             ctx.note(|| why);
         }
         Some((had, _)) if had == stamp => {}

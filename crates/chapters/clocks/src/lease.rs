@@ -15,6 +15,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::readings::ms;
 use lightcone_sim::ids::{EventId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
@@ -207,11 +208,14 @@ impl Protocol for Lease {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Lease>) -> State {
+        let me = ctx.me();
         let granted = *ctx.stable();
-        match ctx.me() {
+        match me {
             LOCK_SERVICE if granted > 0 => {
                 ctx.note(|| {
-                    "I was down, and a lease that I granted may not be over: I wait for that long.".to_owned()
+                    format!(
+                        "{me} waits for one lease period: a lease from before its crash may still be valid."
+                    )
                 });
                 ctx.set_timer(Timer::End, self.params.lease, self.params.lease);
                 State::LockService(Some(None))
@@ -224,13 +228,16 @@ impl Protocol for Lease {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Lease>, ctx: &mut Ctx<'_, Lease>) {
+        let me = ctx.me();
         match (state, event) {
             (State::LockService(holder), event) => self.on_lock(holder, event, ctx),
             (State::Storage(last, taken, refused), Event::Message { from, msg: &Msg::Write(token) }) => {
                 let greatest = *ctx.stable();
                 if self.params.fencing && token < greatest {
                     *refused += 1;
-                    ctx.note(|| format!("I have seen token {greatest}: whoever holds {token} is too late."));
+                    ctx.note(|| {
+                        format!("{me} refuses the write: token {token} is older than token {greatest}.")
+                    });
                     return ctx.send(from, Msg::Refused(token));
                 }
                 ctx.persist(|seen| *seen = token.max(greatest));
@@ -284,6 +291,35 @@ impl Protocol for Lease {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, &greatest: &u32) -> Vec<Picture> {
+        let token = |token: u32| {
+            Picture::set("token", (token > 0).then(|| Item::new(token))).of_epoch(u64::from(token))
+        };
+        let clock = Picture::new("clock", Form::Clock);
+        match state {
+            Some(State::LockService(_)) => {
+                let lease = Picture::timer("lease", self.describe_timer(&Timer::End));
+                vec![lease.of_epoch(u64::from(greatest)), token(greatest), clock]
+            }
+            Some(State::Client(Client { held: Some(held), .. })) => {
+                // The holder counts down by its own clock, which the lock service knows nothing of.
+                let end = match self.params.clock {
+                    Measure::Wall => Deadline::Wall(held.until, self.params.lease),
+                    Measure::Monotonic => {
+                        Deadline::Monotonic(Ns(held.until.unsigned_abs()), self.params.lease)
+                    }
+                };
+                let lease = Picture::new("lease", Form::Countdown(end));
+                vec![lease.of_epoch(u64::from(held.token)), token(held.token), clock]
+            }
+            Some(State::Client(_)) => {
+                vec![Picture::timer("lease", self.describe_timer(&Timer::End)), token(0), clock]
+            }
+            Some(State::Storage(..)) | None => vec![token(greatest)],
+            Some(State::Idle) => Vec::new(),
+        }
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, token) = match *msg {
             Msg::Acquire(..) => ("acquire", "lock?".to_owned(), "I want the lock.".to_owned(), None),
@@ -297,9 +333,12 @@ impl Protocol for Lease {
                 )
             }
             Msg::Held(_) => ("held", "held".to_owned(), "Somebody else has the lock.".to_owned(), None),
-            Msg::Release(token) => {
-                ("release", "release".to_owned(), format!("I need token {token} no longer."), Some(token))
-            }
+            Msg::Release(token) => (
+                "release",
+                "release".to_owned(),
+                format!("I release the lock with token {token}."),
+                Some(token),
+            ),
             Msg::Write(token) => {
                 ("write", format!("write, {token}"), format!("Write this; my token is {token}."), Some(token))
             }
@@ -343,6 +382,7 @@ impl Lease {
         event: Event<'_, Lease>,
         ctx: &mut Ctx<'_, Lease>,
     ) {
+        let me = ctx.me();
         match event {
             Event::Message { from, msg: &Msg::Acquire(op, _) } if holder.is_some() => {
                 ctx.send(from, Msg::Held(op));
@@ -359,7 +399,7 @@ impl Lease {
                 ctx.cancel(Timer::End);
             }
             Event::Timer(Timer::End) => {
-                ctx.note(|| "The lease is over: the lock is free, whatever its holder believes.".to_owned());
+                ctx.note(|| format!("The lease expires: {me} frees the lock, whatever its holder believes."));
                 *holder = None;
             }
             _ => {}
@@ -431,6 +471,7 @@ impl Client {
 
     /// The look at the clock, before each write.
     fn look(&mut self, params: &Params, now: LocalNs, ctx: &mut Ctx<'_, Lease>) {
+        let me = ctx.me();
         let Some(held) = self.held else { return };
         if held.left == 0 {
             ctx.send(LOCK_SERVICE, Msg::Release(held.token));
@@ -438,12 +479,16 @@ impl Client {
         }
         if now >= held.until {
             ctx.note(|| {
-                format!("My clock shows {}, and the lease was until {}: I stop.", ms(now), ms(held.until))
+                format!("{me} stops: its clock shows {}, and its lease ended at {}.", ms(now), ms(held.until))
             });
             return self.finish(Ret::TooLate(held.token), params, ctx);
         }
         ctx.note(|| {
-            format!("My clock shows {}, and the lease is until {}: I may write.", ms(now), ms(held.until))
+            format!(
+                "{me} may write: its clock shows {}, and its lease lasts until {}.",
+                ms(now),
+                ms(held.until)
+            )
         });
         ctx.set_timer(Timer::Prepared, params.prepare, params.prepare);
     }

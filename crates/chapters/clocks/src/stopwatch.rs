@@ -8,6 +8,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::readings::ms;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -176,16 +177,25 @@ impl Protocol for Stopwatch {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        // Only the resolver looks at its clock.
+        let Some(state) = state.filter(|state| state.measured > 0 || !state.asked.is_empty()) else {
+            return Vec::new();
+        };
+        let measured = (state.measured > 0).then(|| Item::new(ms(state.last)));
+        vec![Picture::new("clock", Form::Clock), Picture::set("measured", measured)]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Resolve(_) => {
                 ("resolve", "name?".to_owned(), "What is the address of this name?".to_owned())
             }
-            Msg::Query(_) => {
-                ("query", "query".to_owned(), "I ask you for a name, and look at my clock.".to_owned())
-            }
+            Msg::Query(_) => ("query", "query".to_owned(), "What is the address of this name?".to_owned()),
             Msg::Answer(_) => ("answer", "answer".to_owned(), "Here is the answer.".to_owned()),
-            Msg::Resolved(_, ret) => ("resolved", ret.to_string(), format!("I asked for you: {ret}.")),
+            Msg::Resolved(_, ret) => {
+                ("resolved", ret.to_string(), format!("The result of your lookup: {ret}."))
+            }
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
@@ -222,6 +232,7 @@ impl Stopwatch {
     }
 
     fn measure(&self, state: &mut State, from: NodeId, op: OpId, ctx: &mut Ctx<'_, Stopwatch>) {
+        let me = ctx.me();
         let Some(place) = state.asked.iter().position(|(asked, _)| *asked == op) else { return };
         let (_, began) = state.asked.remove(place);
         let took = self.params.clock.read(ctx).saturating_sub(began);
@@ -229,9 +240,12 @@ impl Stopwatch {
         let ret = if took < 0 { Ret::Failed } else { Ret::Took(took) };
         ctx.note(|| match ret {
             Ret::Failed => {
-                format!("{from} took {}: a random number below that is wanted, and there is none.", ms(took))
+                format!(
+                    "By {me}'s clock {from} took {}. The negative duration makes the request fail.",
+                    ms(took)
+                )
             }
-            _ => format!("{from} took {}.", ms(took)),
+            _ => format!("By {me}'s clock {from} took {}.", ms(took)),
         });
         ctx.send(op.client, Msg::Resolved(op, ret));
     }

@@ -15,6 +15,7 @@ use lightcone_kit::readings::{RealTime, ms};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
@@ -217,6 +218,26 @@ impl Protocol for TrueTime {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, _: &Disk) -> Vec<Picture> {
+        let stamped = |s: &Timestamp, commit: &Commit| Item::new(&commit.0).version(ms(s.0));
+        match state {
+            Some(State::Server(Server { waiting, .. })) => {
+                let stamps =
+                    waiting.iter().map(|(s, _, commit)| stamped(s, commit).standing(Standing::Tentative));
+                let mut pictures =
+                    vec![Picture::new("clock", Form::Clock), Picture::set("timestamp", stamps)];
+                if !waiting.is_empty() {
+                    pictures.push(Picture::new("commit wait", Form::Span("commit wait".to_owned())));
+                }
+                pictures
+            }
+            Some(State::Client(Client { last, .. })) => {
+                vec![Picture::set("timestamp", last.iter().map(|(s, commit)| stamped(s, commit)))]
+            }
+            None => Vec::new(),
+        }
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Commit(_, Commit(name)) => {
@@ -252,6 +273,7 @@ impl Protocol for TrueTime {
 
 impl TrueTime {
     fn serve(&self, server: &mut Server, event: Event<'_, TrueTime>, ctx: &mut Ctx<'_, TrueTime>) {
+        let me = ctx.me();
         let (earliest, latest) = ctx.interval();
         server.now = (earliest, latest);
         match event {
@@ -266,12 +288,12 @@ impl TrueTime {
         for (s, op, commit) in after {
             ctx.note(|| match self.params.commit_wait {
                 true => format!(
-                    "{} has passed, wherever true time is between {} and {}: I answer.",
+                    "The commit wait is over: the timestamp {} has passed, because TT.now() is [{}, {}].",
                     ms(s.0),
                     ms(earliest),
                     ms(latest)
                 ),
-                false => "I answer without waiting.".to_owned(),
+                false => format!("{me} answers without a commit wait."),
             });
             ctx.send(op.client, Msg::Committed(op, commit, s));
         }
@@ -286,15 +308,14 @@ impl TrueTime {
 
 impl Server {
     fn commit(&mut self, op: OpId, commit: &Commit, ctx: &mut Ctx<'_, TrueTime>) {
+        let me = ctx.me();
         if self.waiting.iter().any(|(_, waiting, _)| *waiting == op) {
             return;
         }
         let given = ctx.stable().committed.get(&op).copied();
         let s = given.unwrap_or(Timestamp(self.now.1.max(self.last.saturating_add(1))));
         if given.is_none() {
-            ctx.note(|| {
-                format!("Its timestamp is TT.now().latest, {}: true time is no later than that.", ms(s.0))
-            });
+            ctx.note(|| format!("{me} gives the transaction the timestamp TT.now().latest, {}.", ms(s.0)));
             ctx.persist(|disk| {
                 disk.committed.insert(op, s);
             });

@@ -17,6 +17,7 @@ use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, 
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
@@ -33,6 +34,7 @@ const TRIES: u32 = (register::PATIENCE.0 / AGAIN.0) as u32;
 #[derive(Debug)]
 pub struct Abd {
     params: Params,
+    servers: usize,
 }
 
 /// Parameters.
@@ -138,7 +140,7 @@ impl Protocol for Abd {
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {
         match nodes.servers {
             0 => Err("there is no majority of no servers".to_owned()),
-            _ => Ok(Abd { params }),
+            servers => Ok(Abd { params, servers: usize::from(servers) }),
         }
     }
 
@@ -224,13 +226,26 @@ impl Protocol for Abd {
         })
     }
 
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let register = |(key, ((number, id), value)): (&EcoString, &Tagged)| {
+            Item::new(format!("{key}={value}")).version(format!("{number}.{}", id.client))
+        };
+        let mut pictures = vec![Picture::set("store", disk.registers.iter().map(register))];
+        if let Some(State::Server(running)) = state
+            && let Some(one) = running.values().last()
+        {
+            pictures.push(Picture::count("quorum", one.answered.len(), self.servers / 2 + 1, self.servers));
+        }
+        pictures
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let tag = |tagged: &Tagged| format!("tag {}.{}", tagged.0.0, tagged.0.1.client);
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op) => return register::describe_ask(op),
             Msg::Answer(answer) => return register::describe_answer(&answer.ret),
-            Msg::Query(_, key) => ("query", format!("{key}?"), format!("What do you have of {key}?")),
-            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have nothing of it.".to_owned()),
+            Msg::Query(_, key) => ("query", format!("{key}?"), format!("What is your value of {key}?")),
+            Msg::Found(_, None) => ("found", "nil".to_owned(), "I have no value for this key.".to_owned()),
             Msg::Found(_, Some(found)) => {
                 ("found", found.1.to_string(), format!("I have {}, with {}.", found.1, tag(found)))
             }
@@ -294,9 +309,10 @@ fn keep(key: &EcoString, tagged: &Tagged, ctx: &mut Ctx<'_, Abd>) {
 
 impl Abd {
     fn begin(&self, running: &mut Map<OpId, Running>, id: OpId, op: &Op, ctx: &mut Ctx<'_, Abd>) {
+        let me = ctx.me();
         if matches!(op, Op::Put(..)) {
             if ctx.stable().begun.contains(&id) {
-                return ctx.note(|| "This has come before.".to_owned());
+                return ctx.note(|| format!("{me} ignores the duplicate write."));
             }
             ctx.persist(|disk| {
                 disk.begun.insert(id);
@@ -309,17 +325,26 @@ impl Abd {
 
     /// When a majority has answered, the next phase begins, or the client is told.
     fn proceed(&self, running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
+        let me = ctx.me();
         while let Some(one) = running.get(&id).filter(|one| one.answered.len() > ctx.server_count() / 2) {
             let tagged = match (&one.phase, &one.op) {
                 (Phase::Query(latest), Op::Put(_, value)) => {
                     let greatest = latest.as_ref().map_or(0, |((number, _), _)| *number);
                     ctx.note(|| {
-                        format!("No tag that a majority has is beyond {greatest}: I take {}.", greatest + 1)
+                        format!(
+                            "The greatest tag in the majority is {greatest}, so {me} writes with tag {}.",
+                            greatest + 1
+                        )
                     });
                     ((greatest + 1, id), value.clone())
                 }
                 (Phase::Query(Some(latest)), Op::Get(_)) if self.params.write_back => {
-                    ctx.note(|| format!("It is {}. Before I say so, a majority must have it.", latest.1));
+                    ctx.note(|| {
+                        format!(
+                            "The newest value is {}. {me} writes it back to a majority before it answers.",
+                            latest.1
+                        )
+                    });
                     latest.clone()
                 }
                 (Phase::Query(latest), Op::Get(_)) => {
@@ -348,10 +373,11 @@ fn finish(running: &mut Map<OpId, Running>, answer: Answer<Tag>, ctx: &mut Ctx<'
 
 /// Those that have not answered are asked again, until the client has given up.
 fn again(running: &mut Map<OpId, Running>, id: OpId, ctx: &mut Ctx<'_, Abd>) {
+    let me = ctx.me();
     let Some(one) = running.get_mut(&id) else { return };
     one.tries += 1;
     if one.tries > TRIES {
-        ctx.note(|| format!("No majority answers, and {} does not wait any more.", id.client));
+        ctx.note(|| format!("{me} gives up: no majority answers, and {} no longer waits.", id.client));
         running.remove(&id);
     } else {
         one.ask(ctx);

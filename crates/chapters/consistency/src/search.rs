@@ -15,6 +15,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Deadline, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -297,6 +298,15 @@ impl Protocol for Search {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        let Some(State::Aggregator(searches)) = state else { return Vec::new() };
+        let Some((op, gathered)) = searches.iter().next() else { return Vec::new() };
+        vec![
+            Picture::set("answered", gathered.shards.iter().map(Item::new)),
+            Picture::timer("deadline", self.describe_timer(&Timer::Deadline(*op))),
+        ]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, query) => {
@@ -305,13 +315,16 @@ impl Protocol for Search {
             Msg::Look(_, query) => {
                 ("look", format!("{}?", query.0), format!("Which of yours have “{}”?", query.0))
             }
-            Msg::Hits(_, found) => ("hits", found.to_string(), format!("{found} of mine have it.")),
+            Msg::Hits(_, found) => {
+                ("hits", found.to_string(), format!("Matching documents in my shard: {found}."))
+            }
             Msg::Answer(_, ret @ Ret::Found(shards, all, found)) => {
-                let sentence = format!("{found} have it, as {shards} of {all} shards say.");
+                let sentence =
+                    format!("{shards} of {all} shards have answered. Matching documents: {found}.");
                 ("answer", ret.to_string(), sentence)
             }
             Msg::Answer(_, ret) => {
-                ("answer", ret.to_string(), "Some shards are late, and I do not answer by halves.".to_owned())
+                ("answer", ret.to_string(), "Some shards are late, and I give no partial results.".to_owned())
             }
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }
@@ -363,7 +376,9 @@ impl Search {
             }
             Event::Message { from, msg: Msg::Hits(op, found) } => {
                 let Some(gathered) = searches.get_mut(op) else {
-                    return ctx.note(|| format!("{from} is too late: that search is over."));
+                    return ctx.note(|| {
+                        format!("{from} is too late: {AGGREGATOR} has already answered this search.")
+                    });
                 };
                 if gathered.shards.insert(from) {
                     gathered.found += found;
@@ -382,7 +397,7 @@ impl Search {
                     Harvest::Partial => Ret::Found(come, shards, gathered.found),
                     Harvest::Full => Ret::Refused(come, shards),
                 };
-                ctx.note(|| format!("Time is up, and {come} of {shards} shards have answered."));
+                ctx.note(|| format!("At the deadline {come} of {shards} shards have answered."));
                 ctx.send(gathered.client, Msg::Answer(op, ret));
             }
             _ => {}

@@ -13,6 +13,7 @@ use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, 
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
@@ -119,6 +120,7 @@ impl Protocol for Single {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Single>, ctx: &mut Ctx<'_, Single>) {
+        let me = ctx.me();
         match (state, event) {
             (State::Client(client), Event::Message { msg: Msg::Answer(answer), .. }) => {
                 client.on_answer(answer, ctx);
@@ -127,7 +129,7 @@ impl Protocol for Single {
             (State::Copy, Event::Message { msg: Msg::Ask(id, op), .. }) => serve(*id, op, ctx),
             (State::Other, Event::Message { msg: msg @ Msg::Ask(id, _), .. }) => {
                 if self.params.forward {
-                    ctx.note(|| "I have no copy: I pass it on.".to_owned());
+                    ctx.note(|| format!("{me} has no copy, so it forwards the call to {COPY}."));
                     return ctx.send(COPY, msg.clone());
                 }
                 let ret = Ret::Refused(format!("ask {COPY}").into());
@@ -158,6 +160,11 @@ impl Protocol for Single {
                 disk.registers.iter().fold(view, register)
             }
         }
+    }
+
+    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let store = disk.registers.iter().map(|(key, (_, value))| Item::new(format!("{key}={value}")));
+        vec![Picture::set("store", store)]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -210,7 +217,9 @@ fn serve(id: OpId, op: &Op, ctx: &mut Ctx<'_, Single>) {
             (Ret::Value(value), version)
         }
         Op::Put(..) if ctx.stable().made.contains(&id) => {
-            return ctx.note(|| "This has come before: it is written, and I have said so.".to_owned());
+            return ctx.note(|| {
+                format!("{COPY} ignores the duplicate: it has already made and acknowledged this write.")
+            });
         }
         Op::Put(key, value) => {
             let number = ctx.stable().made.len() as u64 + 1;

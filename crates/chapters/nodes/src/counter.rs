@@ -16,6 +16,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
@@ -114,21 +115,22 @@ impl FromStr for Op {
 
 impl Counter {
     fn ask(&self, server: &mut Server, id: OpId, op: Op, ctx: &mut Ctx<'_, Counter>) {
+        let me = ctx.me();
         let Op::Add(number) = op else {
             return ctx.send(id.client, Msg::Answer(id, server.value));
         };
         if !server.counts {
-            ctx.note(|| format!("I do not count: I pass this on to {COUNTS}."));
+            ctx.note(|| format!("{me} keeps only a copy, so it forwards the call to {COUNTS}."));
             return ctx.send(COUNTS, Msg::Ask(id, op));
         }
         if !server.handled.insert(id) && self.params.remembers {
-            return ctx.note(|| "I have handled this call: this is a copy, and changes nothing.".to_owned());
+            return ctx.note(|| format!("{me} ignores the duplicate: it has handled this call before."));
         }
         let before = server.value;
         server.value += u64::from(number);
         server.additions += 1;
         let (value, additions) = (server.value, server.additions);
-        ctx.note(|| format!("I had {before}, and have {value}. Whatever comes next finds {value}."));
+        ctx.note(|| format!("{me} adds {number}: its value goes from {before} to {value}."));
         ctx.send(id.client, Msg::Answer(id, value));
         for peer in ctx.peers() {
             ctx.send(peer, Msg::Value(additions, value));
@@ -185,10 +187,11 @@ impl Protocol for Counter {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Counter>, ctx: &mut Ctx<'_, Counter>) {
+        let me = ctx.me();
         match (state, event) {
             (State::Client, Event::Op { id, op, at }) => {
                 // Unless it is told otherwise, a client reads where it is near: c1 at A, c2 at B, and so on.
-                let near = NodeId::server(ctx.me().number() % ctx.server_count() as u16);
+                let near = NodeId::server(me.number() % ctx.server_count() as u16);
                 let to = at.unwrap_or(if op == Op::Get { near } else { COUNTS });
                 ctx.send(to, Msg::Ask(id, op));
             }
@@ -201,7 +204,11 @@ impl Protocol for Counter {
                     (server.value, server.additions) = (value, additions);
                 } else {
                     let newer = server.additions;
-                    ctx.note(|| format!("I have the value after {newer} additions: this one is older."));
+                    ctx.note(|| {
+                        format!(
+                            "{me} ignores the old value: it already has the value after {newer} additions."
+                        )
+                    });
                 }
             }
             _ => {}
@@ -226,6 +233,11 @@ impl Protocol for Counter {
             }
             State::Client => View::default(),
         }
+    }
+
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        let Some(State::Server(server)) = state else { return Vec::new() };
+        vec![Picture::value("value", Item::new(server.value)).of_epoch(server.value)]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

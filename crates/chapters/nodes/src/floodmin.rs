@@ -9,6 +9,7 @@
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, Timing};
@@ -66,10 +67,9 @@ fn input(node: NodeId) -> u64 {
 
 impl FloodMin {
     fn flood(&self, process: &Process, ctx: &mut Ctx<'_, FloodMin>) {
+        let me = ctx.me();
         let (round, value) = (process.round, process.min);
-        ctx.note(|| {
-            format!("Round {round}: the least value that I know of is {value}, and I tell all others.")
-        });
+        ctx.note(|| format!("Round {round}: {me} sends its smallest value, {value}, to all others."));
         for peer in ctx.peers() {
             ctx.send(peer, Least { round, value });
         }
@@ -113,13 +113,14 @@ impl Protocol for FloodMin {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, FloodMin>) -> Process {
+        let me = ctx.me();
         let is_out = *ctx.stable();
-        let process = Process { round: 1, min: input(ctx.me()), decision: None, is_out };
-        if ctx.me().is_client() {
+        let process = Process { round: 1, min: input(me), decision: None, is_out };
+        if me.is_client() {
             return process;
         }
         if is_out {
-            ctx.note(|| "I have crashed. In this model whoever crashes stays out.".to_owned());
+            ctx.note(|| format!("{me} takes no further part: in this model a crashed process stays out."));
             return process;
         }
         ctx.persist(|started| *started = true);
@@ -128,27 +129,32 @@ impl Protocol for FloodMin {
     }
 
     fn on(&self, process: &mut Process, event: Event<'_, FloodMin>, ctx: &mut Ctx<'_, FloodMin>) {
+        let me = ctx.me();
         match event {
             Event::Op { id, .. } => ctx.reply(id, "nobody asks a process"),
             _ if process.is_out => {}
             Event::Message { from, msg: &Least { round, value } } => {
                 let (mine, least) = (process.round, process.min);
                 if process.decision.is_some() {
-                    ctx.note(|| format!("{from} says {value}. I have decided, and it is too late."));
+                    ctx.note(|| format!("{from}'s value {value} comes too late: {me} has already decided."));
                     return;
                 }
                 if round < mine {
                     ctx.note(|| {
-                        format!("This is of round {round}, and I am in round {mine}: so these are no rounds.")
+                        format!(
+                            "The message is late: it belongs to round {round}, and {me} is in round {mine}."
+                        )
                     });
                 } else if value < least {
-                    ctx.note(|| format!("{from} knows of {value}, which is less than my {least}."));
+                    ctx.note(|| {
+                        format!("{me} takes {from}'s value {value}, which is smaller than its own {least}.")
+                    });
                 }
                 process.min = value.min(process.min);
             }
             Event::Timer(()) if process.round >= self.params.rounds => {
                 let (rounds, min) = (self.params.rounds, process.min);
-                ctx.note(|| format!("{rounds} rounds are over: I decide on {min}."));
+                ctx.note(|| format!("Round {rounds} was the last: {me} decides {min}."));
                 process.decision = Some(process.min);
             }
             Event::Timer(()) => {
@@ -172,11 +178,20 @@ impl Protocol for FloodMin {
         View::default().field("round", process.round).field("min", process.min).field("decision", decision)
     }
 
+    fn pictures(&self, process: Option<&Process>, _: &bool) -> Vec<Picture> {
+        let Some(process) = process.filter(|process| !process.is_out) else { return Vec::new() };
+        let standing = if process.decision.is_some() { Standing::Firm } else { Standing::Tentative };
+        vec![
+            Picture::value("min", Item::new(process.min).standing(standing)).of_epoch(process.min),
+            Picture::timer("round", self.describe_timer(&())),
+        ]
+    }
+
     fn describe(&self, msg: &Least) -> MsgView {
         MsgView {
             kind: "least",
             label: msg.value.to_string(),
-            sentence: format!("In round {}, the least value that I know of is {}.", msg.round, msg.value),
+            sentence: format!("In round {}, my smallest value is {}.", msg.round, msg.value),
             epoch: Some(msg.value),
             routine: false,
         }

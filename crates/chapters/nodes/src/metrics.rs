@@ -14,6 +14,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::switch::Switched;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
@@ -163,6 +164,7 @@ impl Protocol for Counting {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Counting>, ctx: &mut Ctx<'_, Counting>) {
+        let me = ctx.me();
         match (state, event) {
             (State::Source { jobs, begun }, Event::Op { id, op: Count { times, span }, .. }) => {
                 *begun += 1;
@@ -176,9 +178,7 @@ impl Protocol for Counting {
                 let highest = highest.or_default(from);
                 if number < *highest {
                     *late += 1;
-                    ctx.note(|| {
-                        format!("{from} sent this before what I already have. I add it all the same.")
-                    });
+                    ctx.note(|| format!("This increment was overtaken by a later one. {me} adds it anyway."));
                 }
                 *highest = number.max(*highest);
             }
@@ -205,6 +205,16 @@ impl Protocol for Counting {
             State::Collector { count, late, .. } => View::default().field("count", count).field("late", late),
             State::Idle => View::default(),
         }
+    }
+
+    fn pictures(&self, state: Option<&State>, counted: &u32) -> Vec<Picture> {
+        let count = match state {
+            Some(State::Collector { count, .. }) => *count,
+            Some(State::Source { .. }) => u64::from(*counted),
+            None if *counted > 0 => u64::from(*counted),
+            Some(State::Idle) | None => return Vec::new(),
+        };
+        vec![Picture::value("count", Item::new(count))]
     }
 
     fn describe(&self, number: &u32) -> MsgView {

@@ -16,6 +16,7 @@ use itertools::Itertools;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, How, Scenario};
@@ -120,35 +121,41 @@ impl Oral {
     }
 
     fn hear(&self, general: &mut General, from: NodeId, word: &Word, ctx: &mut Ctx<'_, Oral>) {
+        let me = ctx.me();
         let Word { path, value } = word;
         let is_fit = path.last() == Some(&from)
             && path.first() == Some(&COMMANDER)
             && path.len() <= usize::from(self.params.m) + 1
-            && !path.contains(&ctx.me())
+            && !path.contains(&me)
             && (1..path.len()).all(|place| !path[..place].contains(&path[place]));
         if !is_fit || general.decision.is_some() || general.heard.contains_key(path) {
-            return ctx.note(|| "That comes too late, twice, or from nobody who should say it.".to_owned());
+            return ctx.note(|| {
+                format!("{me} ignores the message: it is late, a duplicate, or from the wrong sender.")
+            });
         }
         general.heard.insert(path.clone(), *value);
         if path.len() > usize::from(self.params.m) {
             return;
         }
-        ctx.note(|| format!("I tell the others what {from} told me, so that they can compare."));
-        let on = [path.as_slice(), &[ctx.me()]].concat();
+        ctx.note(|| format!("{me} relays {from}'s message, so that the lieutenants can compare orders."));
+        let on = [path.as_slice(), &[me]].concat();
         for peer in ctx.peers().filter(|peer| !path.contains(peer)) {
             ctx.send(peer, Word { path: on.clone(), value: *value });
         }
     }
 
     fn decide(&self, general: &mut General, ctx: &mut Ctx<'_, Oral>) {
+        let me = ctx.me();
         let decision =
-            if ctx.me() == COMMANDER { self.params.order } else { self.taken(general, &[COMMANDER], ctx) };
+            if me == COMMANDER { self.params.order } else { self.taken(general, &[COMMANDER], ctx) };
         general.decision = Some(decision);
         ctx.note(|| match orders(general) {
-            _ if general.has_ordered => format!("I {decision}, as I ordered."),
-            (0, 0) => format!("Nobody told me anything: I {decision}."),
+            _ if general.has_ordered => format!("{me} follows its own order: {decision}."),
+            (0, 0) => format!("{me} has received no order, and takes the default: {decision}."),
             (attack, retreat) => {
-                format!("I count {attack} for attack and {retreat} for retreat: I {decision}.")
+                format!(
+                    "{me} counts {attack} for attack and {retreat} for retreat, and decides to {decision}."
+                )
             }
         });
     }
@@ -209,12 +216,13 @@ impl Protocol for Oral {
     }
 
     fn on(&self, general: &mut General, event: Event<'_, Oral>, ctx: &mut Ctx<'_, Oral>) {
+        let me = ctx.me();
         match event {
             Event::Message { from, msg } => self.hear(general, from, msg, ctx),
             Event::Timer(Timer::Order) => {
                 general.has_ordered = true;
                 let value = self.params.order;
-                ctx.note(|| format!("I order all my lieutenants to {value}."));
+                ctx.note(|| format!("{me} orders all lieutenants to {value}."));
                 for peer in ctx.peers() {
                     ctx.send(peer, Word { path: vec![COMMANDER], value });
                 }
@@ -241,6 +249,13 @@ impl Protocol for Oral {
         let decision = general.decision.text_or("not yet");
         let view = View::default().field("order heard", order);
         view.field("others say it was", relayed).field("decision", decision)
+    }
+
+    fn pictures(&self, general: Option<&General>, (): &()) -> Vec<Picture> {
+        let Some(general) = general else { return Vec::new() };
+        let heard =
+            general.heard.iter().map(|(path, order)| Item::new(order).version(path.last().text_or("")));
+        vec![Picture::set("heard", heard)]
     }
 
     fn describe(&self, word: &Word) -> MsgView {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use lightcone_kit::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
 use lightcone_sim::time::{LocalNs, Ns};
@@ -103,6 +104,12 @@ fn span(local: LocalNs) -> String {
     format!("{}{}", if local < 0 { "−" } else { "" }, Ns(local.unsigned_abs()))
 }
 
+/// A round trip of a millisecond or more, to the nearest millisecond.
+fn rounded(trip: LocalNs) -> LocalNs {
+    const MS: LocalNs = 1_000_000;
+    if trip < MS { trip } else { trip.saturating_add(MS / 2) / MS * MS }
+}
+
 impl Protocol for Ping {
     type Params = Params;
     type State = Measured;
@@ -168,7 +175,9 @@ impl Protocol for Ping {
                 let trip = ctx.now().saturating_sub(stamp.at);
                 if let Some(probe) = measured.get_mut(&from) {
                     probe.echo(stamp.number, trip);
-                    ctx.note(|| format!("Ping {} to {from} and back took {}.", stamp.number, span(trip)));
+                    ctx.note(|| {
+                        format!("The round trip of ping {} to {from} took {}.", stamp.number, span(trip))
+                    });
                 }
             }
             Event::Timer(time) => {
@@ -209,10 +218,30 @@ impl Protocol for Ping {
         })
     }
 
+    fn pictures(&self, measured: Option<&Measured>, (): &()) -> Vec<Picture> {
+        let Some(measured) = measured.filter(|measured| !measured.is_empty()) else { return Vec::new() };
+        let (mut echoes, mut p50, mut p99) = (Vec::new(), Vec::new(), Vec::new());
+        for (node, probe) in measured {
+            echoes.push(Item::new(format!("{} of {}", probe.came, probe.sent)).version(node));
+            for (count, what) in [(probe.again, "twice"), (probe.overtaken, "overtaken")] {
+                if count > 0 {
+                    echoes.push(
+                        Item::new(format!("{count} {what}")).version(node).standing(Standing::Tentative),
+                    );
+                }
+            }
+            for (trips, percent) in [(&mut p50, 50), (&mut p99, 99)] {
+                trips
+                    .extend(probe.quantile(percent).map(|trip| Item::new(span(rounded(trip))).version(node)));
+            }
+        }
+        vec![Picture::set("echoes", echoes), Picture::set("p50", p50), Picture::set("p99", p99)]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, number, sentence) = match msg {
             Msg::Ping(stamp) => ("ping", stamp.number, "Are you there?"),
-            Msg::Echo(stamp) => ("echo", stamp.number, "I am here, and this is what you sent."),
+            Msg::Echo(stamp) => ("echo", stamp.number, "Here is the echo of your ping."),
         };
         let label = format!("{kind} {number}");
         MsgView { kind, label, sentence: sentence.to_owned(), epoch: None, routine: false }

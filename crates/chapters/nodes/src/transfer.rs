@@ -22,6 +22,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogItem, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
@@ -204,23 +205,28 @@ impl Transfer {
     }
 
     fn on_client(&self, client: &mut Client, event: Event<'_, Transfer>, ctx: &mut Ctx<'_, Transfer>) {
+        let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
                 client.calls.submit(Call { id, op, at });
                 self.next(client, ctx);
             }
             Event::Timer(()) => {
-                ctx.note(|| "No answer: I send the order again, with the same serial number.".to_owned());
+                ctx.note(|| {
+                    format!("{me} has no answer, and resends the order with the same serial number.")
+                });
                 self.ask(client, ctx);
             }
             Event::Message { msg: Msg::Refused, .. } if client.order.is_some() => {
-                ctx.note(|| "The bank does not believe what it read: I send it again.".to_owned());
+                ctx.note(|| format!("The bank refused the order, so {me} sends it again."));
                 self.ask(client, ctx);
             }
             Event::Message { msg: &Msg::Paid { serial, token }, .. } => {
-                let fits = token == self.params.guard.token(ctx.me(), &[serial]);
+                let fits = token == self.params.guard.token(me, &[serial]);
                 if !fits || client.order.is_none_or(|order| order.serial != serial) {
-                    return ctx.note(|| "That is no answer to my order, or it has been altered.".to_owned());
+                    return ctx.note(|| {
+                        format!("{me} ignores the answer: it is for another order, or was altered.")
+                    });
                 }
                 client.order = None;
                 ctx.cancel(());
@@ -234,22 +240,25 @@ impl Transfer {
     }
 
     fn on_bank(&self, event: Event<'_, Transfer>, ctx: &mut Ctx<'_, Transfer>) {
+        let me = ctx.me();
         let Event::Message { from, msg: &Msg::Order { order, token } } = event else { return };
         let guard = self.params.guard;
         let fitting = guard.token(from, &order.numbers());
         if token != fitting {
             ctx.note(|| match guard {
-                Guard::Signature => format!("{from} never signed that: I refuse it."),
-                _ => format!("The checksum is {token}, the sum {fitting}: it was altered, and I refuse it."),
+                Guard::Signature => format!("{me} refuses the order: the signature is not {from}'s."),
+                _ => format!(
+                    "{me} refuses the order: its checksum is {token}, but its numbers add up to {fitting}."
+                ),
             });
             return ctx.send(from, Msg::Refused);
         }
         let serial = order.serial;
         match ctx.stable().paid.contains_key(&(from, serial)) {
-            true => ctx.note(|| "I have carried that out before, and only say so again.".to_owned()),
+            true => ctx.note(|| format!("{me} has already paid this order, and only confirms it again.")),
             false => {
                 let Order { account, amount, .. } = order;
-                ctx.note(|| format!("I pay {amount} to {account}, as {from} orders."));
+                ctx.note(|| format!("{me} pays {amount} to account {account}."));
                 ctx.persist(|books| {
                     books.paid.insert((from, serial), order);
                     books.last = Some((from, order));
@@ -337,6 +346,14 @@ impl Protocol for Transfer {
             .durable("last serial number", books.serial)
     }
 
+    fn pictures(&self, state: Option<&Option<Client>>, books: &Books) -> Vec<Picture> {
+        let item = |order: &Order| Item::new(format!("{} to {}", order.amount, order.account));
+        let paid = books.paid.values().map(item);
+        let open = state.and_then(|client| client.as_ref()?.order);
+        let open = open.map(|order| item(&order).standing(Standing::Tentative));
+        vec![Picture::set("orders", paid.chain(open))]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let guard = |token: i64| match self.params.guard.fact() {
             Some(name) => format!(" ({name} {token})"),
@@ -354,7 +371,7 @@ impl Protocol for Transfer {
             Msg::Refused => (
                 "refused",
                 "refused".to_owned(),
-                "What I read cannot be what you wrote: send it again.".to_owned(),
+                "Your order was altered on its way: send it again.".to_owned(),
             ),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }

@@ -16,6 +16,7 @@ use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -204,7 +205,7 @@ impl Protocol for TwoGenerals {
         let general = General { missing, heard: 0, decision: None };
         if number == 0 && self.params.messengers > 0 && self.params.plan {
             ctx.note(|| {
-                "I propose to attack at dawn. Without an answer I cannot know that B has heard.".to_owned()
+                "A proposes to attack at dawn. Only an answer can tell it that B has the plan.".to_owned()
             });
             ctx.send(NodeId::server(1), 1);
         }
@@ -212,12 +213,15 @@ impl Protocol for TwoGenerals {
     }
 
     fn on(&self, general: &mut General, event: Event<'_, TwoGenerals>, ctx: &mut Ctx<'_, TwoGenerals>) {
+        let me = ctx.me();
         match event {
             Event::Message { from, msg: &number } if number > general.heard && general.decision.is_none() => {
                 general.missing = general.missing.saturating_sub(1);
                 general.heard = number;
                 if number < self.params.messengers {
-                    ctx.note(|| format!("I have heard, and {from} does not know it: I must say so."));
+                    ctx.note(|| {
+                        format!("{me} confirms the message, because {from} cannot know that it arrived.")
+                    });
                     ctx.send(from, number + 1);
                 } else {
                     ctx.note(|| format!("This was the last messenger. {from} will never know that it came."));
@@ -225,17 +229,19 @@ impl Protocol for TwoGenerals {
             }
             Event::Message { .. } => {}
             Event::Timer(()) => {
-                let decision = self.decide(ctx.me(), general.missing);
+                let decision = self.decide(me, general.missing);
                 let missing = general.missing;
                 ctx.note(|| match (missing, decision) {
-                    (0, Decision::Attack) => "Everything came that I was to receive: I attack.".to_owned(),
+                    (0, Decision::Attack) => format!("{me} attacks: every expected messenger has arrived."),
                     (0, Decision::Stay) => {
-                        "Everything came that I was to receive. I stay, as is my rule.".to_owned()
+                        format!("Every expected messenger has arrived, but {me}'s rule says to stay.")
                     }
                     (missing, Decision::Attack) => {
-                        format!("{missing} messengers have not come. I attack, as is my rule.")
+                        format!("{me} misses {missing} of its messengers, but its rule says to attack.")
                     }
-                    (missing, Decision::Stay) => format!("{missing} messengers have not come: I stay."),
+                    (missing, Decision::Stay) => {
+                        format!("{me} stays: it misses {missing} of its messengers.")
+                    }
                 });
                 general.decision = Some(decision);
             }
@@ -254,6 +260,15 @@ impl Protocol for TwoGenerals {
     fn view(&self, general: &General, (): &()) -> View {
         let decision = general.decision.map_or("not yet", Decision::word);
         View::default().field("still to come", general.missing).field("decision", decision)
+    }
+
+    fn pictures(&self, general: Option<&General>, (): &()) -> Vec<Picture> {
+        let Some(general) = general else { return Vec::new() };
+        // Every second messenger comes to this general.
+        let came = general.heard.div_ceil(2);
+        let standing = if general.missing == 0 { Standing::Firm } else { Standing::Tentative };
+        let messengers = Item::new(format!("{came} of {}", came + general.missing)).standing(standing);
+        vec![Picture::value("messengers", messengers), Picture::timer("dawn", self.describe_timer(&()))]
     }
 
     fn describe(&self, &number: &u32) -> MsgView {

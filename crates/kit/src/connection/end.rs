@@ -1,6 +1,7 @@
 //! One end of a connection: what RFC 9293 §3.3.1 calls its transmission control block.
 
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
@@ -158,18 +159,17 @@ impl<M: Clone> End<M> {
         Some(msg)
     }
 
-    /// For the inspector.
-    pub(super) fn in_words(&self, peer: NodeId) -> String {
+    /// For the inspector and for pictures.
+    pub(super) fn summary(&self) -> Summary {
         let End { phase, mine, yours, sent, limit, received, .. } = *self;
         let (in_flight, waiting) = (self.in_flight(), self.waiting());
         let (unread, early) = (self.inbox.len(), self.early.len());
         Summary { phase, mine, yours, sent, limit, in_flight, waiting, received, unread, early }
-            .in_words(peer)
     }
 }
 
 /// An end without its messages, so that its text is compiled once.
-struct Summary {
+pub(super) struct Summary {
     phase: Phase,
     mine: Number,
     yours: Option<Number>,
@@ -182,8 +182,17 @@ struct Summary {
     early: usize,
 }
 
+/// What a node's connections hold, all of them together; `None`: it has no connection.
+pub(super) fn picture(ends: &mut dyn Iterator<Item = Summary>) -> Option<Picture> {
+    let held = ends.map(|end| [end.in_flight as usize, end.waiting as usize, end.early]);
+    let counts = held.reduce(|sum, more| [0, 1, 2].map(|place| sum[place] + more[place]))?;
+    let counts = counts.into_iter().zip(["unacked", "waiting", "early"]).filter(|(count, _)| *count > 0);
+    let item = |(count, what)| Item::new(format!("{count} {what}")).standing(Standing::Tentative);
+    Some(Picture::set("buffers", counts.map(item)))
+}
+
 impl Summary {
-    fn in_words(self, peer: NodeId) -> String {
+    pub(super) fn in_words(self, peer: NodeId) -> String {
         let Summary { phase, mine, yours, sent, limit, in_flight, waiting, received, unread, early } = self;
         let name = yours.map_or_else(|| mine.to_string(), |yours| format!("{mine}–{yours}"));
         let (phase, window) = (phase.word(), limit.saturating_sub(sent));

@@ -28,9 +28,9 @@ fn note<P: Protocol>(ctx: &mut Ctx<'_, P>, text: fmt::Arguments<'_>) {
 /// Says what happens to the unacknowledged messages of a broken connection.
 fn fate(count: usize, resend: bool) -> String {
     match (count, resend) {
-        (0, _) => "Nothing was unacknowledged.".to_owned(),
-        (_, true) => format!("{count} not acknowledged: I send them on a new connection."),
-        (_, false) => format!("{count} not acknowledged: I give them up. They may have come or not."),
+        (0, _) => "Every message was acknowledged.".to_owned(),
+        (_, true) => format!("Unacknowledged: {count}, to be sent again on a new connection."),
+        (_, false) => format!("Unacknowledged: {count}, given up. They may have arrived or not."),
     }
 }
 
@@ -60,8 +60,12 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     }
 
     fn open(&self, host: &mut HostOf<P>, peer: NodeId, queue: List<P::Msg>, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let mut end = self.end(Phase::SynSent, queue, ctx);
-        note(ctx, format_args!("I have no connection to {peer}: I ask for one, which I call {}.", end.mine));
+        note(
+            ctx,
+            format_args!("{me} has no connection to {peer}, and opens one with the number {}.", end.mine),
+        );
         ctx.send(peer, Segment::Syn(end.mine));
         self.watch(peer, &mut end, ctx);
         host.ends.insert(peer, end);
@@ -69,6 +73,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// Sends what may be sent: no more than the other end has room for.
     fn flush(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         while end.phase == Phase::Established && end.sent < end.limit && end.waiting() > 0 {
             end.sent += 1;
             Self::send_data(peer, end, end.sent, ctx);
@@ -78,7 +83,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
             note(
                 ctx,
                 format_args!(
-                    "{flying} are unacknowledged, and {peer} has room for no more: {waiting} wait here."
+                    "{peer}'s window is full, with {flying} unacknowledged: {me} holds back {waiting}."
                 ),
             );
         }
@@ -142,6 +147,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// Someone asks for a connection.
     fn syn(&self, host: &mut HostOf<P>, from: NodeId, number: Number, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let agree = |end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>| {
             end.phase = Phase::SynReceived;
             end.yours = Some(number);
@@ -161,7 +167,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
                 note(
                     ctx,
                     format_args!(
-                        "I have a connection with {from}. If {from} has forgotten it, it will say so when it hears this."
+                        "{me} already has a connection with {from}. If {from} has forgotten it, {from} will reset it."
                     ),
                 );
                 self.send_ack(from, end, ctx);
@@ -182,11 +188,17 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     }
 
     fn establish(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         if end.phase == Phase::Established {
             return;
         }
         if let Some(Pair { mine, yours }) = end.pair() {
-            note(ctx, format_args!("We have a connection: I call it {mine}, {peer} calls it {yours}."));
+            note(
+                ctx,
+                format_args!(
+                    "The connection is established: its number is {mine} at {me}, and {yours} at {peer}."
+                ),
+            );
         }
         end.phase = Phase::Established;
         (end.tries, end.rto) = (0, self.options.rto);
@@ -220,7 +232,8 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     }
 
     fn reset(&self, host: &mut HostOf<P>, to: NodeId, pair: Pair, ctx: &mut Ctx<'_, Self>) {
-        note(ctx, format_args!("What {to} calls {} is no connection of mine. I say so.", pair.mine));
+        let me = ctx.me();
+        note(ctx, format_args!("{me} does not know {to}'s connection {}, and resets it.", pair.mine));
         ctx.send(to, Segment::Rst(pair.turned()));
         // Whoever said that is there, and can soon be asked again (figure 9 of RFC 9293).
         if let Some(end) = host.ends.get_mut(&to)
@@ -255,19 +268,17 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// A message. It is acknowledged when it has come, whether or not it is ever read.
     fn data(&self, from: NodeId, end: &mut EndOf<P>, seq: u32, msg: &P::Msg, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let room = end.room(self.options.window, self.options.read == Ns::ZERO);
         let refused = end.take_in(seq, msg, room).err();
         let missing = end.received + 1;
         match refused {
             Some(Refused::Known) => {
-                note(ctx, format_args!("Number {seq} has come before, in this connection: I drop it."));
+                note(ctx, format_args!("{me} drops segment {seq}: it is a duplicate."));
             }
-            Some(Refused::NoRoom) => note(ctx, format_args!("I have no room for number {seq}: I drop it.")),
+            Some(Refused::NoRoom) => note(ctx, format_args!("{me} drops segment {seq}: its window is full.")),
             Some(Refused::Early) => {
-                note(
-                    ctx,
-                    format_args!("Number {seq} came before number {missing}: I keep it until that comes."),
-                );
+                note(ctx, format_args!("{me} holds segment {seq} until segment {missing} arrives."));
             }
             None => {}
         }
@@ -293,12 +304,13 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// The application has read a message.
     pub(super) fn reads(&self, host: &mut HostOf<P>, from: NodeId, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let Some(end) = host.ends.get_mut(&from) else { return };
         end.reading = false;
         let was_full = end.room(self.options.window, false) <= end.received;
         let msg = end.read();
         if was_full {
-            note(ctx, format_args!("There is room again, and {from} does not know: I say so."));
+            note(ctx, format_args!("{me} tells {from} that its window is open again."));
             self.send_ack(from, end, ctx);
         }
         if let Some(msg) = &msg {
@@ -309,6 +321,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// The retransmission timer fires.
     pub(super) fn time_out(&self, host: &mut HostOf<P>, peer: NodeId, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let Some(end) = host.ends.get_mut(&peer) else { return };
         end.timed = false;
         if end.tries >= self.options.retries {
@@ -331,7 +344,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         note(
             ctx,
             format_args!(
-                "No answer from {peer} within {rto}: I send it again, and wait {doubled}. Lost or late, I cannot know."
+                "{peer} has not answered within {rto}: {me} retransmits, and doubles its timeout to {doubled}."
             ),
         );
         if let Some(segment) = again {
@@ -342,6 +355,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
 
     /// A connection is over. Of what was not acknowledged nobody here knows whether it has come.
     fn break_off(&self, host: &mut HostOf<P>, peer: NodeId, why: &str, ctx: &mut Ctx<'_, Self>) {
+        let me = ctx.me();
         let Some(end) = host.ends.remove(&peer) else { return };
         if end.timed {
             ctx.cancel(Timer::Retransmission(peer));
@@ -351,7 +365,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         }
         host.broken += 1;
         let (name, count, resend) = (end.mine, end.queue.len(), self.options.resend);
-        ctx.note(|| format!("My connection {name} with {peer} {why}. {}", fate(count, resend)));
+        ctx.note(|| format!("{me}'s connection {name} with {peer} {why}. {}", fate(count, resend)));
         if resend && count > 0 {
             self.open(host, peer, end.queue, ctx);
         } else {

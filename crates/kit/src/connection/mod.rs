@@ -156,7 +156,7 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
     fn view(&self, host: &Self::State, disk: &P::Stable) -> View {
         let mut view = self.inside.view(&host.inside, disk);
         for (&peer, end) in &host.ends {
-            view = view.field("connection", end.in_words(peer));
+            view = view.field("connection", end.summary().in_words(peer));
         }
         let view = if host.broken > 0 { view.field("broken", host.broken) } else { view };
         if host.given_up > 0 { view.field("given up", host.given_up) } else { view }
@@ -167,7 +167,10 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
     }
 
     fn pictures(&self, host: Option<&Self::State>, disk: &P::Stable) -> Vec<Picture> {
-        self.inside.pictures(host.map(|host| &host.inside), disk)
+        let mut pictures = self.inside.pictures(host.map(|host| &host.inside), disk);
+        let ends = host.into_iter().flat_map(|host| &host.ends);
+        pictures.extend(end::picture(&mut ends.map(|(_, end)| end.summary())));
+        pictures
     }
 
     fn describe(&self, msg: &Segment<P::Msg>) -> MsgView {

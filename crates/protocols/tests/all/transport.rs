@@ -78,9 +78,7 @@ fn raft_elects_and_commits_over_connections_on_a_rough_network() {
         let answered = story.answers().iter().flatten().count();
         assert!(answered >= 1, "seed {seed}: {answered} answers");
         all += answered;
-        for words in
-            ["We have a connection", "I send it again", "I keep it until that comes", "has come before"]
-        {
+        for words in ["The connection is established", "retransmits", "holds segment", "it is a duplicate"] {
             assert!(servers(&story).any(|node| story.noted(node, words)), "seed {seed}: {words}");
         }
     }

@@ -84,19 +84,18 @@ impl Account {
 
     /// Pays somebody something.
     pub(super) fn pay(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         self.pay_later(bank, ctx);
         let peers = ctx.peers().collect_vec();
         let most = self.books.balance.min(PAYMENT_MAX);
         if peers.is_empty() || most == 0 {
-            return ctx.note(|| "I have nothing to give, or nobody to give it to.".to_owned());
+            return ctx.note(|| format!("{me} pays nothing: it has no money, or there is no other account."));
         }
         let (to, amount) = (peers[ctx.pick(peers.len() as u64) as usize], 1 + ctx.pick(most));
         self.books.balance -= amount;
         self.books.paid.or_default(to).add(amount);
         let balance = self.books.balance;
-        ctx.note(|| {
-            format!("I pay {to} {amount} and have {balance} left. Until it arrives, nobody has the {amount}.")
-        });
+        ctx.note(|| format!("{me} pays {amount} to {to} and has {balance} left."));
         self.channels.send(to, Body::Pay(amount), ctx);
     }
 
@@ -116,6 +115,7 @@ impl Account {
     }
 
     fn on_payment(&mut self, from: NodeId, amount: u64, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         self.books.balance += amount;
         self.books.got.or_default(from).add(amount);
         for (_, recording) in
@@ -125,8 +125,8 @@ impl Account {
             let snapshot = recording.snapshot;
             ctx.note(|| {
                 format!(
-                    "I have recorded {snapshot}, and no marker of it has come from {from}: this {amount} was on its way, \
-                     and I write it down as that."
+                    "{me} records the {amount} as on its way: it has recorded its balance for {snapshot}, and \
+                     {from}'s marker has not arrived yet."
                 )
             });
         }
@@ -134,21 +134,22 @@ impl Account {
 
     /// Begins a snapshot, if a client waits for one and none of its own is under way.
     fn begin(&mut self, bank: &Bank, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         if self.callers.is_empty() {
             return;
         }
         if self.gathered.is_some() {
-            return ctx
-                .note(|| "My last snapshot is still under way: the next one comes after it.".to_owned());
+            return ctx.note(|| format!("{me} starts the next snapshot when its current one is complete."));
         }
         self.begun += 1;
         self.gathered = Some(Map::new());
-        self.record(bank, Snapshot { number: self.begun, initiator: ctx.me() }, None, ctx);
+        self.record(bank, Snapshot { number: self.begun, initiator: me }, None, ctx);
     }
 
     /// Records its state. Chandy and Lamport's *marker-sending rule*: on each channel that leads away from it a marker is
     /// sent after it has recorded its state, and before any other message.
     fn record(&mut self, bank: &Bank, snapshot: Snapshot, via: Option<NodeId>, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         let with_markers = bank.params.snapshot == Method::ChandyLamport;
         let peers = ctx.peers().filter(|&peer| with_markers && Some(peer) != via);
         let open: Set<NodeId> = peers.collect();
@@ -156,15 +157,11 @@ impl Account {
         self.recordings.insert(snapshot.initiator, Recording { snapshot, part, open });
         self.last = Some(snapshot);
         let balance = self.books.balance;
-        let is_mine = snapshot.initiator == ctx.me();
+        let is_mine = snapshot.initiator == me;
         if with_markers {
-            ctx.note(|| {
-                format!(
-                    "I record my balance, {balance}, and send a marker on every channel before anything else."
-                )
-            });
+            ctx.note(|| format!("{me} records its balance, {balance}, and sends a marker on every channel."));
         } else {
-            ctx.note(|| format!("I write down my balance, {balance}."));
+            ctx.note(|| format!("{me} records its balance, {balance}."));
         }
         if with_markers || is_mine {
             let body = if with_markers { Body::Marker(snapshot) } else { Body::WriteDown(snapshot) };
@@ -178,17 +175,20 @@ impl Account {
     /// The *marker-receiving rule*: a process that has not recorded its state does so, and records that channel as empty.
     /// Otherwise the channel's state is the messages received since it recorded.
     fn on_marker(&mut self, bank: &Bank, from: NodeId, snapshot: Snapshot, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         let known = self.recordings.get_mut(&snapshot.initiator);
         let Some(recording) = known.filter(|recording| recording.snapshot >= snapshot) else {
-            ctx.note(|| format!("The first marker of {snapshot}. Nothing was on its way from {from}."));
+            ctx.note(|| {
+                format!(
+                    "This is {me}'s first marker of {snapshot}: it records the channel from {from} as empty."
+                )
+            });
             return self.record(bank, snapshot, Some(from), ctx);
         };
         if recording.snapshot == snapshot && recording.open.remove(&from) {
             let came: u64 = recording.part.channels.get(&from).into_iter().flatten().sum();
             ctx.note(|| {
-                format!(
-                    "{from} recorded its state before it sent this marker; {came} was on its way from there."
-                )
+                format!("{from}'s marker ends the recording of that channel: {came} was on its way.")
             });
             self.finish_part(bank, snapshot, ctx);
         }
@@ -196,21 +196,24 @@ impl Account {
 
     /// Hands in its part, once no channel is being recorded any more.
     fn finish_part(&mut self, bank: &Bank, snapshot: Snapshot, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         let Some(recording) = self.recordings.get(&snapshot.initiator) else { return };
         if !recording.open.is_empty() {
             return;
         }
         let part = recording.part.clone();
-        let me = ctx.me();
         if snapshot.initiator == me {
             self.gather(bank, me, snapshot, part, ctx);
         } else {
-            ctx.note(|| format!("My part of {snapshot} is complete: I tell {}.", snapshot.initiator));
+            ctx.note(|| {
+                format!("{me}'s part of {snapshot} is complete: it reports to {}.", snapshot.initiator)
+            });
             self.channels.send(snapshot.initiator, Body::Report(snapshot, part), ctx);
         }
     }
 
     fn gather(&mut self, bank: &Bank, from: NodeId, snapshot: Snapshot, part: Part, ctx: &mut Ctx<'_, Bank>) {
+        let me = ctx.me();
         let Some(parts) = self.gathered.as_mut().filter(|_| snapshot.number == self.begun) else { return };
         parts.insert(from, part);
         if parts.len() < ctx.server_count() {
@@ -222,7 +225,7 @@ impl Account {
         let on_the_way = parts.values().map(Part::on_the_way).sum::<u64>();
         let counted = balances.values().sum::<u64>() + on_the_way;
         let total = Total { counted, issued: bank.issued() };
-        ctx.note(|| format!("All parts of {snapshot} have come. I count {total}."));
+        ctx.note(|| format!("{me} has all parts of {snapshot}, and counts {total}."));
         self.result = Some(Counting { snapshot, total, balances, on_the_way });
         if !self.callers.is_empty() {
             let op = self.callers.remove(0);

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::words::JoinOr;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::account::{Account, Counting, Recording};
@@ -60,13 +61,33 @@ fn recorded(Recording { snapshot, part, open }: &Recording) -> String {
     text
 }
 
+pub(super) fn pictures(bank: &Bank, state: Option<&State>) -> Vec<Picture> {
+    let Some(State::Account(account)) = state else { return Vec::new() };
+    let mut pictures = vec![Picture::value("balance", Item::new(account.books.balance))];
+    let last = account.last.and_then(|snapshot| account.recordings.get(&snapshot.initiator));
+    if let Some(Recording { snapshot, part, .. }) = last {
+        let mut recorded = vec![Item::new(part.books.balance)];
+        for (payer, amounts) in &part.channels {
+            let amount = amounts.iter().sum::<u64>();
+            recorded.push(Item::new(format!("+{amount}")).version(format!("from {payer}")));
+        }
+        pictures.push(Picture::set("recorded", recorded).of_epoch(bank.number(*snapshot)));
+    }
+    if let Some(Counting { snapshot, total, .. }) = &account.result {
+        pictures.push(Picture::value("total", Item::new(total.counted)).of_epoch(bank.number(*snapshot)));
+    }
+    pictures
+}
+
 pub(super) fn message(bank: &Bank, body: &Body) -> MsgView {
     let (kind, label, sentence, snapshot) = match body {
         Body::Pay(amount) => ("pay", format!("pay {amount}"), format!("Here is {amount} for you."), None),
         Body::Marker(snapshot) => (
             "marker",
             format!("marker {snapshot}"),
-            format!("I have recorded my state for {snapshot}: what I send from now on is later than that."),
+            format!(
+                "I have recorded my state for {snapshot}. My later messages are not part of that snapshot."
+            ),
             Some(*snapshot),
         ),
         Body::WriteDown(snapshot) => (

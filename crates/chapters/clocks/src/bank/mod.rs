@@ -27,6 +27,7 @@
 use lightcone_kit::fifo::{Channels, Packet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
@@ -176,15 +177,16 @@ impl Protocol for Bank {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Bank>) -> State {
+        let me = ctx.me();
         if *ctx.stable() {
             ctx.note(|| {
-                "I have run before, and have forgotten my balance and my channels: I take no part.".to_owned()
+                format!("{me} has lost its balance and its channels in the crash, and takes no further part.")
             });
             return State::Gone;
         }
         ctx.persist(|ran| *ran = true);
         let channels = Channels::new(self.params.resend, true);
-        match ctx.me().is_client() {
+        match me.is_client() {
             true => State::Client(channels),
             false => State::Account(Account::new(self, channels, ctx)),
         }
@@ -216,6 +218,10 @@ impl Protocol for Bank {
 
     fn view(&self, state: &State, _: &bool) -> View {
         describe::view(state)
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
+        describe::pictures(self, state)
     }
 
     fn describe(&self, msg: &Packet<Body>) -> MsgView {

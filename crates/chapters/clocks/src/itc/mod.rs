@@ -18,6 +18,7 @@
 use itertools::Itertools;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
@@ -193,26 +194,34 @@ impl Protocol for Itc {
         }
     }
 
+    fn pictures(&self, _: Option<&State>, home: &Home) -> Vec<Picture> {
+        let Some(Life { knows: Knowledge { stamp, .. }, .. }) = &home.life else { return Vec::new() };
+        vec![
+            Picture::value("owns", Item::new(stamp.id())),
+            Picture::value("knows", Item::new(stamp.events())),
+        ]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Do { op, .. } => ("do", op.to_string(), format!("Please {op}.")),
             Msg::Answer { ret, .. } => {
                 let label = if matches!(ret, Ret::Stamp(_)) { "done".to_owned() } else { ret.to_string() };
-                ("answer", label, format!("This came of it: {ret}."))
+                ("answer", label, format!("The result: {ret}."))
             }
             Msg::Tell(knows) => {
-                let sentence = format!("Hear what I know. My stamp, without my name: {}.", knows.stamp);
+                let sentence = format!("Here is my anonymous stamp: {}.", knows.stamp);
                 ("tell", short("tell", &knows.stamp), sentence)
             }
             Msg::Give { knowledge, whole: false, .. } => (
                 "fork",
                 short("fork", knowledge.stamp.id()),
-                format!("I share my part with you. This is yours, and what I know: {}.", knowledge.stamp),
+                format!("I fork. This is your stamp: {}.", knowledge.stamp),
             ),
             Msg::Give { knowledge, whole: true, .. } => (
                 "retire",
                 short("retire", knowledge.stamp.id()),
-                format!("I end. All that was mine is yours: {}.", knowledge.stamp),
+                format!("I retire. Join my stamp with yours: {}.", knowledge.stamp),
             ),
         };
         MsgView { kind, label, sentence, epoch: None, routine: false }

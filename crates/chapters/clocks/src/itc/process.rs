@@ -49,7 +49,8 @@ pub(super) fn on_do(client: NodeId, id: OpId, op: &Op, ctx: &mut Ctx<'_, Itc>) {
         (home, Some(to)) if is_peer(to) => act(home, op, ctx.me()).map(|message| Some((to, message))),
         _ => Err("there is no such other node"),
     };
-    ctx.note(|| explanation(op, done.as_ref().err(), &home));
+    let me = ctx.me();
+    ctx.note(|| explanation(me, op, done.as_ref().err(), &home));
     let ret = match (&done, &home.life) {
         (Err(why), _) => Ret::Refused(why),
         (Ok(_), Some(life)) => Ret::Stamp(life.knows.stamp.clone()),
@@ -95,19 +96,19 @@ fn act(home: &mut Home, op: &Op, me: NodeId) -> Result<Msg, &'static str> {
     Ok(Msg::Give { gift, knowledge, whole })
 }
 
-fn explanation(op: &Op, refused: Option<&&str>, home: &Home) -> String {
+fn explanation(me: NodeId, op: &Op, refused: Option<&&str>, home: &Home) -> String {
     match (refused, op, &home.life) {
-        (Some(why), ..) => format!("I do not do it: {why}."),
+        (Some(why), ..) => format!("{me} refuses: {why}."),
         (None, Op::Work, Some(life)) => {
-            format!("I count one event above my own part: {}.", life.knows.stamp)
+            format!("{me} counts an event on its own part: {}.", life.knows.stamp)
         }
         (None, Op::Fork(_), _) => {
-            "I give away half of my part. Both know the same, and nobody else had to be asked.".to_owned()
+            format!("{me} forks: it gives away half of its part, with all that it knows.")
         }
         (None, Op::Retire(_), _) => {
-            "I hand on my part and all that I know. No trace of me is left.".to_owned()
+            format!("{me} retires: it hands over its part and all that it knows.")
         }
-        _ => "Sending is an event. What I send tells what I know, and not who I am.".to_owned(),
+        _ => format!("{me} counts an event and sends an anonymous stamp: what it knows, without its part."),
     }
 }
 
@@ -119,34 +120,38 @@ fn anybody(ctx: &mut Ctx<'_, Itc>) -> Option<NodeId> {
 
 /// A message from another process: all that it knew, and then the event of having received it.
 pub(super) fn on_tell(from: NodeId, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
+    let me = ctx.me();
     let Some(mut life) = ctx.stable().life.clone() else {
-        return ctx.note(|| format!("There is no process here that could hear what {from} says."));
+        return ctx.note(|| format!("No process runs on {me}, so {from}'s message is ignored."));
     };
     life.hear(theirs);
     life.event();
-    ctx.note(|| format!("I know what {from} knew, and that I have heard it: {}.", life.knows.stamp));
+    ctx.note(|| {
+        format!("{me} joins {from}'s stamp with its own, and counts an event: {}.", life.knows.stamp)
+    });
     ctx.persist(|disk| disk.life = Some(life));
 }
 
 /// A part of the line: a process begins here, or the one that lives here owns more.
 pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut Ctx<'_, Itc>) {
+    let me = ctx.me();
     if params.remember && ctx.stable().taken.contains(&gift) {
         return ctx.note(|| {
-            "This came before. Taken twice, one part of the line would have two owners.".to_owned()
+            format!("{me} ignores the duplicate: otherwise one part of the line would have two owners.")
         });
     }
-    let process = Process { node: ctx.me(), birth: Some(gift) };
+    let process = Process { node: me, birth: Some(gift) };
     let life = match ctx.stable().life.clone() {
         Some(mut life) => {
             life.hear(theirs);
             life.event();
-            ctx.note(|| format!("I own that as well, and know what was known: {}.", life.knows.stamp));
+            ctx.note(|| format!("{me} joins the part with its own: {}.", life.knows.stamp));
             life
         }
         None => {
             let mut life = Life { process, knows: theirs.clone() };
             life.event();
-            ctx.note(|| format!("I begin to live, and own a part of the line: {}.", life.knows.stamp));
+            ctx.note(|| format!("A process starts on {me}, with the stamp {}.", life.knows.stamp));
             life
         }
     };

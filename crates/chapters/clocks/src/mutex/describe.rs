@@ -1,6 +1,7 @@
 //! Mutual exclusion: text for lanes, arrows and the inspector.
 
 use lightcone_kit::words::JoinOr;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::Body;
@@ -46,6 +47,15 @@ fn process_view(mutex: &Mutex, process: &Process) -> View {
         view = view.field("came early", process.channels.early());
     }
     view.field("calls", process.callers.len())
+}
+
+pub(super) fn pictures(state: Option<&State>) -> Vec<Picture> {
+    let Some(State::Process(process)) = state else { return Vec::new() };
+    let queue = process.queue.iter().map(|&request| {
+        let is_granted = process.inside && process.mine == Some(request);
+        Item::new(request).standing(if is_granted { Standing::Firm } else { Standing::Tentative })
+    });
+    vec![Picture::set("request queue", queue), Picture::value("Lamport clock", Item::new(process.clock))]
 }
 
 pub(super) fn message(mutex: &Mutex, body: &Body) -> MsgView {

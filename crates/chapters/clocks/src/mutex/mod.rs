@@ -30,6 +30,7 @@
 use lightcone_kit::fifo::{Channels, Packet};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -167,16 +168,16 @@ impl Protocol for Mutex {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Mutex>) -> State {
+        let me = ctx.me();
         if *ctx.stable() {
             ctx.note(|| {
-                "I have run before, and have forgotten my clock, my queue and my channels: I take no part."
-                    .to_owned()
+                format!("{me} has lost its clock, its queue and its channels in the crash, and takes no further part.")
             });
             return State::Gone;
         }
         ctx.persist(|ran| *ran = true);
         let channels = Channels::new(self.params.resend, self.params.variant != Variant::NoFifo);
-        match ctx.me().is_client() {
+        match me.is_client() {
             true => State::Client(channels),
             false => State::Process(Process::new(channels)),
         }
@@ -208,6 +209,10 @@ impl Protocol for Mutex {
 
     fn view(&self, state: &State, _: &bool) -> View {
         describe::view(self, state)
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &bool) -> Vec<Picture> {
+        describe::pictures(state)
     }
 
     fn describe(&self, msg: &Packet<Body>) -> MsgView {

@@ -43,12 +43,15 @@ impl Process {
 
     /// A message whose turn it is.
     pub(super) fn handle(&mut self, mutex: &Mutex, from: NodeId, body: Body, ctx: &mut Ctx<'_, Mutex>) {
+        let me = ctx.me();
         match body {
             Body::Enter(op) => {
                 self.callers.push(op);
                 match self.mine {
                     None => self.request(ctx),
-                    Some(mine) => ctx.note(|| format!("My request {mine} is not over yet: {from} waits.")),
+                    Some(mine) => {
+                        ctx.note(|| format!("{from} must wait: {me}'s request {mine} is not released yet."))
+                    }
                 }
             }
             Body::Request(request) => {
@@ -64,7 +67,7 @@ impl Process {
                 for request in &theirs {
                     self.queue.remove(request);
                 }
-                ctx.note(|| format!("Rule 4: I take {of} out of my queue."));
+                ctx.note(|| format!("Rule 4: {me} removes {of} from its queue."));
             }
             Body::Done(..) => {}
         }
@@ -87,10 +90,9 @@ impl Process {
 
     /// Rule 1.
     fn request(&mut self, ctx: &mut Ctx<'_, Mutex>) {
-        let mine = Request { time: self.tick(), process: ctx.me() };
-        ctx.note(|| {
-            format!("Rule 1: I put my request {mine} into my queue, and send it to every other process.")
-        });
+        let me = ctx.me();
+        let mine = Request { time: self.tick(), process: me };
+        ctx.note(|| format!("Rule 1: {me} queues its request {mine}, and sends it to every other process."));
         self.mine = Some(mine);
         self.queue.insert(mine);
         self.broadcast(&Body::Request(mine), ctx);
@@ -104,8 +106,9 @@ impl Process {
 
     /// Rule 2.
     fn on_request(&mut self, from: NodeId, request: Request, ctx: &mut Ctx<'_, Mutex>) {
+        let me = ctx.me();
         let time = self.clock;
-        ctx.note(|| format!("Rule 2: I put {request} into my queue, and acknowledge it at {time}."));
+        ctx.note(|| format!("Rule 2: {me} queues {request}, and acknowledges it with the time {time}."));
         self.queue.insert(request);
         self.channels.send(from, Body::Acknowledge { time, of: request }, ctx);
     }
@@ -114,25 +117,28 @@ impl Process {
     /// process that is later than its request in the total order (with the paper's footnote: at the same time, the order of
     /// processes decides).
     fn enter_if_granted(&mut self, mutex: &Mutex, ctx: &mut Ctx<'_, Mutex>) {
+        let me = ctx.me();
         let Some(mine) = self.mine.filter(|_| !self.inside) else { return };
         if let Some(first) = self.queue.iter().next().filter(|&&first| first < mine) {
-            return ctx.note(|| format!("Rule 5: {first} stands before my {mine} in my queue."));
+            return ctx.note(|| {
+                format!("Rule 5: {me} waits, because {first} is before its request {mine} in the queue.")
+            });
         }
         let missing = self.missing(ctx.peers());
         if mutex.params.variant != Variant::NoAcknowledgement && !missing.is_empty() {
             return ctx.note(|| {
                 format!(
-                    "Rule 5: {mine} is the first in my queue, but nothing later has come from {}.",
+                    "Rule 5: {mine} is first in {me}'s queue, but {me} still needs a later message from {}.",
                     names(&missing)
                 )
             });
         }
         ctx.note(|| match missing.is_empty() {
             true => format!(
-                "Rule 5: {mine} is the first in my queue, and something later has come from all: I enter."
+                "Rule 5: {me} enters. {mine} is first in its queue, and it has a later message from every process."
             ),
             false => format!(
-                "{mine} is the first in my queue, and I do not wait to hear from {}.",
+                "{me} enters without waiting for {}: {mine} is first in its queue.",
                 names(&missing)
             ),
         });
@@ -149,9 +155,12 @@ impl Process {
 
     /// Rule 3.
     pub(super) fn leave(&mut self, mutex: &Mutex, ctx: &mut Ctx<'_, Mutex>) {
+        let me = ctx.me();
         let Some(mine) = self.mine.take().filter(|_| self.inside) else { return };
         let time = self.tick();
-        ctx.note(|| format!("Rule 3: I take {mine} out of my queue, and tell every other process so."));
+        ctx.note(|| {
+            format!("Rule 3: {me} removes {mine} from its queue, and sends a release to every other process.")
+        });
         self.inside = false;
         self.queue.remove(&mine);
         self.broadcast(&Body::Release { time, of: mine }, ctx);

@@ -42,6 +42,7 @@ impl Client {
     }
 
     fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
+        let me = ctx.me();
         let Some(call) = self.calls.start_next().cloned() else { return };
         match call.op {
             Op::Get(key) | Op::Update(key, _) => {
@@ -50,11 +51,16 @@ impl Client {
             }
             Op::Put(key, value) => {
                 let read = self.read.get(&key).cloned().unwrap_or_default();
-                ctx.note(|| format!("I have read {}: that is what I overwrite.", listed(&read.values)));
+                ctx.note(|| {
+                    format!(
+                        "{me} has read {}, and sends the context of that read with its write.",
+                        listed(&read.values)
+                    )
+                });
                 self.put(call.id, key, value, read, ctx);
             }
             Op::Blind(key, value) => {
-                ctx.note(|| "I say nothing of what I have read: I mean to overwrite nothing.".to_owned());
+                ctx.note(|| format!("{me} writes blindly: its empty context replaces nothing."));
                 self.put(call.id, key, value, Read::default(), ctx);
             }
         }
@@ -75,6 +81,7 @@ impl Client {
         (number, key, read): (u64, &EcoString, &Read),
         ctx: &mut Ctx<'_, Versions>,
     ) {
+        let me = ctx.me();
         let Some(call) = self.calls.current().cloned().filter(|_| number == self.number) else { return };
         self.read.insert(key.clone(), read.clone());
         match call.op {
@@ -84,8 +91,8 @@ impl Client {
             }
             Op::Update(key, value) => {
                 ctx.note(|| match read.values.len() {
-                    0 | 1 => format!("I have read {}, and overwrite it.", listed(&read.values)),
-                    count => format!("I have read {count} values, and put one in their place."),
+                    0 | 1 => format!("{me} has read {}, and overwrites it.", listed(&read.values)),
+                    count => format!("{me} has read {count} siblings, and replaces them with one value."),
                 });
                 self.put(call.id, key, value, read.clone(), ctx);
             }
@@ -101,9 +108,8 @@ impl Client {
 
     /// Asking again could store a value twice, as two writes: a client gives up instead.
     pub(super) fn on_patience(&mut self, params: &Params, ctx: &mut Ctx<'_, Versions>) {
-        ctx.note(|| {
-            "No answer. My write may be stored or not, and asking again could store it twice.".to_owned()
-        });
+        let me = ctx.me();
+        ctx.note(|| format!("{me} gives up without an answer: a retry could store its write twice."));
         self.number += 1; // What comes now is no answer to anything.
         self.done(params, Ret::NoAnswer, ctx);
     }

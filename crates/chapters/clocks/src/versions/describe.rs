@@ -1,8 +1,10 @@
 //! Nodes and messages in words.
 
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
+use super::client::Client;
 use super::messages::Msg;
 use super::object::{Object, listed};
 use super::{Disk, State};
@@ -49,6 +51,24 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     }
 }
 
+pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    // A key is named only where there are several.
+    let named = |key: &str, keys: usize, text: String| {
+        Item::new(if keys > 1 { format!("{key}: {text}") } else { text })
+    };
+    let (mut values, mut contexts) = (Vec::new(), Vec::new());
+    if let Some(State::Client(Client { read, .. })) = state {
+        contexts.extend(read.iter().map(|(key, last)| named(key, read.len(), last.context.to_string())));
+    }
+    for (key, object) in &disk.store {
+        for (written, version) in object.versions() {
+            values.push(named(key, disk.store.len(), written.value.to_string()).version(version));
+        }
+        contexts.push(named(key, disk.store.len(), object.read().context.to_string()));
+    }
+    vec![Picture::set("values", values), Picture::set("context", contexts)]
+}
+
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, routine) = match msg {
         Msg::Get { key, .. } => ("get", format!("get {key}"), format!("What is {key}?"), false),
@@ -56,7 +76,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             "values",
             format!("{key}: {}", short(read.values.len(), || listed(&read.values))),
             format!(
-                "{key} has the values: {}. Whoever overwrites them says that it has seen {}.",
+                "{key} has the values: {}. To replace them, write with the context {}.",
                 listed(&read.values),
                 read.context
             ),
@@ -65,10 +85,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Put { key, written, context, .. } => (
             "put",
             format!("{key}={}", written.value),
-            format!(
-                "Store {} as {key}, in place of what one has seen who has seen {context}.",
-                written.value
-            ),
+            format!("Store {} as {key}. My context is {context}.", written.value),
             false,
         ),
         Msg::Done { .. } => ("done", "ok".to_owned(), "It is stored.".to_owned(), false),
@@ -77,7 +94,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             (
                 if *routine { "exchange" } else { "replicate" },
                 format!("{key}: {}", short(values.len(), || listed(object.values()))),
-                format!("Of {key} I have {object}."),
+                format!("My copy of {key} is {object}."),
                 *routine,
             )
         }

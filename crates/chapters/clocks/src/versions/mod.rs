@@ -24,6 +24,7 @@
 use ecow::EcoString;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
@@ -203,6 +204,10 @@ impl Protocol for Versions {
 
     fn view(&self, state: &State, disk: &Disk) -> View {
         describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -98,6 +98,21 @@ impl Object {
         }
     }
 
+    /// Each value with its dot or its vector, if it has one of its own.
+    pub(super) fn versions(&self) -> Vec<(&Written, String)> {
+        match self {
+            Object::Dotted(set) => {
+                set.values().map(|(dot, written)| (written, dot.to_string())).collect_vec()
+            }
+            Object::Versions(versions) => {
+                versions.iter().map(|version| (&version.written, version.clock.to_string())).collect_vec()
+            }
+            Object::Whole { values, .. } => {
+                values.iter().map(|written| (written, String::new())).collect_vec()
+            }
+        }
+    }
+
     /// What a client gets who reads it.
     pub fn read(&self) -> Read {
         let context = match self {

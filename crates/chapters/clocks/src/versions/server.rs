@@ -30,21 +30,22 @@ pub(super) fn on_put(
     (key, written, context): (&EcoString, &Written, &Clock),
     ctx: &mut Ctx<'_, Versions>,
 ) {
+    let me = ctx.me();
     let known = ctx.stable().taken.get(&from);
     if let Some((known, before)) = known.filter(|(known, _)| number <= *known) {
         // A client that has lost its memory may use a number again.
         let is_same = number == *known && before.id == written.id;
-        ctx.note(|| "I have seen this request, or a later one.".to_owned());
+        ctx.note(|| format!("{me} has already handled this request, or a later one."));
         if is_same {
             ctx.send(from, Msg::Done { number });
         }
         return;
     }
-    let (server, now, keep) = (ctx.me(), ctx.now(), params.prune);
+    let (server, now, keep) = (me, ctx.now(), params.prune);
     let mut object = ctx.stable().store.get(key).cloned().unwrap_or_else(|| Object::new(params.clock));
     let before = object.values().len();
     let outcome = object.put(params.clock, Put { written, context, server, now, keep });
-    ctx.note(|| explanation(&outcome, before, &object, written));
+    ctx.note(|| explanation(me, &outcome, before, &object, written));
     ctx.persist(|disk| {
         disk.taken.insert(from, (number, written.clone()));
         disk.store.insert(key.clone(), object.clone());
@@ -56,25 +57,25 @@ pub(super) fn on_put(
 }
 
 /// Why what is there now is there.
-fn explanation(outcome: &Outcome, before: usize, object: &Object, written: &Written) -> String {
+fn explanation(me: NodeId, outcome: &Outcome, before: usize, object: &Object, written: &Written) -> String {
     let value = &written.value;
     let mut text = match object.values().len() {
         _ if outcome.stale => {
-            format!("By its clock {value} is nothing new to me: I drop it, and say that it is stored.")
+            format!("{me} acknowledges {value} but drops it: by its vector it is not new.")
         }
-        1 if before == 0 => format!("{value} is the first value here."),
-        1 => format!("By the clocks {value} comes after all that I have: it takes its place."),
+        1 if before == 0 => format!("{me} stores {value} as the first value."),
+        1 => format!("{me} replaces all its values with {value}: by the vectors they are older."),
         after if after > before => format!(
-            "By the clocks whoever wrote {value} had not seen all that I have: I keep {value} beside it, {after} values now."
+            "{me} keeps {value} as a sibling: by the vectors it is concurrent. That makes {after} values."
         ),
         _ => format!(
-            "By the clocks {value} comes after some of what I have, and takes the place of that: {}.",
+            "{me} replaces the values that are older than {value}, and keeps {}.",
             listed(object.values())
         ),
     };
     if !outcome.dropped.is_empty() {
         let names = outcome.dropped.iter().join(", ");
-        text.push_str(&format!(" The clock is too long: I drop the oldest entry, of {names}."));
+        text.push_str(&format!(" The vector is too long: {me} prunes the oldest entry, of {names}."));
     }
     text
 }
@@ -84,18 +85,19 @@ pub(super) fn on_replicate(
     (from, key, theirs): (NodeId, &EcoString, &Object),
     ctx: &mut Ctx<'_, Versions>,
 ) {
+    let me = ctx.me();
     let mut object = ctx.stable().store.get(key).cloned().unwrap_or_else(|| Object::new(params.clock));
     let before = object.clone();
     object.sync(theirs);
     if object == before {
-        return ctx.note(|| format!("{from} tells me nothing new."));
+        return ctx.note(|| format!("{from} has nothing new for {me}."));
     }
     ctx.note(|| {
         let values = object.values();
         if values.len() > 1 {
-            format!("Beside one another, as far as I can tell: {}.", listed(values))
+            format!("{me} keeps siblings, because their vectors are concurrent: {}.", listed(values))
         } else {
-            format!("I now have {}.", listed(values))
+            format!("{me} stores {}.", listed(values))
         }
     });
     ctx.persist(|disk| {

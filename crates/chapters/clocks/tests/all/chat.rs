@@ -38,7 +38,7 @@ fn a_line_comes_to_all_and_a_question_is_answered_by_all_others() {
         assert_eq!(lines, ["A: it rains", "A: yes", "B: lunch?", "C: yes"], "{node}");
     }
     assert_eq!(story.labels_of("answer").len(), 4, "two answer, to two others each");
-    assert!(story.noted(A, "I think about it") && !story.noted(B, "I think about it"));
+    assert!(story.noted(A, "thinks about the question") && !story.noted(B, "thinks about the question"));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
 }
 
@@ -58,7 +58,7 @@ fn a_copy_of_a_line_is_shown_once() {
     let story = play::<Chat>(scenario);
     // What a person types is copied as well: it is a message like others, and says it twice.
     assert_eq!(lines(&story, C), ["A: it rains", "A: it rains"]);
-    assert!(story.noted(C, "I have that line already"));
+    assert!(story.noted(C, "C ignores the duplicate line"));
 }
 
 #[test]

@@ -125,7 +125,7 @@ fn a_round_trip_that_takes_too_long_is_tried_again() {
     scenario = with(scenario, "tries", 8);
     scenario.network.latency = Latency::Uniform { min: Ns::ms(5), max: Ns::ms(60) };
     let story = play::<Cristian>(scenario);
-    assert!(story.noted(B, "says too little"));
+    assert!(story.noted(B, "too long for an accurate reading"));
     let bound = story.field(B, Ns::s(4), "error at most");
     let bound: f64 = bound[0].trim_end_matches(" ms").parse().expect("a number");
     assert!(bound <= 25.0, "{bound}");
@@ -216,7 +216,7 @@ fn cristian_ignores_an_answer_from_before_a_restart() {
     let script = late(MsgId::new(TIME_SERVER, 1), 15, 405).into_iter().chain(restart(B, 400));
     let story = play::<Cristian>(with_script(scenario, script));
     assert!(story.broken().is_empty(), "{:?}", story.findings());
-    assert!(story.noted(B, "too late"));
+    assert!(story.noted(B, "no longer waits for it"));
 }
 
 #[test]

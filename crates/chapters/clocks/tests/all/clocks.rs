@@ -248,7 +248,7 @@ fn a_wall_clock_set_back_makes_a_lease_longer_than_it_was_granted() {
 fn a_lock_service_that_was_down_waits_until_what_it_granted_is_over() {
     let crash = [(Ns::ms(300), Action::Crash { node: A }), (Ns::ms(350), Action::Recover { node: A })];
     let story = lease("monotonic", false, crash.into_iter().chain(pause(false)));
-    assert!(story.noted(A, "I was down"));
+    assert!(story.noted(A, "a lease from before its crash"));
     assert_eq!(story.role(C2, Ns::ms(900)), Some("wants"));
 }
 

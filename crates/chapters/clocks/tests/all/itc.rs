@@ -81,7 +81,7 @@ fn a_gift_that_is_taken_twice_gives_one_part_two_owners() {
     call(&mut scenario, 500, B, "work");
     let story = play::<Itc>(scenario.clone());
     assert_eq!(story.broken(), [""; 0]);
-    assert!(story.noted(B, "This came before"));
+    assert!(story.noted(B, "B ignores the duplicate"));
     let story = play::<Itc>(with(scenario, "remember", false));
     assert_eq!(
         story.broken(),

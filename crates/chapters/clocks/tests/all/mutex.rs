@@ -54,7 +54,7 @@ fn at_the_same_time_the_order_of_processes_decides_and_not_real_time() {
     let visits = visits(&story);
     assert_eq!(visits.iter().map(|visit| visit.0).collect::<Vec<_>>(), [A, C]);
     assert_eq!(visits[0].1, Ns::ms(160), "A enters as soon as both have answered");
-    assert!(story.noted(C, "1:A stands before my 1:C"));
+    assert!(story.noted(C, "1:A is before its request 1:C"));
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn an_overtaken_request_lets_two_in_and_numbers_prevent_it() {
     assert_eq!(broken.broken()[0], "mutual exclusion");
     let mended = play::<Mutex>(with(scenario, "variant", "correct"));
     assert!(mended.broken().is_empty(), "{:?}", mended.findings());
-    assert!(mended.noted(C, "has not come: it waits"));
+    assert!(mended.noted(C, "waits until its message"));
     assert_eq!(answered(&mended), 2);
 }
 

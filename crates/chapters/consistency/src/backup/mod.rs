@@ -24,6 +24,7 @@ use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, 
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -186,6 +187,7 @@ impl Protocol for Backup {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Backup>, ctx: &mut Ctx<'_, Backup>) {
+        let me = ctx.me();
         match (&mut *state, event) {
             (State::Client(client), Event::Message { msg: Msg::Answer(answer), .. }) => {
                 client.on_answer(answer, ctx);
@@ -195,7 +197,7 @@ impl Protocol for Backup {
             (_, Event::Message { msg: Msg::Ask(id, Op::Put(..)) | Msg::PassedOn(id, Op::Put(..)), .. })
                 if ctx.stable().asked.contains(id) =>
             {
-                ctx.note(|| "I was asked for this before.".to_owned());
+                ctx.note(|| format!("{me} ignores the duplicate write."));
             }
             (State::Primary(primary), Event::Message { from, msg }) => match msg {
                 Msg::Ask(id, Op::Get(key)) | Msg::PassedOn(id, Op::Get(key)) => {
@@ -251,6 +253,14 @@ impl Protocol for Backup {
         Some(disk.log.view(committed, before, count))
     }
 
+    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let mut last = Map::new();
+        for entry in &disk.log.entries {
+            last.insert(&entry.key, entry);
+        }
+        vec![Picture::set("store", last.values().map(Item::new))]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence, epoch) = match msg {
             Msg::Ask(_, op) | Msg::PassedOn(_, op) => return register::describe_ask(op),
@@ -259,9 +269,12 @@ impl Protocol for Backup {
                 Some(entry) => {
                     ("copy", entry.to_string(), format!("I have written {entry}: copy it."), log.epoch)
                 }
-                None => {
-                    ("beat", "here".to_owned(), "I am here, and this is all I have.".to_owned(), log.epoch)
-                }
+                None => (
+                    "beat",
+                    "here".to_owned(),
+                    "I am still the primary. Here is my log.".to_owned(),
+                    log.epoch,
+                ),
             },
             Msg::Has(epoch, count) => {
                 ("has", format!("has {count}"), format!("I have {count} writes, as you have them."), *epoch)
@@ -330,12 +343,17 @@ impl Backup {
 
     /// A primary has this. One of an earlier epoch is none any more, and will hear of that.
     fn on_copy(&self, state: &mut State, from: NodeId, log: &Log, ctx: &mut Ctx<'_, Backup>) {
+        let me = ctx.me();
         let had = ctx.stable().log.reach();
         if log.epoch < had.0 {
-            return ctx.note(|| format!("{from} was the primary, and is no more."));
+            return ctx.note(|| format!("{me} ignores {from}, which is no longer the primary."));
         }
         if matches!(state, State::Primary(_)) {
-            ctx.note(|| format!("{from} has taken over: I throw away what only I have."));
+            ctx.note(|| {
+                format!(
+                    "{from} has taken over: {me} becomes a backup, and discards the writes that {from} lacks."
+                )
+            });
             ctx.cancel(Timer::Beat);
             *state = State::Backup;
         }
@@ -348,14 +366,15 @@ impl Backup {
 
     /// A backup is asked something.
     fn on_backup(&self, msg: &Msg, ctx: &mut Ctx<'_, Backup>) {
+        let me = ctx.me();
         match msg {
             Msg::Ask(id, Op::Get(key)) if self.params.reads == Reads::Any => {
-                ctx.note(|| "I answer from my own copy, which may lag behind.".to_owned());
+                ctx.note(|| format!("{me} answers from its own copy, which may lag behind."));
                 ctx.send(id.client, Msg::Answer(ctx.stable().log.read(*id, key)));
             }
             Msg::Ask(id, op) => {
                 let to = primary_of(ctx.stable().log.epoch, ctx.server_count());
-                ctx.note(|| format!("{to} is the primary: I pass it on."));
+                ctx.note(|| format!("{me} forwards the call to the primary, {to}."));
                 remember(*id, op, ctx);
                 ctx.send(to, Msg::PassedOn(*id, op.clone()));
             }

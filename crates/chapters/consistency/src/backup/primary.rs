@@ -40,7 +40,9 @@ impl Primary {
         let (me, servers, last) = (ctx.me(), ctx.server_count(), ctx.stable().log.epoch);
         let epoch =
             (last.saturating_add(1)..).find(|&epoch| primary_of(epoch, servers) == me).unwrap_or(last);
-        ctx.note(|| format!("I hear nothing from {}: I am the primary now.", primary_of(last, servers)));
+        ctx.note(|| {
+            format!("{me} hears nothing from {}, and takes over as the primary.", primary_of(last, servers))
+        });
         ctx.persist(|disk| disk.log.epoch = epoch);
         Primary::begin(ctx)
     }
@@ -85,6 +87,7 @@ impl Primary {
         (key, value): (&EcoString, &EcoString),
         ctx: &mut Ctx<'_, Backup>,
     ) {
+        let me = ctx.me();
         let is_sync = params.replication == Replication::Sync;
         if let Some(away) = self.away().next().filter(|_| is_sync) {
             let why = format!("{away} does not answer, and all must have it");
@@ -98,10 +101,10 @@ impl Primary {
         let place = ctx.stable().log.len();
         let answer = Answer { id, ret: Ret::Ok, version: Some((epoch, place)) };
         if is_sync {
-            ctx.note(|| "I answer when every backup has it.".to_owned());
+            ctx.note(|| format!("{me} acknowledges the write when every backup has it."));
             self.waiting.push_back((place, answer));
         } else {
-            ctx.note(|| "I have it, and say so. The backups will get it.".to_owned());
+            ctx.note(|| format!("{me} acknowledges the write before the backups have it."));
             ctx.send(id.client, Msg::Answer(answer));
         }
         for peer in ctx.peers() {
@@ -111,6 +114,7 @@ impl Primary {
     }
 
     pub(super) fn read(&mut self, params: &Params, id: OpId, key: &EcoString, ctx: &mut Ctx<'_, Backup>) {
+        let me = ctx.me();
         let answer = ctx.stable().log.read(id, key);
         let place = answer.version.map_or(0, |(_, place)| place);
         if params.replication == Replication::Async || place <= self.everywhere {
@@ -120,7 +124,7 @@ impl Primary {
             let why = "not every backup has what I would tell".to_owned();
             return refuse(id, &Op::Get(key.clone()), why, ctx);
         }
-        ctx.note(|| "Not every backup has this value yet: I tell it when they do.".to_owned());
+        ctx.note(|| format!("{me} delays the read until every backup has the value."));
         self.waiting.push_back((place, answer));
     }
 }

@@ -26,6 +26,7 @@ impl Client {
     }
 
     pub(super) fn on(&mut self, params: &Params, event: Event<'_, Causal>, ctx: &mut Ctx<'_, Causal>) {
+        let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
                 self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
@@ -36,7 +37,11 @@ impl Client {
             }
             Event::Message { .. } => return,
             Event::Timer(_) => {
-                ctx.note(|| "No answer: I give up, and do not know whether it is done.".to_owned());
+                ctx.note(|| {
+                    format!(
+                        "{me} gives up without an answer, and does not know whether its call took effect."
+                    )
+                });
                 self.done(Ret::NoAnswer, None, ctx);
             }
         }
@@ -48,10 +53,11 @@ impl Client {
     }
 
     fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Causal>) {
+        let me = ctx.me();
         let Some(Call { id, op, .. }) = self.calls.start_next().cloned() else { return };
         let server = self.calls.server();
         if server != self.home && !params.context {
-            ctx.note(|| format!("I begin anew with {server}, as if I had seen nothing."));
+            ctx.note(|| format!("{me} moves to {server}, and leaves its context behind."));
             self.context = Context::new();
         }
         self.home = server;

@@ -2,6 +2,7 @@
 
 use lightcone_kit::register::{describe_answer, describe_ask};
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::{Context, Disk, Msg, State};
@@ -45,6 +46,19 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     view.durable("not heard of by all", disk.unheard.len()).durable("Lamport time", disk.time)
 }
 
+pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    if let Some(State::Client(client)) = state {
+        return vec![Picture::set(
+            "context",
+            client.context.iter().map(|(id, key)| Item::new(key).version(id)),
+        )];
+    }
+    let shown = disk.store.values().map(|write| Item::new(write).version(write.id));
+    let hidden =
+        disk.waiting.values().map(|write| Item::new(write).version(write.id).standing(Standing::Tentative));
+    vec![Picture::set("store", shown.chain(hidden))]
+}
+
 pub(super) fn message(msg: &Msg) -> MsgView {
     match msg {
         Msg::Ask(_, op, context) => {
@@ -55,7 +69,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Msg::Replicate(write) => MsgView {
             kind: "replicate",
             label: write.to_string(),
-            sentence: format!("{write} was written ({}). It comes after {}.", write.id, listed(&write.after)),
+            sentence: format!("{write} was written ({}). It depends on {}.", write.id, listed(&write.after)),
             epoch: None,
             routine: false,
         },

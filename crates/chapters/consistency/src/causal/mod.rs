@@ -32,6 +32,7 @@ use lightcone_kit::register::{Op, Ret};
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
@@ -267,6 +268,10 @@ impl Protocol for Causal {
 
     fn view(&self, state: &State, disk: &Disk) -> View {
         describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

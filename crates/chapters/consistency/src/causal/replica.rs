@@ -32,12 +32,17 @@ pub(super) fn on(
     event: Event<'_, Causal>,
     ctx: &mut Ctx<'_, Causal>,
 ) {
+    let me = ctx.me();
     match event {
         Event::Message { from: client, msg: Msg::Ask(id, op, context) } => {
             let request = WaitingRequest { client, id: *id, op: op.clone(), context: context.clone() };
             match ctx.stable().applied.lacks(context).filter(|_| params.dependencies) {
                 Some((_, key)) => {
-                    ctx.note(|| format!("{client} has seen a {key} that I do not have yet: it must wait."));
+                    ctx.note(|| {
+                        format!(
+                            "{client} must wait: it has seen a write of {key} that {me} does not have yet."
+                        )
+                    });
                     asked.push(request);
                 }
                 None => answer(params, request, ctx),
@@ -85,10 +90,11 @@ fn answer(
             return ctx.send(client, Msg::Answer(id, Ret::Value(value), write));
         }
     };
+    let me = ctx.me();
     if ctx.stable().taken.contains(&id) {
-        return ctx.note(|| "I have written that already.".to_owned());
+        return ctx.note(|| format!("{me} ignores the duplicate write."));
     }
-    let (me, disk) = (ctx.me(), ctx.stable());
+    let disk = ctx.stable();
     let number = Dot { by: me, count: disk.applied.all.count(me) + 1 };
     let write = Write { id: number, time: disk.time + 1, key, value, after: context };
     let peers = ctx.peers().collect_vec();
@@ -110,14 +116,17 @@ fn answer(
 
 /// Another replica's write: it is applied, with all that waited for it, or waits itself (`put_after` and `dep_check`, §4.3).
 fn hear(params: &Params, write: &Write, ctx: &mut Ctx<'_, Causal>) {
+    let me = ctx.me();
     let disk = ctx.stable();
     if disk.applied.has(write.id) || disk.waiting.contains_key(&write.id) {
-        return ctx.note(|| format!("I have heard of {write} before."));
+        return ctx.note(|| format!("{me} already has {write}."));
     }
     if let Some((id, key)) = disk.applied.lacks(&write.after) {
         let is_kept = params.dependencies;
-        let then = if is_kept { "I keep it back" } else { "nobody minds" };
-        ctx.note(|| format!("{write} comes after a {key} that I do not have yet ({id}): {then}."));
+        let then = if is_kept { "hides it" } else { "shows it anyway" };
+        ctx.note(|| {
+            format!("{write} depends on a write of {key} ({id}) that {me} does not have yet. {me} {then}.")
+        });
         if is_kept {
             return ctx.persist(|disk| {
                 disk.waiting.insert(write.id, write.clone());
@@ -129,7 +138,7 @@ fn hear(params: &Params, write: &Write, ctx: &mut Ctx<'_, Causal>) {
     while let Some(next) = disk.ready() {
         disk.waiting.remove(&next.id);
         disk.apply(params, &next);
-        ctx.note(|| format!("That is what {next} was waiting for."));
+        ctx.note(|| format!("{me} has all dependencies of {next}, and shows it."));
     }
     ctx.persist(|now| *now = disk);
 }

@@ -4,6 +4,7 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::register::{Answer, Op, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -44,6 +45,12 @@ impl Request {
     /// Of how many servers it needs an answer.
     fn quorum(&self, params: &Params) -> usize {
         usize::from(if self.written.is_some() { params.w } else { params.r })
+    }
+
+    /// The answers that have come, against R or W of N.
+    pub(super) fn picture(&self, params: &Params) -> Picture {
+        let n = usize::from(params.n);
+        Picture::count("quorum", self.answers.len().min(n), self.quorum(params), n)
     }
 
     /// The newest version that it knows of.
@@ -97,12 +104,13 @@ impl Coordinator {
         (client, id, op): (NodeId, OpId, &Op),
         ctx: &mut Ctx<'_, Dynamo>,
     ) {
+        let me = ctx.me();
         let written = match op {
             Op::Get(_) => None,
             Op::Put(_, value) => Some(Written { stamp: Stamp(ctx.now(), id), value: value.clone() }),
         };
         if ctx.stable().taken.contains(&id) || self.requests.contains_key(&id) {
-            return ctx.note(|| "I was asked for that before.".to_owned());
+            return ctx.note(|| format!("{me} ignores the duplicate request."));
         }
         if written.is_some() {
             ctx.persist(|disk| {
@@ -155,6 +163,7 @@ impl Coordinator {
 
     /// Whether there are enough answers for the client, or all.
     fn look(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let me = ctx.me();
         let Some(request) = self.requests.get_mut(&id) else { return };
         if !request.is_told && request.answers.len() >= request.quorum(params) {
             let newest = request.newest().cloned();
@@ -163,7 +172,13 @@ impl Coordinator {
                 Some(written) => (Ret::Ok, Some(written.stamp)),
                 None => (Ret::Value(newest.map(|newest| newest.value)), stamp),
             };
-            ctx.note(|| format!("{} of {} have answered: that is enough.", request.answers.len(), params.n));
+            ctx.note(|| {
+                format!(
+                    "{me} has its quorum: {} of {} replicas have answered.",
+                    request.answers.len(),
+                    params.n
+                )
+            });
             request.answer_client(id, ret, version, ctx);
         }
         if request.missing().is_empty() {
@@ -175,6 +190,7 @@ impl Coordinator {
     /// Some have not answered for too long. With a sloppy quorum the next of the ring stand in for them; without, or when
     /// nobody is left, it must do with the answers that there are.
     pub(super) fn on_silence(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let me = ctx.me();
         let Some(request) = self.requests.get_mut(&id) else { return };
         let missing = request.missing();
         let until = ctx.monotonic() + params.retry;
@@ -188,7 +204,7 @@ impl Coordinator {
             return self.finish(params, id, ctx);
         }
         for (&other, (&home, node)) in others.iter().zip(&missing) {
-            ctx.note(|| format!("{node} does not answer: {other} stands in."));
+            ctx.note(|| format!("{node} does not answer, so {me} asks {other} to stand in."));
             request.ask(id, other, home, params, ctx);
         }
         ctx.set_timer(Timer::Silent(id), params.timeout, params.timeout);
@@ -197,10 +213,11 @@ impl Coordinator {
 
     /// Nobody else will answer. Who was behind is told, and a client that still waits learns that there were too few.
     fn finish(&mut self, params: &Params, id: OpId, ctx: &mut Ctx<'_, Dynamo>) {
+        let me = ctx.me();
         let Some(mut request) = self.requests.remove(&id) else { return };
         if !request.is_told {
             let (come, quorum) = (request.answers.len(), request.quorum(params));
-            ctx.note(|| format!("Only {come} have answered, and it takes {quorum}."));
+            ctx.note(|| format!("{me} has no quorum: it needs {quorum} answers and has {come}."));
             let ret = match request.written {
                 // One of them may have it, and others get it later.
                 Some(_) => Ret::NoAnswer,
@@ -215,8 +232,13 @@ impl Coordinator {
         for (&node, had) in &request.answers {
             if had.as_ref().is_none_or(|had| had < newest) {
                 let home = request.asked.get(&node).copied().unwrap_or(node);
-                ctx.note(|| format!("{node} is behind: I tell it {}={}.", request.key, newest.value));
-                if node == ctx.me() {
+                ctx.note(|| {
+                    format!(
+                        "Read repair: {node} is behind, so {me} gives it {}={}.",
+                        request.key, newest.value
+                    )
+                });
+                if node == me {
                     replica::keep(params, &request.key, newest, home, ctx);
                 } else {
                     ctx.send(node, Msg::Repair { key: request.key.clone(), written: newest.clone(), home });

@@ -2,9 +2,10 @@
 
 use lightcone_kit::readings::ms;
 use lightcone_kit::register::{describe_answer, describe_ask};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
-use super::{Disk, Msg, State, Timer, Written};
+use super::{Disk, Msg, Params, State, Timer, Written};
 
 pub(super) fn status(state: &State, disk: &Disk) -> Status {
     match state {
@@ -35,6 +36,23 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
     view
 }
 
+pub(super) fn pictures(params: &Params, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    let item = |key: &str, written: &Written| Item::new(format!("{key}={}", written.value));
+    // Timestamps are drawn to the millisecond.
+    let version = |written: &Written| ms(written.stamp.0 - written.stamp.0 % 1_000_000);
+    let store = disk.store.iter().map(|(key, written)| item(key, written).version(version(written)));
+    let hints = disk.hints.iter().map(|((home, key), written)| {
+        item(key, written).version(format!("for {home}")).standing(Standing::Tentative)
+    });
+    let mut pictures = vec![Picture::set("store", store), Picture::set("hints", hints)];
+    if let Some(State::Server(coordinator)) = state
+        && let Some(request) = coordinator.requests.values().last()
+    {
+        pictures.insert(1, request.picture(params));
+    }
+    pictures
+}
+
 pub(super) fn message(msg: &Msg) -> MsgView {
     let view = |kind, label: String, sentence: String| MsgView {
         kind,
@@ -52,14 +70,18 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             view("write", what, sentence)
         }
         Msg::Stored(_) => view("stored", "stored".to_owned(), "I have stored it.".to_owned()),
-        Msg::Read(_, key) => view("read", format!("{key}?"), format!("What do you have of {key}?")),
-        Msg::Value(_, None) => view("value", "nil".to_owned(), "I have nothing of it.".to_owned()),
+        Msg::Read(_, key) => view("read", format!("{key}?"), format!("What is your value of {key}?")),
+        Msg::Value(_, None) => view("value", "nil".to_owned(), "I have no value for this key.".to_owned()),
         Msg::Value(_, Some(written)) => {
-            let sentence = format!("I have {}, of {}.", written.value, ms(written.stamp.0));
+            let sentence = format!("I have {}, with the timestamp {}.", written.value, ms(written.stamp.0));
             view("value", written.value.to_string(), sentence)
         }
         Msg::Repair { key, written, .. } => {
-            let sentence = format!("You are behind: {key}={} is of {}.", written.value, ms(written.stamp.0));
+            let sentence = format!(
+                "You are behind: store {key}={}, with the timestamp {}.",
+                written.value,
+                ms(written.stamp.0)
+            );
             view("read repair", format!("{key}={}!", written.value), sentence)
         }
         Msg::HandOver(key, written) => {

@@ -36,7 +36,7 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
         Msg::Taken(key, stamp) => {
             let hint = (from, key.clone());
             if ctx.stable().hints.get(&hint).is_some_and(|kept| kept.stamp == *stamp) {
-                ctx.note(|| format!("{from} has its {key} now: I need not keep it any more."));
+                ctx.note(|| format!("{from} has its copy of {key}, so {me} deletes the hint."));
                 ctx.persist(|disk| {
                     disk.hints.remove(&hint);
                 });
@@ -50,10 +50,10 @@ pub(super) fn on_message(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx
         Msg::Hashes(theirs) => {
             let (below, leaves) = Trees::of(&ctx.stable().store, ctx.server_count()).differences(theirs);
             if below.is_empty() && leaves.is_empty() {
-                ctx.note(|| "All hashes are equal, so we have the same.".to_owned());
+                ctx.note(|| format!("All hashes are equal: {me} and {from} have the same data."));
             }
             if !below.is_empty() {
-                ctx.note(|| "Our hashes differ: I compare those below.".to_owned());
+                ctx.note(|| format!("The hashes differ, so {me} sends the next level of its Merkle tree."));
                 ctx.send(from, Msg::Hashes(below));
             }
             if !leaves.is_empty() {
@@ -97,18 +97,19 @@ pub(super) fn keep(
     home: NodeId,
     ctx: &mut Ctx<'_, Dynamo>,
 ) {
-    let is_mine = home == ctx.me();
+    let me = ctx.me();
+    let is_mine = home == me;
     let hint = (home, key.clone());
     let had = if is_mine { ctx.stable().store.get(key) } else { ctx.stable().hints.get(&hint) };
     if had.is_some_and(|had| had >= written) {
-        return ctx.note(|| format!("{key}={} is nothing new to me.", written.value));
+        return ctx.note(|| format!("{me} already has {key}={}, or a newer version.", written.value));
     }
     if is_mine {
         return ctx.persist(|disk| {
             disk.store.insert(key.clone(), written.clone());
         });
     }
-    ctx.note(|| format!("I keep {key}={} for {home}, until it is back.", written.value));
+    ctx.note(|| format!("{me} keeps {key}={} as a hint for {home}, until {home} is back.", written.value));
     if ctx.stable().hints.is_empty() {
         ctx.set_timer(Timer::HandOver, params.retry, params.retry);
     }

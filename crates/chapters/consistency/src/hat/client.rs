@@ -100,6 +100,7 @@ impl Client {
 
     /// Takes the next step. Behind the last one it hands over what it has written.
     fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+        let me = ctx.me();
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         while let Some(step) = call.op.steps.get(running.steps) {
             running.steps += 1;
@@ -107,7 +108,7 @@ impl Client {
                 Step::Wait(span) => return ctx.set_timer(Timer::Think, *span, *span),
                 Step::Read(items) => match running.known(params.guarantee, &self.seen, items) {
                     Some(seen) => {
-                        ctx.note(|| format!("I have read {items} before, and keep to that."));
+                        ctx.note(|| format!("{me} has read {items} before, and uses the same result again."));
                         running.did.push((items.clone(), Did::Read(seen)));
                     }
                     None => {
@@ -178,10 +179,11 @@ impl Client {
 
     /// Its server is silent. Any other one will do.
     fn next_server(&mut self, params: &Params, ctx: &mut Ctx<'_, Hat>) {
+        let me = ctx.me();
         let Some(running) = &mut self.running else { return };
         running.silent += 1;
         let all = running.silent >= ctx.server_count();
-        ctx.note(|| "No answer: I ask the next server.".to_owned());
+        ctx.note(|| format!("{me} has no answer, and asks the next server."));
         self.calls.try_next_server(ctx.server_count());
         let is_reading = matches!(running.waits, Waits::Read(_));
         if all {

@@ -30,6 +30,7 @@ use lightcone_kit::txn::whole::Op;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
@@ -229,6 +230,10 @@ impl Protocol for Hat {
             State::Client(client) => client.view(),
             State::Server => replica.view(),
         }
+    }
+
+    fn pictures(&self, _: Option<&State>, replica: &Replica) -> Vec<Picture> {
+        vec![replica.picture()]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use lightcone_kit::txn::items::{Items, Key};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::{Map, Set};
 
@@ -28,6 +29,7 @@ pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Hat>) {
 }
 
 pub(super) fn on(params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>) {
+    let me = ctx.me();
     match event {
         Event::Message { from, msg: Msg::Read(id, place, items, before) } => {
             let found = ctx.stable().find(params.guarantee, items, before);
@@ -54,7 +56,7 @@ pub(super) fn on(params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>)
             if !ctx.stable().had.contains(&write.version) {
                 ctx.persist(|replica| replica.take(params.guarantee, write.clone()));
                 if ctx.stable().hidden.contains_key(&write.version) {
-                    ctx.note(|| format!("I have {write}, and do not show it yet."));
+                    ctx.note(|| format!("{me} has {write}, but hides it for now."));
                 }
             }
             ctx.send(from, Msg::Heard(write.version));
@@ -164,6 +166,12 @@ impl Replica {
         if self.shown.get(&write.key).is_none_or(|shown| shown.version < version) {
             self.shown.insert(write.key.clone(), write);
         }
+    }
+
+    /// What it shows, and after that what it hides.
+    pub(super) fn picture(&self) -> Picture {
+        let hidden = self.hidden.values().map(|write| Item::new(write).standing(Standing::Tentative));
+        Picture::set("store", self.shown.values().map(Item::new).chain(hidden))
     }
 
     /// What it has, for the inspector.

@@ -5,6 +5,7 @@ use lightcone_kit::txn::items::{Items, Key, Value};
 use lightcone_kit::txn::language::How;
 use lightcone_kit::txn::outcome::{Outcome, Request, listed, shown};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::State;
@@ -56,13 +57,7 @@ fn view_of_store(store: &Store, disk: &Disk) -> View {
             view = view.field("written by", format!("{by}: {key} = {value}"));
         }
     }
-    let locked = |open: &Open| {
-        let lock = |(items, mode): (&Items, &Mode)| match mode {
-            Mode::Read => format!("read {items}"),
-            Mode::Write => format!("write {items}"),
-        };
-        open.locks.iter().map(lock).join(", ")
-    };
+    let locked = |open: &Open| open.locks.iter().map(lock).join(", ");
     for (client, open) in store.open.iter().filter(|(_, open)| !open.locks.is_empty()) {
         view = view.field("locked by", format!("{client}: {}", locked(open)));
     }
@@ -70,6 +65,38 @@ fn view_of_store(store: &Store, disk: &Disk) -> View {
         view.field("waits for a lock", format!("{client}: {}", label(request)))
     };
     store.waiting.iter().fold(view, waiting)
+}
+
+fn lock((items, mode): (&Items, &Mode)) -> String {
+    match mode {
+        Mode::Read => format!("read {items}"),
+        Mode::Write => format!("write {items}"),
+    }
+}
+
+pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    let item = |key: &Key, value: &Value| Item::new(format!("{key}={value}"));
+    let mut values = disk.now().map(|(key, value)| item(key, value)).collect_vec();
+    let (mut locks, mut older) = (Vec::new(), Vec::new());
+    if let Some(State::Store(store)) = state {
+        for (key, written) in store.written.iter() {
+            values.extend(
+                written.iter().map(|(by, value)| item(key, value).version(by).standing(Standing::Tentative)),
+            );
+        }
+        for (client, open) in store.open.iter() {
+            locks.extend(open.locks.iter().map(|held| Item::new(lock(held)).version(client)));
+        }
+        for (client, request) in &store.waiting {
+            locks.push(
+                Item::new(label(request)).version(format!("{client} waits")).standing(Standing::Tentative),
+            );
+        }
+    }
+    for (key, versions) in disk.items.iter() {
+        older.extend(versions.iter().rev().skip(1).map(|version| item(key, &version.value)));
+    }
+    vec![Picture::set("store", values), Picture::set("locks", locks), Picture::set("older versions", older)]
 }
 
 /// A request as it is written in a transaction.

@@ -27,6 +27,7 @@ use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::Ret;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -209,6 +210,10 @@ impl Protocol for TxnStore {
 
     fn view(&self, state: &State, disk: &Disk) -> View {
         describe::view(state, disk)
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        describe::pictures(state, disk)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

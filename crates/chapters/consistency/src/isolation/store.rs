@@ -51,6 +51,7 @@ impl Store {
         request: &Request,
         ctx: &mut Ctx<'_, TxnStore>,
     ) {
+        let me = ctx.me();
         let (life, txn) = (ctx.stable().life, msg.txn.number);
         if let Some((ended, outcome)) = ctx.stable().ended.get(&client).filter(|(ended, _)| txn <= *ended) {
             // What committed had its last request: another one is of a client that has lost its memory, and counts anew.
@@ -72,14 +73,16 @@ impl Store {
             }
             _ if msg.life > 0 => {
                 // What it has read is not locked any more, and what it has written is gone.
-                ctx.note(|| format!("I have crashed since {client} began its transaction."));
+                ctx.note(|| format!("{me} aborts {client}'s transaction: {me} has crashed since it began."));
                 let done = msg.place.saturating_sub(1);
                 self.open.insert(client, Open { txn, done, ..Open::default() });
                 self.abort(params, client, Why::Forgotten, true, ctx);
             }
             _ => {
                 if open.is_some() {
-                    ctx.note(|| format!("{client} begins another transaction: the one before is over."));
+                    ctx.note(|| {
+                        format!("{client} begins another transaction, so {me} aborts its previous one.")
+                    });
                     self.abort(params, client, Why::Silence, false, ctx);
                 }
                 let snapshot = ctx.stable().commits;
@@ -243,7 +246,7 @@ impl Store {
         let is_snapshot = params.level == Level::SnapshotIsolation;
         if let Some(key) = self.open.get(&client).filter(|_| is_snapshot).and_then(|open| open.is_late(ctx)) {
             ctx.note(|| {
-                format!("{client} wrote {key}, and since it began another has committed a write of that.")
+                format!("First committer wins: another transaction has committed {key} since {client} began.")
             });
             return self.abort(params, client, Why::FirstCommitterWins(key), true, ctx);
         }
@@ -330,12 +333,11 @@ impl Store {
 
     /// Nothing was heard of a client's transaction for long. One that waits for a lock is not silent.
     pub(super) fn on_silence(&mut self, params: &Params, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
+        let me = ctx.me();
         if self.waiting.iter().any(|(waiting, _)| *waiting == client) {
             return ctx.set_timer(Timer::Silence(client), params.idle, params.idle);
         }
-        ctx.note(|| {
-            format!("I have heard nothing of {client}'s transaction for {}: it is over.", params.idle)
-        });
+        ctx.note(|| format!("{me} aborts {client}'s transaction after {} of silence.", params.idle));
         self.abort(params, client, Why::Silence, false, ctx);
     }
 }

@@ -99,14 +99,17 @@ impl Client {
     }
 
     fn on_behind(&mut self, params: &Params, from: NodeId, ctx: &mut Ctx<'_, Session>) {
+        let me = ctx.me();
         let servers = ctx.server_count();
         self.calls.try_next_server(servers);
         self.asked.1 = false;
         if self.asked.0.is_multiple_of(servers as u32) {
-            ctx.note(|| "No server has all that I have seen: I give them time.".to_owned());
+            ctx.note(|| {
+                format!("No server has all the writes that {me}'s session needs: {me} waits, and asks again.")
+            });
             return ctx.set_timer(Timer::Again, PAUSE, PAUSE);
         }
-        ctx.note(|| format!("{from} is behind what I have seen: I ask {}.", self.calls.server()));
+        ctx.note(|| format!("{from} is behind {me}'s session, so {me} asks {}.", self.calls.server()));
         self.ask(params, ctx);
     }
 

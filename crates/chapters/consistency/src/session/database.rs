@@ -6,6 +6,7 @@ use lightcone_kit::register::{Op, Ret};
 use lightcone_kit::tree::TreeSet;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
@@ -51,6 +52,14 @@ pub struct Database {
 }
 
 impl Database {
+    /// Each key's value, with the number and the server of its write.
+    pub(super) fn picture(&self) -> Picture {
+        let register = |(key, (wid, value)): (&EcoString, &(Wid, EcoString))| {
+            Item::new(format!("{key}={value}")).version(format!("{}.{}", wid.clock, wid.server))
+        };
+        Picture::set("store", self.registers.iter().map(register))
+    }
+
     /// Its content for the inspector.
     pub(super) fn view(&self) -> View {
         let view = View::default().durable("has", in_words(&self.has));
@@ -61,6 +70,11 @@ impl Database {
     }
 }
 
+/// A vector for a picture: `A:3`, `B:1`.
+pub(super) fn dots(vector: &Vector) -> impl Iterator<Item = Item> {
+    vector.iter().map(|(server, count)| Item::new(format!("{server}:{count}")))
+}
+
 /// A vector in words: `A's first 3, B's first 1`.
 pub(super) fn in_words(vector: &Vector) -> String {
     let counts = vector.iter().map(|(server, count)| format!("{server}'s first {count}"));
@@ -69,13 +83,16 @@ pub(super) fn in_words(vector: &Vector) -> String {
 
 /// A server does at once what it is asked, if it has what it must have.
 pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
+    let me = ctx.me();
     let is_write = matches!(op, Op::Put(..));
     if is_write && ctx.stable().settled.contains(&which) {
-        return ctx.note(|| "This has come before.".to_owned());
+        return ctx.note(|| format!("{me} ignores the duplicate write."));
     }
     let had = ctx.stable().has.clone();
     if !has_all(&had, needs) {
-        ctx.note(|| format!("I have {}, and must have {}.", in_words(&had), in_words(needs)));
+        ctx.note(|| {
+            format!("{me} is behind: it has {}, and the session needs {}.", in_words(&had), in_words(needs))
+        });
         if is_write {
             ctx.persist(|database| {
                 database.settled.insert(which);
@@ -89,7 +106,7 @@ pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx
             (Ret::Value(value), wid)
         }
         Op::Put(key, value) => {
-            let server = ctx.me();
+            let server = me;
             let number = had.get(&server).map_or(0, |count| *count) + 1;
             let wid = Wid { clock: ctx.stable().clock + 1, server, number };
             ctx.persist(|database| {

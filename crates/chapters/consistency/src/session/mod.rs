@@ -24,6 +24,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::register::{self, Op, Ret};
 use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -199,6 +200,18 @@ impl Protocol for Session {
         }
     }
 
+    fn pictures(&self, state: Option<&State>, database: &Database) -> Vec<Picture> {
+        match state {
+            Some(State::Client(client)) => {
+                vec![
+                    Picture::set("has written", database::dots(&client.written)),
+                    Picture::set("has read", database::dots(&client.read)),
+                ]
+            }
+            Some(State::Server) | None => vec![database.picture()],
+        }
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let (kind, label, sentence) = match msg {
             Msg::Ask(_, op, needs) => {
@@ -209,7 +222,9 @@ impl Protocol for Session {
                 return view;
             }
             Msg::Done(_, ret, ..) => return register::describe_answer(ret),
-            Msg::Behind(_) => ("behind", "behind".to_owned(), "I do not have all that yet.".to_owned()),
+            Msg::Behind(_) => {
+                ("behind", "behind".to_owned(), "I lack writes that your session needs.".to_owned())
+            }
             Msg::All(all) => ("all", "all".to_owned(), format!("I have {}.", in_words(&all.has))),
         };
         MsgView { kind, label, sentence, epoch: None, routine: matches!(msg, Msg::All(_)) }

@@ -61,7 +61,7 @@ fn asynchronous_backups_lose_what_was_acknowledged() {
     assert_eq!(answers(&story), ["ok", "ok", "1", "1"]);
     assert_eq!(story.broken(), ["no acknowledged write is lost", "no stale read"]);
     assert_eq!(is(&story, Model::Linearizable), Some(false));
-    assert!(story.noted(A, "B has taken over: I throw away what only I have."));
+    assert!(story.noted(A, "B has taken over: A becomes a backup, and discards the writes that B lacks."));
 }
 
 #[test]

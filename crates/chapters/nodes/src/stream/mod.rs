@@ -17,6 +17,7 @@ use lightcone_kit::list::List;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogItem, LogView, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
@@ -133,13 +134,14 @@ pub enum State {
 
 impl Deposits {
     fn deposit(&self, from: NodeId, number: u32, amount: u64, ctx: &mut Ctx<'_, Deposits>) {
+        let me = ctx.me();
         if self.params.numbers && number <= ctx.stable().last(from) {
             if !ctx.stable().has(from, number) {
                 return ctx
-                    .note(|| format!("Deposit {number} of {from} comes after a later one: I refuse it."));
+                    .note(|| format!("{me} refuses {from}'s deposit {number}: it has applied a later one."));
             }
             ctx.note(|| {
-                format!("I have deposit {number} of {from}, whichever connection it came by: once is enough.")
+                format!("{me} has already applied {from}'s deposit {number}, and only confirms it again.")
             });
         } else {
             ctx.persist(|disk| {
@@ -229,6 +231,14 @@ impl Protocol for Deposits {
 
     fn log(&self, _: Option<&State>, disk: &Disk, before: u64, count: u64) -> Option<LogView> {
         Some(LogView { items: log(disk, before, count), length: disk.applied.len() as u64, shared: None })
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if matches!(state, Some(State::Sender(_))) || disk.numbered > 0 {
+            return Vec::new();
+        }
+        let applied = disk.applied.iter().map(|applied| Item::new(applied.number));
+        vec![Picture::value("balance", Item::new(disk.balance)), Picture::set("applied", applied)]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

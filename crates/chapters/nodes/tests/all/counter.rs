@@ -91,7 +91,7 @@ fn a_copy_counts_once_unless_the_node_forgets() {
     scenario.push(Ns::ms(105), Action::Duplicate { message: MsgId::new(NodeId::client(0), 1) });
     let careful = play::<Counter>(scenario.clone());
     assert_eq!(careful.field(A, Ns::ms(500), "value"), ["5"]);
-    assert!(careful.broken().is_empty() && careful.noted(A, "this is a copy"));
+    assert!(careful.broken().is_empty() && careful.noted(A, "A ignores the duplicate"));
     let careless = play::<Counter>(with(scenario, "remembers", false));
     assert_eq!(careless.field(A, Ns::ms(500), "value"), ["8"]);
     assert_eq!(careless.broken(), ["counted once"]);

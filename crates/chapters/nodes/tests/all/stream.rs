@@ -55,7 +55,10 @@ fn a_handshake_of_three_opens_a_connection() {
     let story = play::<Stream>(calm());
     let kinds = ["SYN", "SYN-ACK"].map(|kind| story.labels_of(kind).len());
     assert_eq!(kinds, [1, 1]);
-    assert!(story.noted(CLIENT, "We have a connection") && story.noted(A, "We have a connection"));
+    assert!(
+        story.noted(CLIENT, "The connection is established")
+            && story.noted(A, "The connection is established")
+    );
     assert!(last(&story, A, "connection").contains("ESTABLISHED"));
 }
 
@@ -70,8 +73,8 @@ fn a_lost_message_is_sent_again_and_those_behind_it_wait_for_it() {
     let (message, record) = lost.expect("deposit 3 is sent");
     scenario.push(record.sent.0 + Ns(1), Action::Drop { message });
     let story = play::<Stream>(scenario);
-    assert!(story.noted(A, "Number 4 came before number 3"));
-    assert!(story.noted(CLIENT, "I send it again, and wait 300 ms"));
+    assert!(story.noted(A, "A holds segment 4 until segment 3 arrives"));
+    assert!(story.noted(CLIENT, "retransmits, and doubles its timeout to 300 ms"));
     assert_eq!(last(&story, A, "balance"), "200");
     assert_eq!(story.broken(), [""; 0]);
 }
@@ -100,7 +103,7 @@ fn a_reconnect_that_sends_again_duplicates_across_connections() {
 fn numbers_on_top_repair_it() {
     let story = play::<Stream>(Stream::scenario(None));
     assert_eq!(story.broken(), [""; 0]);
-    assert!(story.noted(A, "once is enough"));
+    assert!(story.noted(A, "only confirms it again"));
     assert_eq!(last(&story, A, "balance"), "200");
     assert!(story.answers().iter().all(|answer| answer.as_deref() == Some("ok")));
 }
@@ -122,7 +125,7 @@ fn a_slow_reader_shuts_the_window_and_loses_nothing() {
     scenario.workload.every = Ns::ms(20);
     let story = play::<Stream>(scenario);
     assert!(story.labels_of("ACK").iter().any(|(from, label)| *from == A && label.ends_with("full")));
-    assert!(story.noted(CLIENT, "wait here") && story.noted(A, "There is room again"));
+    assert!(story.noted(CLIENT, "c1 holds back") && story.noted(A, "its window is open again"));
     assert_eq!((story.broken(), last(&story, A, "balance")), (vec![], "200".to_owned()));
     let most = story.session().trace().messages().filter(|(id, _)| id.node == CLIENT).count();
     assert!(most < 120, "{most} segments for 20 deposits");

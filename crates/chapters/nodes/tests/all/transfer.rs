@@ -91,7 +91,7 @@ fn a_checksum_detects_an_accident_and_no_intent() {
     accident.push(Ns::ms(105), rewrite(1, "amount", 11));
     let story = play::<Transfer>(accident.clone());
     assert_eq!((paid(&story), story.broken()), (vec!["10".to_owned()], vec![]));
-    assert!(story.noted(A, "I refuse it"));
+    assert!(story.noted(A, "A refuses the order"));
     accident.push(Ns::ms(106), rewrite(4, "checksum", 19));
     let story = play::<Transfer>(accident);
     assert_eq!((paid(&story), story.broken()), (vec!["11".to_owned()], vec!["integrity"]));
@@ -105,7 +105,7 @@ fn a_signature_fits_one_content_alone() {
         // Another order's signature fits no better.
         let story = play::<Transfer>(scenario);
         assert_eq!((paid(&story), story.broken()), (vec!["10".to_owned()], vec![]), "{field}");
-        assert!(story.noted(A, "never signed that"), "{field}");
+        assert!(story.noted(A, "the signature is not c1's"), "{field}");
     }
 }
 
@@ -133,7 +133,7 @@ fn a_message_without_numbers_is_spoilt_by_corruption() {
     let story = play::<Transfer>(scenario);
     // Every order is altered and refused, and every refusal spoilt: the client hears nothing.
     assert_eq!((paid(&story), story.answers()), (vec!["0".to_owned()], vec![None]));
-    assert!(story.noted(C1, "No answer") && !story.noted(C1, "does not believe"));
+    assert!(story.noted(C1, "has no answer") && !story.noted(C1, "The bank refused"));
 }
 
 #[test]

@@ -140,7 +140,7 @@ fn whoever_takes_the_context_along_waits_for_what_it_has_seen() {
     let scenario = example::<Causal>("Whoever changes replicas and takes nothing along");
     let story = play::<Causal>(with(scenario, "context", true));
     assert_eq!(story.answers().into_iter().flatten().collect::<Vec<_>>(), ["ok", "1", "1"]);
-    assert!(story.noted(C, "it must wait"));
+    assert!(story.noted(C, "must wait: it has seen"));
 }
 
 #[test]
