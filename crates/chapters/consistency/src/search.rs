@@ -15,7 +15,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Deadline, Item, Picture};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
