@@ -17,6 +17,7 @@ use lightcone_kit::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -155,11 +156,12 @@ impl BenOr {
 
     /// The first half of a round is over.
     fn propose(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
+        let me = ctx.me();
         let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
         let most = [0, 1].into_iter().find(|&value| 2 * count(value) > usize::from(self.servers));
         ctx.note(|| match most {
-            Some(value) => format!("More than half reported {value}: I propose it."),
-            None => "I have heard of both values: I propose nothing.".to_owned(),
+            Some(value) => format!("More than half reported {value}: {me} proposes it."),
+            None => format!("{me} has heard both values, and proposes nothing."),
         });
         process.phase = Phase::Propose;
         self.say(process, most, ctx);
@@ -167,15 +169,18 @@ impl BenOr {
 
     /// The second half of a round is over.
     fn end_round(&self, process: &mut Process, ctx: &mut Ctx<'_, BenOr>) {
+        let me = ctx.me();
         let (round, had_decided) = (process.round, process.decision.is_some());
         let count = |value: u8| process.heard.iter().filter(|(_, other)| *other == Some(value)).count();
         let proposed = [0, 1].into_iter().find(|&value| count(value) > 0);
         match proposed {
             Some(value) if count(value) > self.f() => {
-                ctx.note(|| format!("{} proposed {value}: I decide it.", count(value)));
+                ctx.note(|| format!("{} processes proposed {value}: {me} decides it.", count(value)));
                 process.decision = process.decision.or(Some(value));
             }
-            Some(value) => ctx.note(|| format!("Somebody proposed {value}: I go on with it.")),
+            Some(value) => {
+                ctx.note(|| format!("A process proposed {value}: {me} takes it into the next round."))
+            }
             None => {}
         }
         process.value = proposed.unwrap_or_else(|| match self.params.coin {
@@ -185,9 +190,9 @@ impl BenOr {
         let (value, coin) = (process.value, self.params.coin);
         if proposed.is_none() {
             ctx.note(|| match coin {
-                Coin::Flip => format!("Nobody proposed anything. My coin shows {value}."),
+                Coin::Flip => format!("{me} has heard no proposal. It flips a coin, and gets {value}."),
                 Coin::Other => {
-                    format!("Nobody proposed anything. I go on with {value}, which the other reported.")
+                    format!("{me} has heard no proposal. It takes {value}, which the other process reported.")
                 }
             });
         }
@@ -261,6 +266,7 @@ impl Protocol for BenOr {
     }
 
     fn on(&self, process: &mut Process, event: Event<'_, BenOr>, ctx: &mut Ctx<'_, BenOr>) {
+        let me = ctx.me();
         let (from, msg) = match event {
             Event::Message { from, msg } => (from, *msg),
             Event::Op { id, .. } => return ctx.reply(id, "nobody asks a process"),
@@ -270,9 +276,11 @@ impl Protocol for BenOr {
             return;
         }
         match (msg.round, msg.phase).cmp(&(process.round, process.phase)) {
-            Ordering::Less => ctx.note(|| format!("Round {}? That is over for me.", msg.round)),
+            Ordering::Less => {
+                ctx.note(|| format!("{me} ignores it: it has finished that phase of round {}.", msg.round))
+            }
             Ordering::Greater => {
-                ctx.note(|| format!("{from} is ahead of me. I keep that for later."));
+                ctx.note(|| format!("{from} is ahead of {me}, which keeps the message for later."));
                 if !process.early.contains(&(msg, from)) {
                     process.early.push((msg, from));
                     sort(&mut process.early);
@@ -305,18 +313,36 @@ impl Protocol for BenOr {
             .field("decision", decision)
     }
 
+    fn pictures(&self, process: Option<&Process>, _: &bool) -> Vec<Picture> {
+        let Some(process) = process else { return Vec::new() };
+        let value = process.decision.unwrap_or(process.value);
+        let item = match process.decision {
+            Some(_) => Item::new(value).version("decided"),
+            None => {
+                Item::new(value).version(format!("round {}", process.round)).standing(Standing::Tentative)
+            }
+        };
+        vec![Picture::value("value", item).of_epoch(u64::from(value))]
+    }
+
     fn describe(&self, msg: &Msg) -> MsgView {
         let round = msg.round;
         let (kind, label, sentence) = match (msg.phase, msg.value) {
             (Phase::Propose, None) => {
-                ("proposal", format!("{round}: –"), format!("In round {round}, I propose nothing."))
+                ("proposal", format!("proposal {round}: –"), format!("In round {round}, I propose nothing."))
             }
-            (Phase::Propose, Some(value)) => {
-                ("proposal", format!("{round}: {value}!"), format!("In round {round}, I propose {value}."))
-            }
+            (Phase::Propose, Some(value)) => (
+                "proposal",
+                format!("proposal {round}: {value}!"),
+                format!("In round {round}, I propose {value}."),
+            ),
             (Phase::Report, value) => {
                 let value = value.unwrap_or(0);
-                ("report", format!("{round}: {value}"), format!("In round {round}, my value is {value}."))
+                (
+                    "report",
+                    format!("report {round}: {value}"),
+                    format!("In round {round}, my value is {value}."),
+                )
             }
         };
         MsgView { kind, label, sentence, epoch: msg.value.map(u64::from), routine: false }

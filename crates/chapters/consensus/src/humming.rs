@@ -30,6 +30,7 @@ use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
@@ -135,19 +136,22 @@ pub enum Timer {
 impl Humming {
     /// A server looks at what the others keep.
     fn look(&self, answers: &mut Map<NodeId, Projection>, ctx: &mut Ctx<'_, Humming>) {
+        let me = ctx.me();
         answers.insert(ctx.me(), ctx.stable().kept.clone());
         let up = answers.keys().copied().collect_vec();
         let last = answers.values().max().cloned().unwrap_or_default();
         let has_twin = answers.values().any(|kept| kept.epoch == last.epoch && *kept != last);
         if self.params.mode == Mode::Consistent && up.len() < majority(usize::from(self.servers)) {
             let count = up.len();
-            ctx.note(|| format!("I see {count} of {} servers. That is too few for a chain.", self.servers));
+            ctx.note(|| {
+                format!("{me} reaches {count} of {} servers. That is too few for a chain.", self.servers)
+            });
             if ctx.stable().is_in_force {
                 ctx.persist(|disk| disk.is_in_force = false);
             }
         } else if last.chain != up || has_twin {
             let new = Projection { epoch: last.epoch + 1, chain: up };
-            ctx.note(|| format!("I suggest projection {}: {new}.", new.epoch));
+            ctx.note(|| format!("{me} suggests projection {}: {new}.", new.epoch));
             self.write(&new, answers, ctx);
         } else if answers.values().any(|kept| *kept != last) {
             self.write(&last, answers, ctx);
@@ -306,6 +310,12 @@ impl Protocol for Humming {
                     .field("answers", answers)
             }
         }
+    }
+
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        let Some(State::Server(_)) = state else { return Vec::new() };
+        let standing = if disk.is_in_force { Standing::Firm } else { Standing::Tentative };
+        vec![Picture::value("chain", Item::new(&disk.kept).standing(standing)).of_epoch(disk.kept.epoch)]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -50,22 +50,25 @@ const CORRECTNESS: &str = "correctness";
 
 impl ChangRoberts {
     fn receive(&self, state: &mut State, id: u16, ctx: &mut Ctx<'_, ChangRoberts>) {
+        let me = ctx.me();
         let mine = identity(ctx.me());
         match state.state {
             Standing::Lost => {
-                ctx.note(|| format!("I cannot win, and pass {id} on."));
+                ctx.note(|| format!("{me} cannot win, and passes {id} on."));
                 ctx.send(successor(ctx), id);
             }
             _ if id < mine => {
-                ctx.note(|| format!("{id} is less than my {mine}: I have lost, and pass it on."));
+                ctx.note(|| {
+                    format!("{id} is less than {me}'s own {mine}: {me} has lost, and passes {id} on.")
+                });
                 state.state = Standing::Lost;
                 ctx.send(successor(ctx), id);
             }
             _ if id == mine => {
-                ctx.note(|| format!("My own {mine} has come all the way round: I lead."));
+                ctx.note(|| format!("{me}'s own identity, {mine}, has come all the way round: {me} leads."));
                 state.state = Standing::Won;
             }
-            _ => ctx.note(|| format!("{id} is more than my {mine}: here it ends.")),
+            _ => ctx.note(|| format!("{id} is more than {me}'s own {mine}: {me} does not pass it on.")),
         }
     }
 }
@@ -118,9 +121,9 @@ impl Protocol for ChangRoberts {
                 let initiator = state.initiator;
                 ctx.note(|| {
                     if initiator {
-                        "I begin: my identity goes round."
+                        "It is an initiator, and sends its identity round the ring."
                     } else {
-                        "I do not begin, and only pass on."
+                        "It is not an initiator, and only passes identities on."
                     }
                     .to_owned()
                 });

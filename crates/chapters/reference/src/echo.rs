@@ -7,6 +7,7 @@ use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -65,10 +66,11 @@ const ROOT: NodeId = NodeId::server(0);
 
 impl Echo {
     fn receive(&self, state: &mut State, from: NodeId, kind: Kind, ctx: &mut Ctx<'_, Echo>) {
+        let me = ctx.me();
         state.rcvd += 1;
         if ctx.me() != ROOT && state.rcvd == 1 {
             ctx.note(|| {
-                format!("The wave reaches me from {from}: that is my parent, and all others hear of it.")
+                format!("{me} takes {from} as its parent, and passes the wave on to its other neighbours.")
             });
             state.parent = Some(from);
             for peer in ctx.peers().filter(|&peer| peer != from) {
@@ -124,6 +126,7 @@ impl Protocol for Echo {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, Echo>, ctx: &mut Ctx<'_, Echo>) {
+        let me = ctx.me();
         let was = set(enabled(state, ctx.server_count()), &event);
         match (event, state.at) {
             (Event::Message { from, msg }, At::N0) => state.waiting.push((from, *msg)),
@@ -131,7 +134,7 @@ impl Protocol for Echo {
             (Event::Timer(()), At::N0) => {
                 state.at = At::N1;
                 if ctx.me() == ROOT {
-                    ctx.note(|| "I begin: a wave goes out to all.".to_owned());
+                    ctx.note(|| format!("{me} is the initiator, and sends the wave to all its neighbours."));
                     for peer in ctx.peers() {
                         ctx.send(peer, Kind::M);
                     }
@@ -144,7 +147,7 @@ impl Protocol for Echo {
             (Event::Timer(()), _) => {
                 state.at = At::Done;
                 if let Some(parent) = state.parent {
-                    ctx.note(|| "I have heard from everybody, and tell my parent.".to_owned());
+                    ctx.note(|| format!("{me} has heard from all its neighbours, and tells its parent."));
                     ctx.send(parent, Kind::C);
                 }
             }
@@ -168,6 +171,12 @@ impl Protocol for Echo {
             .field("parent", names(state.parent.iter().map(|parent| parent.number())))
             .field("children", names(bits(state.children)))
             .field("rcvd", state.rcvd)
+    }
+
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        let Some(state) = state.filter(|state| state.at != At::Idle) else { return Vec::new() };
+        let children = bits(state.children).map(|child| Item::new(NodeId::server(child)));
+        vec![Picture::set("parent", state.parent.map(Item::new)), Picture::set("children", children)]
     }
 
     fn describe(&self, msg: &Kind) -> MsgView {

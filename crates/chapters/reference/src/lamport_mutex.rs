@@ -3,12 +3,14 @@
 //!
 //! It needs links that keep the order of messages.
 
+use itertools::Itertools;
 use lightcone_explore::Network;
 use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, Scenario};
@@ -116,10 +118,11 @@ impl LamportMutex {
     }
 
     fn follow(&self, rule: Rule, process: &mut Process, ctx: &mut Ctx<'_, LamportMutex>) {
+        let me = ctx.me();
         match rule {
             Rule::Request => {
                 let clock = process.clock;
-                ctx.note(|| format!("I want to enter: my request has time {clock}."));
+                ctx.note(|| format!("{me} asks to enter the critical section, with timestamp {clock}."));
                 process.ask(clock);
                 process.ack = 1 << process.me;
                 for peer in ctx.peers() {
@@ -128,12 +131,12 @@ impl LamportMutex {
             }
             Rule::Enter => {
                 ctx.note(|| {
-                    "All have acknowledged, and I know of no request before mine: I enter.".to_owned()
+                    format!("All have acknowledged, and {me} knows of no earlier request: it enters.")
                 });
                 process.crit = true;
             }
             Rule::Exit => {
-                ctx.note(|| "I leave, and take my request back everywhere.".to_owned());
+                ctx.note(|| format!("{me} leaves the critical section, and sends a release to all."));
                 process.ask(0);
                 (process.crit, process.ack) = (false, 0);
                 for peer in ctx.peers() {
@@ -215,6 +218,25 @@ impl Protocol for LamportMutex {
             .field("clock", process.clock)
             .field("req", requests)
             .field("ack", names(bits(process.ack)))
+    }
+
+    fn pictures(&self, process: Option<&Process>, (): &()) -> Vec<Picture> {
+        let Some(process) = process.filter(|process| process.mine().is_some()) else { return Vec::new() };
+        let requests =
+            process.requests().filter(|&(_, time)| time > 0).sorted_by_key(|&(node, time)| (time, node));
+        let mut pictures = vec![Picture::set(
+            "req",
+            requests.map(|(node, time)| Item::new(NodeId::server(node)).version(time)),
+        )];
+        if process.ack != 0 {
+            pictures.push(Picture::count(
+                "ack",
+                bits(process.ack).count(),
+                process.req.len(),
+                process.req.len(),
+            ));
+        }
+        pictures
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

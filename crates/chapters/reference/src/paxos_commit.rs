@@ -11,6 +11,7 @@ use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -285,20 +286,25 @@ impl PaxosCommit {
 /// Why a rule may be followed, in words.
 fn why(rule: Rule) -> String {
     match rule {
-        Rule::Prepare => "I can commit, and tell the acceptors of my own instance, in ballot 0.".to_owned(),
+        Rule::Prepare => {
+            "The resource manager is prepared, and proposes that in ballot 0 of its own instance.".to_owned()
+        }
         Rule::ChooseToAbort => {
-            "I have promised nothing yet, so I may abort, and say so in ballot 0.".to_owned()
+            "The resource manager aborts, and proposes that in ballot 0 of its own instance.".to_owned()
         }
         Rule::Phase1a { ins, bal } => {
-            format!("I begin ballot {bal} of {}'s instance: perhaps nothing came of it.", NodeId::server(ins))
+            format!(
+                "The leader begins ballot {bal} of {}'s instance, in case nothing was chosen there.",
+                NodeId::server(ins)
+            )
         }
         Rule::Phase2a { ins, bal, val } => format!(
-            "What a majority has promised leaves “{}” free for {}, in ballot {bal}.",
+            "A majority's promises let the leader propose “{}” for {}, in ballot {bal}.",
             val.word(),
             NodeId::server(ins)
         ),
-        Rule::DecideCommit => "Of every resource manager it is chosen that it is prepared.".to_owned(),
-        Rule::DecideAbort => "Of one it is chosen that it has aborted.".to_owned(),
+        Rule::DecideCommit => "Every instance has chosen “prepared”: the leader commits.".to_owned(),
+        Rule::DecideAbort => "One instance has chosen “aborted”: the leader aborts.".to_owned(),
     }
 }
 
@@ -394,6 +400,25 @@ impl Protocol for PaxosCommit {
                 .field("commit", commit)
                 .field("abort", abort),
             State::Idle => View::default(),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        let item = |ins, val: Value| Item::new(format!("{} {}", NodeId::server(ins), val.word()));
+        match state {
+            Some(State::Acceptor(parts)) => {
+                vec![Picture::set(
+                    "votes",
+                    (0..).zip(parts).filter_map(|(ins, part)| Some(item(ins, part.vote?.1))),
+                )]
+            }
+            Some(State::Leader { instances, .. }) => {
+                let chosen = (0..)
+                    .zip(instances)
+                    .filter_map(|(ins, instance)| Some(item(ins, self.chosen(instance)?)));
+                vec![Picture::set("chosen", chosen)]
+            }
+            _ => Vec::new(),
         }
     }
 

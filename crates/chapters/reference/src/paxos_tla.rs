@@ -12,6 +12,7 @@ use lightcone_kit::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Names, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -138,12 +139,13 @@ impl PaxosTla {
     }
 
     fn on_message(&self, state: &mut State, from: NodeId, msg: Msg, ctx: &mut Ctx<'_, PaxosTla>) {
+        let me = ctx.me();
         match (state, msg) {
             (State::Acceptor { max_bal, vote }, Msg::Prepare(ballot))
                 if max_bal.is_none_or(|max_bal| ballot > max_bal) =>
             {
                 ctx.note(|| {
-                    format!("{ballot} is the highest ballot that I have heard of: I vote in none below it.")
+                    format!("{ballot} is the highest ballot that {me} has heard of: it promises to vote in none below it.")
                 });
                 *max_bal = Some(ballot);
                 ctx.send(from, Msg::Promise(*vote));
@@ -151,15 +153,13 @@ impl PaxosTla {
             (State::Acceptor { max_bal, vote }, Msg::Accept((ballot, value)))
                 if max_bal.is_none_or(|max_bal| ballot >= max_bal) =>
             {
-                ctx.note(|| {
-                    format!("I have promised nothing to a ballot above {ballot}: I vote for v{value}.")
-                });
+                ctx.note(|| format!("{me} has promised no ballot above {ballot}: it votes for v{value}."));
                 (*max_bal, *vote) = (Some(ballot), Some((ballot, value)));
                 ctx.send(from, Msg::Accepted((ballot, value)));
             }
             (State::Acceptor { max_bal, .. }, Msg::Prepare(_) | Msg::Accept(_)) => {
                 let heard = max_bal.unwrap_or_default();
-                ctx.note(|| format!("I have heard of ballot {heard}: this one comes too late."));
+                ctx.note(|| format!("{me} has heard of ballot {heard}: this one comes too late."));
             }
             (State::Proposer { promises, .. }, Msg::Promise(vote)) => insert(promises, (from, vote)),
             (State::Proposer { accepted, .. }, Msg::Accepted(_)) => insert(accepted, from),
@@ -224,20 +224,23 @@ impl Protocol for PaxosTla {
     }
 
     fn on(&self, state: &mut State, event: Event<'_, PaxosTla>, ctx: &mut Ctx<'_, PaxosTla>) {
+        let me = ctx.me();
         let was = set(self.enabled(state), &event);
         match (event, &mut *state) {
             (Event::Message { from, msg }, _) => self.on_message(state, from, *msg, ctx),
             (Event::Timer(Rule::Begin), State::Proposer { has_begun, .. }) => {
                 *has_begun = true;
                 let ballot = self.ballot(ctx.me());
-                ctx.note(|| format!("Ballot {ballot} begins: what have you voted for?"));
+                ctx.note(|| {
+                    format!("{me} begins ballot {ballot}, and asks the acceptors for their last votes.")
+                });
                 for acceptor in self.acceptors() {
                     ctx.send(acceptor, Msg::Prepare(ballot));
                 }
             }
             (Event::Timer(Rule::Propose(value)), State::Proposer { proposed, .. }) => {
                 *proposed = Some(value);
-                ctx.note(|| format!("What a quorum has promised leaves v{value} free, so I propose it."));
+                ctx.note(|| format!("A quorum's promises show that v{value} is safe, so {me} proposes it."));
                 let vote = (self.ballot(ctx.me()), value);
                 for acceptor in self.acceptors() {
                     ctx.send(acceptor, Msg::Accept(vote));
@@ -278,6 +281,26 @@ impl Protocol for PaxosTla {
                 .field("proposed", proposed.map(|value| format!("v{value}")).unwrap_or_default())
                 .field("accepted", accepted.len()),
             State::Idle => View::default(),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        let count = |name, have| Picture::count(name, have, self.quorum(), usize::from(self.acceptors));
+        match state {
+            Some(State::Acceptor { max_bal, vote }) => {
+                let promised =
+                    max_bal.map(|ballot| Picture::value("maxBal", Item::new(ballot)).of_epoch(ballot.into()));
+                let vote = vote.map(|(ballot, value)| {
+                    Picture::value("vote", Item::new(format!("v{value}")).version(ballot))
+                        .of_epoch(ballot.into())
+                });
+                promised.into_iter().chain(vote).collect_vec()
+            }
+            Some(State::Proposer { proposed: Some(_), accepted, .. }) => vec![count("votes", accepted.len())],
+            Some(State::Proposer { has_begun: true, promises, .. }) => {
+                vec![count("promises", promises.len())]
+            }
+            _ => Vec::new(),
         }
     }
 

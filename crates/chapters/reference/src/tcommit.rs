@@ -11,6 +11,7 @@ use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes, TimerId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -77,12 +78,13 @@ impl Manager {
 
 impl TCommit {
     fn follow(&self, rule: Rule, state: &mut Manager, ctx: &mut Ctx<'_, TCommit>) {
+        let me = ctx.me();
         let (next, why) = match rule {
-            Rule::Prepare => (RmState::Prepared, "I can do my part, and say so to all"),
-            Rule::Commit => (RmState::Committed, "As far as I know all are prepared, so I may commit"),
-            Rule::Abort => (RmState::Aborted, "As far as I know nobody has committed, so I may abort"),
+            Rule::Prepare => (RmState::Prepared, "can do its part, and tells all that it is prepared"),
+            Rule::Commit => (RmState::Committed, "knows that all are prepared, so it commits"),
+            Rule::Abort => (RmState::Aborted, "knows of no commit, so it may abort, and does"),
         };
-        ctx.note(|| format!("{why}."));
+        ctx.note(|| format!("{me} {why}."));
         if let Some(mine) = state.rm_state.get_mut(usize::from(state.me)) {
             *mine = next;
         }
@@ -159,6 +161,14 @@ impl Protocol for TCommit {
             .field("rmState, as known here", words)
             .field("canCommit", state.can_commit())
             .field("notCommitted", state.not_committed())
+    }
+
+    fn pictures(&self, state: Option<&Manager>, (): &()) -> Vec<Picture> {
+        let Some(state) = state.filter(|state| state.mine().is_some()) else { return Vec::new() };
+        let known = (0..)
+            .zip(&state.rm_state)
+            .map(|(node, other)| Item::new(NodeId::server(node)).version(other.word()));
+        vec![Picture::set("knows", known)]
     }
 
     fn describe(&self, msg: &RmState) -> MsgView {

@@ -10,6 +10,7 @@ use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
@@ -82,24 +83,23 @@ impl TwoPhase {
     }
 
     fn follow(&self, rule: Rule, state: &mut State, ctx: &mut Ctx<'_, TwoPhase>) {
+        let me = ctx.me();
         match rule {
             Rule::TmCommit => {
-                ctx.note(|| "All have said that they are prepared, so I may commit.".to_owned());
+                ctx.note(|| format!("All resource managers are prepared, so {me} commits."));
                 self.decide(RmState::Committed, state, ctx);
             }
             Rule::TmAbort => {
-                ctx.note(|| "I have told nobody to commit, so I may abort at any moment.".to_owned());
+                ctx.note(|| format!("{me} has told nobody to commit, so it may abort, and does."));
                 self.decide(RmState::Aborted, state, ctx);
             }
             Rule::RmPrepare => {
-                ctx.note(|| {
-                    "I can commit. From now on the transaction manager decides, and not I.".to_owned()
-                });
+                ctx.note(|| format!("{me} is prepared. From here on, only the transaction manager decides."));
                 *state = State::Rm(RmState::Prepared);
                 ctx.send(TM, Msg::Prepared);
             }
             Rule::RmChooseToAbort => {
-                ctx.note(|| "I have promised nothing yet, so I may abort by myself.".to_owned());
+                ctx.note(|| format!("{me} is not prepared yet, so it may abort by itself, and does."));
                 *state = State::Rm(RmState::Aborted);
             }
         }
@@ -189,6 +189,19 @@ impl Protocol for TwoPhase {
             }
             State::Rm(state) => View::default().field("rmState", state.word()),
             State::Idle => View::default(),
+        }
+    }
+
+    fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
+        match state {
+            Some(State::Tm { prepared, .. }) => {
+                vec![Picture::set(
+                    "tmPrepared",
+                    bits(*prepared).map(|place| Item::new(NodeId::server(place + 1))),
+                )]
+            }
+            Some(State::Rm(state)) => vec![Picture::value("rmState", Item::new(state.word()))],
+            Some(State::Idle) | None => Vec::new(),
         }
     }
 

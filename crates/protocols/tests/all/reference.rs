@@ -4,6 +4,7 @@ use lightcone_protocols::find;
 use lightcone_protocols::reference::CHAPTER;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
+use lightcone_sim::pictures::Form;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{PendingWhat, Session};
 
@@ -123,5 +124,23 @@ fn they_are_offered_together_and_take_as_many_servers_as_they_can() {
         assert!(run.trace().violations().is_empty(), "{}", entry.name);
         let client = run.trace().status(NodeId::client(0), Key::end_of(run.scenario().until));
         assert_eq!(client.map(|status| status.role), Some("client"), "{}", entry.name);
+    }
+}
+
+#[test]
+fn the_echo_tree_is_drawn_as_parents_and_children() {
+    let run = opened("echo");
+    let end = Key::end_of(run.scenario().until);
+    let drawn = |node: NodeId, name: &str| -> Vec<String> {
+        match run.pictures(node, end).into_iter().find(|picture| picture.name == name).map(|it| it.form) {
+            Some(Form::Set(items)) => items.into_iter().map(|item| item.text).collect(),
+            _ => Vec::new(),
+        }
+    };
+    let servers = || (0..run.scenario().nodes).map(NodeId::server);
+    for child in servers().skip(1) {
+        let parents = servers().filter(|&node| drawn(node, "children").contains(&child.to_string()));
+        assert_eq!(parents.map(|node| node.to_string()).collect::<Vec<_>>(), drawn(child, "parent"));
+        assert_eq!(drawn(child, "parent").len(), 1);
     }
 }

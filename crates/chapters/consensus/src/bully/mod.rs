@@ -27,6 +27,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
@@ -355,6 +356,13 @@ impl Protocol for Bully {
                 .durable("halted by", name(vector.halted_by))
                 .durable("task", names(&vector.task)),
         }
+    }
+
+    fn pictures(&self, state: Option<&State>, vector: &StateVector) -> Vec<Picture> {
+        let coordinator = vector.follows().filter(|_| matches!(state, Some(State::Server(_))));
+        Vec::from_iter(
+            coordinator.map(|node| Picture::value("coordinator", Item::new(node)).of_epoch(colour(node))),
+        )
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -4,10 +4,13 @@ use itertools::Itertools;
 use lightcone_kit::register;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Deadline, Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 use lightcone_sim::sorted::Map;
+use lightcone_sim::time::Ns;
 
-use super::{Config, Msg, Stable, State, Update};
+use super::{Chain, Config, Msg, Stable, State, Update};
+use crate::drawn::ITEMS_SHOWN;
 
 /// How many entries of a long history are shown.
 const SHOWN: u64 = 20;
@@ -51,13 +54,11 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     }
     let sent = stable.history.after(stable.acked).iter().map(Update::short).join_or(", ", "–");
     let view = view.durable("updates", stable.history.last()).durable("Sent", sent);
-    let mut values = Map::new();
-    for update in stable.history.span(0, usize::MAX) {
-        let is_clean = update.number <= stable.acked;
-        values.insert(&update.key, (&update.value, is_clean));
-    }
-    let view = values.iter().fold(view, |view, (key, (value, is_clean))| {
-        view.durable("register", format!("{key}={value}{}", if *is_clean { "" } else { " (dirty)" }))
+    let view = latest(stable).values().fold(view, |view, Update { key, value, number, .. }| {
+        view.durable(
+            "register",
+            format!("{key}={value}{}", if *number <= stable.acked { "" } else { " (dirty)" }),
+        )
     });
     let before = (stable.history.len() as u64).saturating_sub(SHOWN);
     View { log: log(stable, before, SHOWN).items, log_before: before, ..view }
@@ -75,6 +76,39 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
         stable.history.span(before as usize, before.saturating_add(count) as usize).map(item).collect_vec();
     let shared = Some(SharedUpTo { committed: stable.acked, applied: stable.history.last() });
     LogView { items, length: stable.history.len() as u64, shared }
+}
+
+/// The last update of each key.
+fn latest(stable: &Stable) -> Map<&str, &Update> {
+    let mut latest = Map::new();
+    for update in stable.history.span(0, usize::MAX) {
+        latest.insert(update.key.as_str(), update);
+    }
+    latest
+}
+
+pub(super) fn pictures(protocol: &Chain, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    let members = Picture::value("chain", Item::new(chain(&stable.config))).of_epoch(stable.config.epoch);
+    let server = match state {
+        Some(State::Server(server)) => server,
+        Some(State::Master) => return vec![members],
+        Some(State::Client(_)) | None => return Vec::new(),
+    };
+    let version = |update: &&Update| {
+        let item = Item::new(update.short());
+        if update.number <= stable.acked {
+            item.version("clean")
+        } else {
+            item.version("dirty").standing(Standing::Tentative)
+        }
+    };
+    let mut pictures =
+        vec![members, Picture::set("store", latest(stable).values().take(ITEMS_SHOWN).map(version))];
+    let lease = protocol.params.lease;
+    if let Some(confirmed) = server.confirmed.filter(|_| lease > Ns::ZERO) {
+        pictures.push(Picture::new("lease", Form::Countdown(Deadline::Monotonic(confirmed + lease, lease))));
+    }
+    pictures
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

@@ -39,7 +39,7 @@ impl Chain {
                 }
             }
             Event::Timer(Timer::Silent(node)) => {
-                ctx.note(|| format!("I have not heard {node} for {}.", self.params.fail_after));
+                ctx.note(|| format!("The master has not heard {node} for {}.", self.params.fail_after));
                 if !self.remove(node, ctx) {
                     self.watch(node, ctx);
                 }

@@ -61,6 +61,7 @@ use lightcone_kit::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -382,6 +383,10 @@ impl Protocol for Chain {
 
     fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         (!matches!(state, Some(State::Master))).then(|| describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

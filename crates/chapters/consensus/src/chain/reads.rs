@@ -17,6 +17,7 @@ impl Step<'_, '_> {
 
     /// A client reads.
     pub(super) fn read(&mut self, id: OpId, key: &EcoString, is_passed_on: bool) {
+        let me = self.ctx.me();
         let tail = self.config().tail();
         if tail == Some(self.ctx.me()) {
             return self.read_at_tail(id, key);
@@ -29,7 +30,7 @@ impl Step<'_, '_> {
         }
         match tail {
             Some(tail) if !is_passed_on => self.ctx.send(tail, Msg::PassedOn(id, Op::Get(key.clone()))),
-            _ => self.ctx.note(|| "I am not the tail, and do not know who is.".to_owned()),
+            _ => self.ctx.note(|| format!("{me} is not the tail, and does not know who is.")),
         }
     }
 
@@ -45,13 +46,16 @@ impl Step<'_, '_> {
 
     /// CRAQ, §2.3: a clean version is told at once. For a dirty one the tail is asked which counts.
     fn read_here(&mut self, id: OpId, key: &EcoString) {
+        let me = self.ctx.me();
         let newest = self.disk().history.newest(key).cloned();
         let is_dirty = newest.as_ref().is_some_and(|update| update.number > self.disk().acked);
         // The deviation: nobody asks the tail.
         if !is_dirty || self.chain.is(Variant::DirtyReads) {
             return self.answer(id, newest.as_ref());
         }
-        self.ctx.note(|| format!("My last version of {key} is dirty: I ask the tail which one counts."));
+        self.ctx.note(|| {
+            format!("{me}'s last version of {key} is dirty: it asks the tail which version is committed.")
+        });
         if let Some(tail) = self.config().tail() {
             self.ctx.send(tail, Msg::Which(id, key.clone()));
         }
@@ -59,9 +63,10 @@ impl Step<'_, '_> {
 
     /// CRAQ: another server asks the tail which version counts.
     pub(super) fn which(&mut self, from: NodeId, id: OpId, key: &EcoString) {
+        let me = self.ctx.me();
         if self.config().since(from).is_none() {
             // A head that was removed may have given the same numbers to other updates.
-            self.ctx.note(|| format!("{from} does not belong to the chain any more: I name no version."));
+            self.ctx.note(|| format!("{from} does not belong to the chain any more: {me} does not answer."));
         } else if self.is_tail() && self.may_answer() {
             let number = self.disk().history.newest(key).map_or(0, |update| update.number);
             self.ctx.send(from, Msg::Version(id, number));

@@ -70,6 +70,7 @@ impl Step<'_, '_> {
     }
 
     fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        let me = self.ctx.me();
         match msg {
             Msg::Ask(id, Op::Put(key, value)) => self.write(*id, key, value, false),
             Msg::PassedOn(id, Op::Put(key, value)) => self.write(*id, key, value, true),
@@ -83,7 +84,7 @@ impl Step<'_, '_> {
             {
                 let mine = self.config().epoch;
                 self.ctx.note(|| {
-                    format!("{from} speaks of chain {epoch}, and I know chain {mine}. It will send again.")
+                    format!("{me} ignores it: {from} is in epoch {epoch}, and {me} in epoch {mine}.")
                 });
             }
             Msg::Forward { before, updates, .. } => self.take(from, *before, updates),
@@ -115,7 +116,7 @@ impl Step<'_, '_> {
             // Servers join as the tail of a later chain. Staying in epoch 0 tells the master what has happened.
             return self
                 .ctx
-                .note(|| "This chain counts on the disk that I have lost. I stay out of it.".to_owned());
+                .note(|| format!("{me} has lost its disk since it joined this chain, and stays out of it."));
         }
         let had = self.config().successor(me);
         // The deviation: a new tail takes itself to be complete.
@@ -129,7 +130,8 @@ impl Step<'_, '_> {
             }
         });
         if joins {
-            self.ctx.note(|| "I join as the new tail, and first need my predecessor's history.".to_owned());
+            self.ctx
+                .note(|| format!("{me} joins as the new tail, and first needs its predecessor's history."));
         }
         let successor = self.config().successor(me);
         self.server.is_heard = false;
@@ -155,13 +157,15 @@ impl Step<'_, '_> {
             }
             Some(head) if head == me && self.disk().is_complete => {
                 if self.disk().history.has(id) {
-                    return self.ctx.note(|| "I was asked for this before.".to_owned());
+                    return self
+                        .ctx
+                        .note(|| format!("{me} has this update already, and does not apply it again."));
                 }
                 let number = self.disk().history.last() + 1;
                 let update = Update { number, id, key: key.clone(), value: value.clone() };
                 self.add(vec![update]);
             }
-            _ => self.ctx.note(|| "I am not the head, and do not know who is.".to_owned()),
+            _ => self.ctx.note(|| format!("{me} is not the head, and does not know who is.")),
         }
     }
 
@@ -173,11 +177,11 @@ impl Step<'_, '_> {
         }
         // The deviation leaves a gap, and so this server must not mind it.
         if before > last && !self.chain.is(Variant::NoResend) {
-            self.ctx.note(|| format!("I have {last} updates, and lack those before {}.", before + 1));
+            self.ctx.note(|| format!("{me} has {last} updates, and lacks those before {}.", before + 1));
             return self.ctx.send(from, Msg::Missing { epoch, last });
         }
         if !self.disk().is_complete {
-            self.ctx.note(|| "I have all that my predecessor has.".to_owned());
+            self.ctx.note(|| format!("{me} has caught up with its predecessor."));
         }
         let fresh = updates.iter().filter(|update| update.number > last).cloned().collect_vec();
         if !fresh.is_empty() {

@@ -10,12 +10,13 @@ impl Step<'_, '_> {
     /// Phase 2b of ballot 0. One write and one message do for all instances (§4): as soon as all managers have spoken, or one
     /// has said no.
     pub(super) fn collect(&mut self, from: NodeId, txn: Txn, vote: Vote, leader: NodeId) {
+        let me = self.ctx.me();
         let instances = self.ctx.stable().instances.get(&txn);
         let promised = instances.and_then(|acceptor| acceptor.promised);
         if promised.is_some() && !self.commit.is(Variant::AcceptOldBallot) {
             return self
                 .ctx
-                .note(|| format!("I have promised ballot {}: ballot 0 comes too late.", name(promised)));
+                .note(|| format!("{me} has promised ballot {}: ballot 0 comes too late.", name(promised)));
         }
         let accepted = instances.and_then(|acceptor| acceptor.accepted.as_ref());
         let mut votes = accepted.map_or_else(Votes::default, |(_, votes)| votes.clone());

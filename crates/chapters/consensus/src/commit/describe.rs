@@ -4,6 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::commit::{Decision, Vote};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Txn, Votes, name};
@@ -81,12 +82,22 @@ fn server_view(server: &Server, stable: &Stable) -> View {
     view
 }
 
+/// What the disk says of the last transaction.
+pub(super) fn pictures(stable: &Stable) -> Vec<Picture> {
+    let vote = stable.votes.get_max().map(|(_, vote)| Picture::value("vote", Item::new(vote)));
+    let accepted = stable.instances.get_max().and_then(|(_, acceptor)| acceptor.accepted.as_ref());
+    let accepted = accepted.map(|(_, votes)| {
+        Picture::set("accepted", votes.iter().map(|(manager, vote)| Item::new(format!("{manager} {vote}"))))
+    });
+    vote.into_iter().chain(accepted).collect_vec()
+}
+
 pub(super) fn message(msg: &Msg) -> MsgView {
     let txn = msg.txn();
     let (kind, label, sentence) = match msg {
         Msg::Run { .. } => ("run", format!("run {txn}"), format!("Please run {txn}.")),
         Msg::Begin { .. } => {
-            ("begin", format!("begin {txn}"), format!("I have spoken on {txn}: ask the others."))
+            ("begin", format!("begin {txn}"), format!("I have voted on {txn}: ask the others."))
         }
         Msg::Prepare { .. } => ("prepare", format!("prepare {txn}"), format!("Can you commit {txn}?")),
         Msg::Vote { vote: Vote::Yes, .. } => {
@@ -128,7 +139,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             format!("Too late for {txn}: I have promised ballot {}.", name(*promised)),
         ),
         Msg::Ask { .. } => {
-            ("ask", format!("ended? {txn}"), format!("I have spoken on {txn}: how does it end?"))
+            ("ask", format!("ended? {txn}"), format!("I have voted on {txn}: how does it end?"))
         }
         Msg::Outcome { decision, .. } => {
             ("outcome", format!("{decision} {txn}"), format!("This is how {txn} ends: {decision}."))

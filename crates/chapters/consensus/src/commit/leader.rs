@@ -68,8 +68,9 @@ impl Step<'_, '_> {
         let me = self.ctx.me();
         let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
         let ballot = Some(lightcone_kit::synod::Ballot { round, proposer: me });
-        self.ctx
-            .note(|| format!("{txn} has not ended: I begin ballot {} for all its instances.", name(ballot)));
+        self.ctx.note(|| {
+            format!("{txn} has not ended: {me} begins ballot {} for all its instances.", name(ballot))
+        });
         self.ctx.persist(|disk| disk.last = round);
         self.server.ballots.insert(txn, Ballots::Preparing { ballot, promises: Map::new() });
         self.wait(Timer::Decide(txn));
@@ -104,6 +105,7 @@ impl Step<'_, '_> {
     /// For each instance the value of the highest ballot, or *no* where there is none: then that manager has not been heard, and
     /// never will be (§4).
     fn votes_to_propose(&mut self, txn: Txn, promises: &Map<NodeId, Option<(Ballot, Votes)>>) -> Votes {
+        let me = self.ctx.me();
         let ignores = self.commit.is(Variant::IgnoreAccepted);
         let of = |manager: NodeId| {
             let accepted = promises.values().flatten().filter(|_| !ignores);
@@ -117,8 +119,8 @@ impl Step<'_, '_> {
             let mut silent = Commit::all(&self.commit.managers).filter(|manager| of(*manager).is_none());
             let silent = silent.join(", ");
             match silent.is_empty() {
-                true => format!("The acceptors know what all managers said of {txn}: I propose that again."),
-                false => format!("No acceptor knows what {silent} said of {txn}: I propose no."),
+                true => format!("The acceptors know every resource manager's vote on {txn}: {me} proposes those votes again."),
+                false => format!("No acceptor that answered knows the vote of {silent} on {txn}: {me} proposes no."),
             }
         });
         votes

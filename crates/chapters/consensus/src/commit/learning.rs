@@ -33,9 +33,8 @@ impl Step<'_, '_> {
         accepted.insert(from, votes.clone());
         let Some(decision) = self.commit.outcome(accepted) else { return };
         self.server.heard.remove(&(txn, ballot));
-        self.ctx.note(|| {
-            format!("Enough acceptors have accepted in all instances that matter: {decision} {txn}.")
-        });
+        self.ctx
+            .note(|| format!("A quorum of acceptors has accepted the votes that decide: {decision} {txn}."));
         if self.commit.params.faster {
             self.end(txn, decision);
         } else {

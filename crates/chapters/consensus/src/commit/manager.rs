@@ -55,12 +55,14 @@ impl Step<'_, '_> {
 
     /// Prepared, and no word: it asks the leader. If that does not help, the leader may be gone, and the next one takes its place.
     pub(super) fn ask(&mut self, txn: Txn) {
+        let me = self.ctx.me();
         let Some(has_asked) = self.server.uncertain.get_mut(&txn) else { return };
         if std::mem::replace(has_asked, true) {
             self.server.leader = self.server.leader.wrapping_add(1) % self.commit.leaders.len().max(1) as u16;
         }
         let leader = self.commit.leader(self.server.leader);
-        self.ctx.note(|| format!("I have spoken on {txn}, and do not know how it ends: I ask {leader}."));
+        self.ctx
+            .note(|| format!("{me} has voted on {txn}, and does not know the outcome: it asks {leader}."));
         self.wait(Timer::Uncertain(txn));
         self.send(leader, Msg::Ask { txn });
     }

@@ -50,6 +50,7 @@ use lightcone_kit::synod::Acceptor;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -348,6 +349,10 @@ impl Protocol for Commit {
 
     fn view(&self, state: &State, stable: &Stable) -> View {
         describe::view(state, stable)
+    }
+
+    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

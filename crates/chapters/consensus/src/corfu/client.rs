@@ -171,15 +171,15 @@ impl Step<'_, '_> {
     }
 
     fn on_message(&mut self, from: NodeId, msg: &Msg) {
+        let me = self.ctx.me();
         match msg {
             Msg::Refused { epoch, sealed } if *epoch == self.epoch() => {
                 self.client.heard = self.client.heard.max(*sealed);
                 let is_busy =
                     matches!(self.client.phase, Phase::Position | Phase::Write { .. } | Phase::Play);
                 if is_busy {
-                    self.ctx.note(|| {
-                        format!("{from} takes nothing of epoch {epoch}. Is there another projection?")
-                    });
+                    self.ctx
+                        .note(|| format!("{from} refuses epoch {epoch}: {me} asks for a newer projection."));
                     self.ask();
                 }
             }
@@ -235,6 +235,7 @@ impl Step<'_, '_> {
     }
 
     fn on_written(&mut self, from: NodeId, at: Index, found: &Command) {
+        let me = self.ctx.me();
         let Phase::Write { position, command, place, fills } = self.client.phase.clone() else { return };
         if position != at || self.client.projection.storage.get(place) != Some(&from) {
             return;
@@ -244,7 +245,8 @@ impl Step<'_, '_> {
             // Who fills a hole finishes what somebody else has begun.
             return self.write(position, found.clone(), place + 1, fills);
         }
-        self.ctx.note(|| format!("Somebody has filled position {position}: I need another one."));
+        self.ctx
+            .note(|| format!("Another client has filled position {position}: {me} needs a new position."));
         self.proceed();
     }
 
@@ -263,12 +265,13 @@ impl Step<'_, '_> {
     }
 
     fn on_entries(&mut self, position: Index, commands: &[Command]) {
+        let me = self.ctx.me();
         if self.client.phase != Phase::Play || position != self.client.played.last_index().next() {
             return;
         }
         self.client.repeats = 0;
         if commands.is_empty() {
-            self.ctx.note(|| format!("Nothing is at position {position} yet. I wait a little."));
+            self.ctx.note(|| format!("Position {position} is not written yet: {me} waits."));
             self.ctx.cancel(Timer::Answer);
             let patience = self.corfu.params.hole_timeout;
             return self.ctx.set_timer(Timer::Hole, patience, patience);
@@ -284,9 +287,10 @@ impl Step<'_, '_> {
 
     /// A hole (§3.2).
     fn fill(&mut self) {
+        let me = self.ctx.me();
         if self.client.phase == Phase::Play {
             let position = self.client.played.last_index().next();
-            self.ctx.note(|| format!("Position {position} is a hole: I fill it."));
+            self.ctx.note(|| format!("Position {position} is a hole: {me} fills it."));
             self.write(position, Command::NoOp, 0, true);
         }
     }

@@ -3,13 +3,18 @@
 use itertools::Itertools;
 use lightcone_kit::replicated::{Command, Index, command_text};
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Projection};
 use super::{Client, Phase, Stable, State};
+use crate::drawn;
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
+
+/// How many positions are drawn, the last ones.
+const POSITIONS_SHOWN: u64 = 4;
 
 fn text(command: &Command) -> String {
     if *command == Command::NoOp { "junk".to_owned() } else { command_text(command) }
@@ -87,6 +92,31 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
         length,
         shared: None,
     }
+}
+
+pub(super) fn pictures(state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    let epoch = |epoch| Picture::value("epoch", Item::new(format!("epoch {epoch}"))).of_epoch(epoch);
+    let counter = match state {
+        Some(State::Client(client)) => {
+            return vec![epoch(client.projection.epoch), drawn::store(&client.machine)];
+        }
+        Some(State::Server(server)) => server.next,
+        None => None,
+    };
+    let mut pictures = Vec::from_iter(counter.map(|last| Picture::value("counter", Item::new(last))));
+    if let Some((last, _)) = stable.entries.get_max() {
+        let position = |position| match stable.entries.get(&Index(position)) {
+            Some(command) => Item::new(format!("{position}: {}", text(command))),
+            None => Item::new(format!("{position}: hole")).standing(Standing::Tentative),
+        };
+        pictures.push(Picture::set(
+            "positions",
+            (last.0.saturating_sub(POSITIONS_SHOWN) + 1..=last.0).map(position),
+        ));
+    }
+    // A client that is down has a disk, too, and no epoch on it.
+    pictures.extend(state.map(|_| epoch(stable.epoch)));
+    pictures
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

@@ -48,6 +48,7 @@ use lightcone_kit::replicated::{Index, Op, Ret};
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -221,6 +222,10 @@ impl Protocol for Corfu {
 
     fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

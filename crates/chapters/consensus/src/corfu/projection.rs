@@ -28,13 +28,14 @@ impl Step<'_, '_> {
 
     /// No answer, or too few.
     pub(super) fn on_silence(&mut self) {
+        let me = self.ctx.me();
         match self.client.phase.clone() {
             Phase::Idle => {}
             Phase::Position | Phase::Write { .. } | Phase::Play if self.client.repeats < REPEATS => {
                 self.repeat()
             }
             Phase::Position | Phase::Write { .. } | Phase::Play => {
-                self.ctx.note(|| "No answer. Is there another projection?".to_owned());
+                self.ctx.note(|| format!("{me} has no answer, and asks for a newer projection."));
                 self.ask();
             }
             Phase::Ask { is_known: true } => {
@@ -51,9 +52,11 @@ impl Step<'_, '_> {
 
     /// Nobody has made another projection, so this client does. First, nobody must take anything of earlier epochs any more.
     fn seal(&mut self, before: Projection) {
+        let me = self.ctx.me();
         let epoch = self.client.heard.max(before.epoch) + 1;
         self.client.heard = epoch;
-        self.ctx.note(|| format!("I seal everybody with epoch {epoch}: earlier epochs are over."));
+        self.ctx
+            .note(|| format!("{me} seals the servers with epoch {epoch}: they will refuse earlier epochs."));
         self.client.phase = Phase::Seal { epoch, before, sealed: Map::new() };
         for server in self.ctx.servers().filter(|server| *server != self.corfu.auxiliary()).collect_vec() {
             self.ctx.send(server, Msg::Seal(epoch));
@@ -62,11 +65,14 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn on_sealed(&mut self, from: NodeId, by: u64, last: Index) {
+        let me = self.ctx.me();
         self.client.heard = self.client.heard.max(by);
         let Phase::Seal { epoch, before, sealed } = &mut self.client.phase else { return };
         if by > *epoch {
             self.ctx.note(|| {
-                "Somebody else has sealed it with a later epoch. I wait for that projection.".to_owned()
+                format!(
+                    "Another client has sealed that server with a later epoch: {me} waits for its projection."
+                )
             });
             return self.ask();
         }
@@ -83,16 +89,17 @@ impl Step<'_, '_> {
 
     /// Storage that is sealed goes on. One node is enough: each has all entries that count.
     fn propose(&mut self, epoch: u64, before: &Projection, sealed: &Map<NodeId, Index>) {
+        let me = self.ctx.me();
         let is_sealed = |node: &NodeId| sealed.contains_key(node);
         let storage = before.storage.iter().copied().filter(is_sealed).collect_vec();
         let old = Some(before.sequencer).filter(is_sealed);
         let Some(sequencer) = old.or(sealed.keys().next().copied()).filter(|_| !storage.is_empty()) else {
-            self.ctx.note(|| "No storage answers that has all entries. I try again.".to_owned());
+            self.ctx.note(|| format!("No storage server with all entries has answered: {me} tries again."));
             return self.ask();
         };
         let start = storage.iter().filter_map(|node| sealed.get(node)).max().copied().unwrap_or_default();
         let projection = Projection { epoch, sequencer, storage, start };
-        self.ctx.note(|| format!("I propose projection {epoch}: {projection}."));
+        self.ctx.note(|| format!("{me} proposes projection {epoch}: {projection}."));
         self.send_proposal(projection, before.epoch);
     }
 

@@ -38,6 +38,7 @@ pub struct Server {
 
 impl Corfu {
     pub(super) fn on_server(&self, server: &mut Server, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Corfu>) {
+        let me = ctx.me();
         let sealed = ctx.stable().epoch;
         match msg {
             Msg::Next { epoch, .. }
@@ -46,7 +47,7 @@ impl Corfu {
             | Msg::Read { epoch, .. }
                 if *epoch < sealed =>
             {
-                ctx.note(|| format!("Epoch {epoch} is over: I am sealed with {sealed}."));
+                ctx.note(|| format!("{me} refuses epoch {epoch}: it is sealed with epoch {sealed}."));
                 ctx.send(from, Msg::Refused { epoch: *epoch, sealed });
             }
             &Msg::Next { epoch, start, takes } => {
@@ -72,7 +73,12 @@ impl Corfu {
             Msg::Propose { projection, before } => {
                 let kept = ctx.stable().projection.as_ref().map_or(0, |kept| kept.epoch);
                 if kept == *before && projection.epoch > kept {
-                    ctx.note(|| format!("Projection {} follows the one that I have.", projection.epoch));
+                    ctx.note(|| {
+                        format!(
+                            "{me} stores projection {}, which follows the one that it has.",
+                            projection.epoch
+                        )
+                    });
                     ctx.persist(|disk| disk.projection = Some(projection.clone()));
                 }
                 ctx.send(from, Msg::Kept(ctx.stable().projection.clone()));
@@ -90,6 +96,7 @@ impl Corfu {
         (epoch, start, takes): (u64, Index, bool),
         ctx: &mut Ctx<'_, Corfu>,
     ) -> Option<Index> {
+        let me = ctx.me();
         if epoch > ctx.stable().counted {
             ctx.persist(|disk| disk.counted = epoch);
             server.next = Some(start);
@@ -100,7 +107,7 @@ impl Corfu {
                 Some(*last)
             }
             _ => {
-                ctx.note(|| "I have lost count.".to_owned());
+                ctx.note(|| format!("{me} has lost its counter, and hands out no position."));
                 let sealed = ctx.stable().epoch;
                 ctx.send(from, Msg::Refused { epoch, sealed });
                 None

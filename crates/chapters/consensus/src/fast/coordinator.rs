@@ -48,12 +48,13 @@ impl Step<'_, '_> {
 
     /// Nothing was chosen in time: phase 1a of a classic round, in which proposals cannot collide (§3.3).
     pub(super) fn begin_round(&mut self) {
+        let me = self.ctx.me();
         if self.server.learned.is_some() || self.server.proposal.is_none() {
             return;
         }
         let number = self.server.highest.max(self.ctx.stable().began).saturating_add(1);
         let round = Round::first(number, self.ctx.me(), false);
-        self.ctx.note(|| format!("Nothing is chosen yet: I begin round {round}."));
+        self.ctx.note(|| format!("{me} knows of no chosen value, and begins round {round}."));
         self.ctx.persist(|disk| disk.began = number);
         self.server.coordinator = Coordinator::Preparing { round, promises: Map::new() };
         self.wait();
@@ -91,6 +92,7 @@ impl Step<'_, '_> {
 
     /// The value that the last votes of a quorum leave; `None`: any.
     fn value_to_propose(&mut self, answers: &Map<NodeId, Option<Vote>>) -> Option<Value> {
+        let me = self.ctx.me();
         if self.fast.is(Variant::ClassicRule) {
             // The deviation: in a fast round, the highest vote is not the only one.
             let highest = answers.values().flatten().max_by_key(|vote| vote.round);
@@ -107,7 +109,7 @@ impl Step<'_, '_> {
             Picked::Collided(round, value) => {
                 self.ctx.note(|| {
                     format!(
-                        "No value can have been chosen in round {round}. Most voted for {value}: I take that."
+                        "No value can have been chosen in round {round}. {me} picks {value}, which has the most votes."
                     )
                 });
                 Some(value)

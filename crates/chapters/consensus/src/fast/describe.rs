@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::words::TextOr;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Msg, Vote};
@@ -44,6 +45,29 @@ fn server_view(server: &Server, stable: &Stable) -> View {
         view = view.field("votes", format!("{round}: {votes}"));
     }
     view.field("learned", server.learned.as_ref().text_or("none"))
+}
+
+pub(super) fn pictures(fast: &Fast, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    let quorums = fast.quorums;
+    let vote = |Vote { round, value }: &Vote| {
+        Picture::value("vote", Item::new(value).version(round)).of_epoch(quorums.number(*round))
+    };
+    let mut pictures = Vec::from_iter(stable.vote.as_ref().map(vote));
+    let (votes, learned) = match state {
+        Some(State::Server(server)) => (&server.votes, &server.learned),
+        Some(State::Client(client)) => (&client.votes, &client.learned),
+        None => return pictures,
+    };
+    pictures.extend(learned.iter().map(|value| Picture::value("learned", Item::new(value))));
+    if let Some((&round, votes)) = votes.iter().last() {
+        let same = |value| votes.values().filter(|&other| other == value).count();
+        let most = votes.values().map(same).max().unwrap_or(0);
+        pictures.push(
+            Picture::count("equal votes", most, quorums.of(round), quorums.acceptors)
+                .of_epoch(quorums.number(round)),
+        );
+    }
+    pictures
 }
 
 pub(super) fn message(fast: &Fast, msg: &Msg) -> MsgView {

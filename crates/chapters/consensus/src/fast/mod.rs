@@ -45,6 +45,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::quorum::{fast_quorum, majority};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -243,6 +244,10 @@ impl Protocol for Fast {
 
     fn view(&self, state: &State, stable: &Stable) -> View {
         describe::view(state, stable)
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -139,9 +139,10 @@ impl Step<'_, '_> {
 
     /// Whether this acceptor may still take part in a round. If so, it takes part in none below it.
     fn takes_part(&mut self, from: NodeId, round: Round) -> bool {
+        let me = self.ctx.me();
         let highest = self.ctx.stable().round;
         if let Some(highest) = highest.filter(|&highest| highest > round) {
-            self.ctx.note(|| format!("I take part in round {highest}: {round} comes too late."));
+            self.ctx.note(|| format!("{me} takes part in round {highest}: {round} comes too late."));
             self.send(from, Msg::Nack { round: highest });
             return false;
         }
@@ -171,10 +172,11 @@ impl Step<'_, '_> {
 
     /// Phase 2b: one vote a round, on disk before anybody hears of it.
     pub(super) fn vote(&mut self, vote: Vote) {
+        let me = self.ctx.me();
         let last = self.ctx.stable().vote.as_ref();
         let has_voted = last.is_some_and(|last| last.round == vote.round);
         if has_voted && last != Some(&vote) && !self.fast.is(Variant::VoteTwice) {
-            return self.ctx.note(|| format!("I have voted in round {} already.", vote.round));
+            return self.ctx.note(|| format!("{me} has voted in round {} already.", vote.round));
         }
         if last != Some(&vote) {
             self.ctx.persist(|disk| disk.vote = Some(vote.clone()));
@@ -199,7 +201,8 @@ impl Step<'_, '_> {
         let same = self.server.votes.add(from, vote);
         let (round, value) = (vote.round, &vote.value);
         if same >= self.fast.quorums.of(round) {
-            self.ctx.note(|| format!("{same} have voted for {value} in round {round}: it is chosen."));
+            self.ctx
+                .note(|| format!("{same} acceptors have voted for {value} in round {round}: it is chosen."));
             self.learn(value);
             let is_coordinator = round.coordinator() == self.ctx.me();
             if is_coordinator && self.fast.params.recovery == Recovery::Coordinated {

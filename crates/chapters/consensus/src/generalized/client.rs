@@ -59,9 +59,12 @@ impl Client {
 
     /// No answer: somebody must begin a ballot.
     pub(super) fn on_timeout(&mut self, protocol: &Generalized, ctx: &mut Ctx<'_, Generalized>) {
+        let me = ctx.me();
         let leader = self.calls.server();
         self.calls.try_next_server(protocol.quorums.acceptors);
-        ctx.note(|| format!("No answer: I send it again, and ask {leader} to begin a ballot."));
+        ctx.note(|| {
+            format!("{me} has no answer. It sends the command again, and asks {leader} to begin a ballot.")
+        });
         self.send(protocol, Some(leader), ctx);
     }
 

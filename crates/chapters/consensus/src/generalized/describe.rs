@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::history::{History, Sequence};
@@ -58,6 +59,13 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
             view.field("waiting", server.waiting.len())
         }
     }
+}
+
+/// A history as a set with one sequence for each key: only within a sequence does the order count.
+pub(super) fn pictures(protocol: &Generalized, stable: &Stable) -> Vec<Picture> {
+    let Some(Accepted { ballot, history }) = &stable.accepted else { return Vec::new() };
+    let sequences = history.iter().take(KEYS_SHOWN).map(|(_, sequence)| Item::new(commands(sequence)));
+    vec![Picture::set("history", sequences).of_epoch(protocol.number(*ballot))]
 }
 
 pub(super) fn message(protocol: &Generalized, msg: &Msg) -> MsgView {

@@ -39,6 +39,7 @@ use lightcone_kit::replicated::{Op, Ret};
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -197,6 +198,10 @@ impl Protocol for Generalized {
 
     fn view(&self, state: &State, stable: &Stable) -> View {
         describe::view(state, stable)
+    }
+
+    fn pictures(&self, _: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

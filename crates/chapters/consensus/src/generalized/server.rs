@@ -130,7 +130,7 @@ impl Step<'_, '_> {
             }
         }
         if lead {
-            self.ctx.note(|| format!("{from} has waited in vain."));
+            self.ctx.note(|| format!("{from} has had no answer in time."));
             self.begin_ballot();
         }
     }
@@ -145,10 +145,11 @@ impl Step<'_, '_> {
 
     /// Whether this acceptor may take part in a ballot. If so, it takes part in none below it.
     fn may_take_part(&mut self, from: NodeId, ballot: Ballot) -> bool {
+        let me = self.ctx.me();
         self.server.round = self.server.round.max(ballot.round);
         let promised = self.ctx.stable().promised;
         if let Some(promised) = promised.filter(|&promised| promised > ballot) {
-            self.ctx.note(|| format!("I have promised ballot {promised}: {ballot} comes too late."));
+            self.ctx.note(|| format!("{me} has promised ballot {promised}: {ballot} comes too late."));
             self.send(from, Msg::Nack { promised });
             return false;
         }
@@ -160,9 +161,10 @@ impl Step<'_, '_> {
 
     /// Phase 1a. Only a leader whose ballot has failed, or whom a client has asked, begins one.
     fn begin_ballot(&mut self) {
+        let me = self.ctx.me();
         let round = self.server.round.max(self.ctx.stable().last).saturating_add(1);
         let ballot = Ballot { round, proposer: self.ctx.me() };
-        self.ctx.note(|| format!("I begin ballot {ballot}."));
+        self.ctx.note(|| format!("{me} begins ballot {ballot}."));
         self.ctx.persist(|disk| disk.last = round);
         self.server.leader = Leader::Preparing { ballot, promises: Map::new() };
         self.broadcast(&Msg::Prepare { ballot });

@@ -87,7 +87,7 @@ impl Client {
                 let latest = *latest;
                 ctx.note(|| {
                     format!(
-                        "The client has lost count: {latest} requests of its were executed. It counts on."
+                        "The client has forgotten its request number. It goes on after {latest}, the last one executed."
                     )
                 });
                 ctx.persist(|disk| disk.serial = disk.serial.max(latest));

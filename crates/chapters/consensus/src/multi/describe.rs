@@ -3,11 +3,13 @@
 use itertools::Itertools;
 use lightcone_kit::replicated::{Index, Outcome, command_text as text};
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::leader::Role;
 use super::messages::{Answer, Msg, Promise};
 use super::{Multi, Server, Stable, State};
+use crate::drawn;
 
 /// How many entries of a long log, and how many keys, are shown.
 const SHOWN: usize = 20;
@@ -77,6 +79,43 @@ fn promise_text(promise: &Promise) -> String {
     let chosen = (!promise.chosen.is_empty())
         .then(|| format!("you lack {} commands that are chosen", promise.chosen.len()));
     chosen.into_iter().chain(accepted).join_or("; ", "I have accepted nothing that you lack")
+}
+
+pub(super) fn pictures(multi: &Multi, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    if let Some(State::Client(_)) = state {
+        return Vec::new();
+    }
+    let open = stable.accepted.iter().filter(|(slot, _)| **slot > stable.chosen.last_index()).take(SHOWN);
+    let open = open.map(|(slot, proposal)| {
+        let item = Item::new(format!("{slot}: {}", text(&proposal.command)));
+        item.version(proposal.ballot).standing(Standing::Tentative)
+    });
+    let mut pictures = vec![Picture::set("accepted", open)];
+    pictures.extend(
+        stable
+            .promised
+            .map(|ballot| Picture::value("promised", Item::new(ballot)).of_epoch(multi.number(ballot))),
+    );
+    let Some(State::Server(server)) = state else { return pictures };
+    let count = |name, have, need, ballot| {
+        Picture::count(name, have, need, multi.servers).of_epoch(multi.number(ballot))
+    };
+    match &server.role {
+        // In a grid it matters who has answered, and not how many.
+        _ if multi.params.grid > 0 => {}
+        Role::Preparing { ballot, promises, .. } => {
+            pictures.push(count("promises", promises.len(), multi.prepare_quorum(), *ballot));
+        }
+        Role::Leader { ballot, pending, .. } => {
+            let first = pending.values().next();
+            pictures.extend(
+                first.map(|slot| count("accepts", slot.accepted.len(), multi.accept_quorum(), *ballot)),
+            );
+        }
+        Role::Follower { .. } => {}
+    }
+    pictures.push(drawn::store(&server.machine));
+    pictures
 }
 
 pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {

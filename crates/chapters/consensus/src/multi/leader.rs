@@ -192,7 +192,9 @@ impl Step<'_, '_> {
             slot = slot.next();
         }
         if !chosen.is_empty() {
-            self.ctx.note(|| format!("Enough have accepted all up to slot {}: it is chosen.", slot.prev()));
+            self.ctx.note(|| {
+                format!("A quorum has accepted every slot up to {}: these commands are chosen.", slot.prev())
+            });
             self.learn(open, &chosen);
         }
     }

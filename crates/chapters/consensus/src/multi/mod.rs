@@ -63,6 +63,7 @@ use lightcone_kit::replicated::{Command, Op, Record, Ret};
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -393,6 +394,10 @@ impl Protocol for Multi {
 
     fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

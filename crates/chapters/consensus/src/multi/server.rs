@@ -135,9 +135,7 @@ impl Step<'_, '_> {
     fn prepare(&mut self, from: NodeId, ballot: Ballot, first: Index) {
         if self.keeps_to_another(from) {
             let me = self.ctx.me();
-            return self
-                .ctx
-                .note(|| format!("{me} has heard a leader just now, and helps nobody else for a while."));
+            return self.ctx.note(|| format!("{me} promises nothing: the leader's lease has not ended."));
         }
         if !self.follows(from, ballot) {
             return;
@@ -145,7 +143,7 @@ impl Step<'_, '_> {
         let promise = self.what_it_knows(first);
         let (me, count) = (self.ctx.me(), promise.accepted.len());
         self.ctx.note(|| {
-            format!("{me} promises to accept nothing below ballot {ballot}, in any slot. Of open slots it has accepted in {count}.")
+            format!("{me} promises to accept nothing below ballot {ballot}, in any slot. Open slots that it reports: {count}.")
         });
         self.ctx.send(from, Msg::Promise { ballot, promise });
     }

@@ -34,19 +34,18 @@ impl Paxos {
         ballot: Ballot,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         let Some(acceptor) = &mut server.acceptor else { return };
         if let Some(promised) = acceptor.promised.filter(|&promised| promised > ballot) {
-            ctx.note(|| {
-                format!("I promised {promised} to accept nothing below it, so {ballot} comes too late.")
-            });
+            ctx.note(|| format!("{me} rejects prepare {ballot}: it has promised ballot {promised}."));
             return self.send(server, from, Msg::Nack { ballot, promised }, ctx);
         }
         self.promise(acceptor, ballot, ctx);
         let accepted = ctx.stable().accepted.clone();
         ctx.note(|| match &accepted {
-            None => format!("I promise to accept nothing below {ballot}. I have accepted nothing so far."),
+            None => format!("{me} promises to accept nothing below ballot {ballot}. It has accepted nothing so far."),
             Some(proposal) => format!(
-                "I promise to accept nothing below {ballot}. I have accepted {} in {}: whoever proposes now must know.",
+                "{me} promises to accept nothing below ballot {ballot}, and reports that it has accepted {} in ballot {}.",
                 proposal.value, proposal.ballot
             ),
         });
@@ -72,13 +71,12 @@ impl Paxos {
         proposal: &Proposal,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         let Some(acceptor) = &mut server.acceptor else { return };
         let Proposal { ballot, value } = proposal;
         if let Some(promised) = acceptor.promised.filter(|promised| promised > ballot) {
             ctx.note(|| {
-                format!(
-                    "I promised {promised} to accept nothing below it: I must refuse {value} in {ballot}."
-                )
+                format!("{me} rejects {value} in ballot {ballot}: it has promised ballot {promised}.")
             });
             return self.send(server, from, Msg::Nack { ballot: *ballot, promised }, ctx);
         }
@@ -87,7 +85,7 @@ impl Paxos {
             ctx.persist(|disk| disk.accepted = Some(proposal.clone()));
         }
         ctx.note(|| {
-            format!("I have promised nothing above {ballot}, so I accept {value}, on disk first, and tell the learners.")
+            format!("{me} has promised no ballot above {ballot}, so it accepts {value}, writes that to disk, and tells the learners.")
         });
         self.notify_learners(server, proposal, ctx);
     }

@@ -28,11 +28,12 @@ pub struct Learner {
 
 impl Paxos {
     pub(super) fn boot_learner(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
+        let me = ctx.me();
         if *ctx.stable() == Stable::default() {
             return self.ask_later(ctx);
         }
         ctx.note(|| {
-            "My disk says that I was here before. Something may have been chosen meanwhile: I ask.".to_owned()
+            format!("{me} has restarted. It asks the acceptors whether a value was chosen meanwhile.")
         });
         self.ask(server, ctx);
     }
@@ -44,6 +45,7 @@ impl Paxos {
 
     /// Asks all acceptors; if that did not help before, has a proposer issue a proposal.
     pub(super) fn ask(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
+        let me = ctx.me();
         if server.learner.learned.is_some() {
             return;
         }
@@ -52,7 +54,7 @@ impl Paxos {
         if let (true, Some(value)) = (server.learner.asked, highest) {
             let proposer = NodeId::server(ctx.pick(self.proposers.len() as u64) as u16);
             ctx.note(|| {
-                format!("What I heard is no majority. If {proposer} has {value} proposed again, I shall hear what is chosen.")
+                format!("{me} has heard of no majority. It asks {proposer} to propose {value} again, to learn what is chosen.")
             });
             return self.send(server, proposer, Msg::Request { value }, ctx);
         }
@@ -62,13 +64,14 @@ impl Paxos {
 
     /// A learner asks what was chosen, or what was accepted here.
     pub(super) fn on_ask(&self, server: &mut Server, from: NodeId, ctx: &mut Ctx<'_, Paxos>) {
+        let me = ctx.me();
         if let Some(value) = server.learner.learned.clone() {
             return self.send(server, from, Msg::Chosen { value }, ctx);
         }
         let accepted = ctx.stable().accepted.clone().filter(|_| server.acceptor.is_some());
         match accepted {
             Some(proposal) => self.send(server, from, Msg::Accepted { proposal }, ctx),
-            None => ctx.note(|| "I have accepted nothing, so there is nothing to tell.".to_owned()),
+            None => ctx.note(|| format!("{me} has accepted nothing, and does not answer.")),
         }
     }
 
@@ -80,6 +83,7 @@ impl Paxos {
         proposal: &Proposal,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         let (quorum, acceptors) = (self.quorum(), self.acceptors.len());
         if server.learner.learned.is_some() || !self.is_acceptor(from) {
             return;
@@ -90,7 +94,7 @@ impl Paxos {
         server.learner.heard.insert(proposal.clone(), who);
         if count < quorum {
             return ctx
-                .note(|| format!("{count} of {acceptors} accepted {value} in {ballot}; {quorum} would do."));
+                .note(|| format!("{me} knows that {count} of {acceptors} acceptors accepted {value} in {ballot}. It takes {quorum} to choose."));
         }
         ctx.note(|| {
             format!("{count} of {acceptors} acceptors accepted {value} in {ballot}: it is chosen, for good.")

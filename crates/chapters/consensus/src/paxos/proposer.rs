@@ -74,18 +74,20 @@ impl Paxos {
         value: &Value,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         if let Some(chosen) = server.learner.learned.clone() {
             ctx.note(|| format!("{chosen} is chosen already, and nothing else ever will be."));
             return self.send(server, from, Msg::Chosen { value: chosen }, ctx);
         }
         let Some(proposer) = &mut server.proposer else {
-            return ctx.note(|| format!("I am no proposer: {from} must ask another server."));
+            return ctx.note(|| format!("{me} is not a proposer: {from} must ask another server."));
         };
         if from != ctx.me() {
             proposer.waiting.insert(from);
         }
         if let Some(wish) = &proposer.wish {
-            return ctx.note(|| format!("I am trying to get {wish} chosen: {from} will hear how that ends."));
+            return ctx
+                .note(|| format!("{me} is already proposing {wish}. It will tell {from} what is chosen."));
         }
         proposer.wish = Some(value.clone());
         self.prepare(server, ctx);
@@ -93,13 +95,14 @@ impl Paxos {
 
     /// Phase 1a: a new number, and a question to all acceptors.
     fn prepare(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
+        let me = ctx.me();
         let promised = server.acceptor.as_ref().and_then(|acceptor| acceptor.promised);
         let Some(proposer) = &mut server.proposer else { return };
         let highest = ctx.stable().round.max(proposer.seen).max(promised.map_or(0, |ballot| ballot.round));
         let ballot = Ballot { round: highest.saturating_add(1), proposer: ctx.me() };
         proposer.phase = Phase::Prepare { ballot, promises: Map::new() };
         ctx.note(|| {
-            format!("Ballot {ballot} is above all that I know of. Its round goes to disk first: no number is used twice.")
+            format!("{me} begins ballot {ballot}, higher than any that it knows of, and asks the acceptors for promises.")
         });
         ctx.persist(|disk| disk.round = ballot.round);
         self.give_the_phase_time(ctx);
@@ -120,6 +123,7 @@ impl Paxos {
         accepted: &Option<Proposal>,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         let (quorum, acceptors) = (self.quorum(), self.acceptors.len());
         let Some(proposer) = &mut server.proposer else { return };
         let Phase::Prepare { ballot: mine, promises } = &mut proposer.phase else { return };
@@ -130,7 +134,9 @@ impl Paxos {
         promises.insert(from, accepted.clone());
         if promises.len() < quorum {
             let so_far = promises.len();
-            return ctx.note(|| format!("{so_far} of {acceptors} have promised; I need {quorum}."));
+            return ctx.note(|| {
+                format!("{me} has promises from {so_far} of {acceptors} acceptors, and needs {quorum}.")
+            });
         }
         let proposal = Proposal { ballot, value: self.value_to_propose(promises, wish, ctx) };
         proposer.phase = Phase::Accept { proposal: proposal.clone() };
@@ -145,36 +151,40 @@ impl Paxos {
         wish: &Value,
         ctx: &mut Ctx<'_, Paxos>,
     ) -> Value {
+        let me = ctx.me();
         let highest = promises.values().flatten().max_by_key(|proposal| proposal.ballot);
         match (self.params.variant, highest) {
             // Broken: what others have accepted may be chosen already.
             (Variant::IgnoreAccepted, Some(proposal)) => {
                 ctx.note(|| {
-                    format!("Some have accepted {}, but I would rather have {wish}.", proposal.value)
+                    format!(
+                        "{me} ignores that {} was accepted, and proposes its own value, {wish}.",
+                        proposal.value
+                    )
                 });
                 wish.clone()
             }
             // Broken: nobody asked for this.
             (Variant::InventValue, None) => {
                 ctx.note(|| {
-                    "By now a majority has promised and I am free to choose: I make something up.".to_owned()
+                    format!("A majority has promised. {me} proposes a value that no client asked for.")
                 });
                 Value::new("zero")
             }
             (_, Some(Proposal { ballot, value })) => {
                 ctx.note(|| {
                     let own = if *value == *wish {
-                        "which I want anyway".to_owned()
+                        "which is its own value too".to_owned()
                     } else {
-                        format!("not my own {wish}")
+                        format!("not its own {wish}")
                     };
-                    format!("{value} may have been chosen in {ballot}, so I must propose {value}, {own}.")
+                    format!("{value} may have been chosen in ballot {ballot}, so {me} must propose {value}, {own}.")
                 });
                 value.clone()
             }
             (_, None) => {
                 ctx.note(|| {
-                    format!("By now a majority has promised, and none has accepted anything: I may propose {wish}.")
+                    format!("A majority has promised, and none of them has accepted anything: {me} proposes {wish}.")
                 });
                 wish.clone()
             }
@@ -189,6 +199,7 @@ impl Paxos {
         promised: Ballot,
         ctx: &mut Ctx<'_, Paxos>,
     ) {
+        let me = ctx.me();
         let Some(proposer) = &mut server.proposer else { return };
         proposer.seen = proposer.seen.max(promised.round);
         if proposer.phase.ballot() != Some(ballot) {
@@ -198,18 +209,21 @@ impl Paxos {
         proposer.turned_down = proposer.turned_down.saturating_add(1);
         let least = self.params.back_off;
         let most = Ns(least.0.saturating_mul(u64::from(proposer.turned_down.min(BACK_OFF_STEPS_MAX)) + 1));
-        ctx.note(|| format!("{promised} has overtaken {ballot}. I wait a random while, to let it finish."));
+        ctx.note(|| format!("{me} gives up ballot {ballot}, because {promised} is higher. It waits for a random time before it tries again."));
         ctx.set_timer(Timer::Retry, least, most);
     }
 
     /// The ballot took too long, or the back-off is over.
     pub(super) fn on_retry(&self, server: &mut Server, ctx: &mut Ctx<'_, Paxos>) {
+        let me = ctx.me();
         let Some(proposer) = &server.proposer else { return };
         if proposer.wish.is_none() {
             return;
         }
         if let Some(ballot) = proposer.phase.ballot() {
-            ctx.note(|| format!("No majority has answered {ballot} in time: I try a higher one."));
+            ctx.note(|| {
+                format!("No majority has answered ballot {ballot} in time: {me} tries a higher ballot.")
+            });
         }
         self.prepare(server, ctx);
     }

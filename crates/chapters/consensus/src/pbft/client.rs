@@ -11,8 +11,8 @@ use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 
+use super::Pbft;
 use super::messages::{Msg, Timer};
-use super::{Pbft, Variant};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -61,10 +61,9 @@ impl Client {
 
     /// Too few replies: the primary may be down, or lie.
     pub(super) fn on_timeout(&mut self, pbft: &Pbft, ctx: &mut Ctx<'_, Pbft>) {
+        let me = ctx.me();
         let Some(request) = self.request.clone() else { return };
-        ctx.note(|| {
-            "Too few replies: I ask all replicas. Then the others know of the request, too.".to_owned()
-        });
+        ctx.note(|| format!("{me} has too few replies, and sends the request to all replicas."));
         for server in ctx.servers().collect_vec() {
             ctx.send(server, Msg::Request(request.clone()));
         }
@@ -78,15 +77,14 @@ impl Client {
         (view, serial, outcome): (u64, Serial, &Outcome),
         ctx: &mut Ctx<'_, Pbft>,
     ) {
+        let me = ctx.me();
         let Some(request) = self.request.clone().filter(|request| request.serial == serial) else { return };
         self.replies.insert(from, (view, outcome.clone()));
         let same = self.replies.values().filter(|(_, other)| other == outcome);
         let views = same.map(|(view, _)| *view).collect_vec();
-        // The deviation: one reply is enough.
-        let enough = if pbft.is(Variant::FirstReply) { 1 } else { pbft.faulty() + 1 };
+        let enough = pbft.replies_needed();
         let Some(view) = reached_by(views, enough) else {
-            return ctx
-                .note(|| format!("{from} alone could lie. I wait until {enough} replicas say the same."));
+            return ctx.note(|| format!("{from} could be faulty: {me} waits for {enough} matching replies."));
         };
         // An honest replica is in this view, or in a later one.
         self.calls.redirect(Some(pbft.primary(view)), usize::from(pbft.servers));

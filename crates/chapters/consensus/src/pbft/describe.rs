@@ -5,10 +5,13 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::replicated::{Index, Outcome, command_text as text};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::messages::Msg;
+use super::replica::votes;
 use super::{Pbft, Proposal, Replica, Stable, State};
+use crate::drawn;
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
@@ -83,6 +86,37 @@ fn answer(outcome: &Outcome) -> String {
         Outcome::Done(ret) => ret.to_string(),
         Outcome::Stale { .. } => "stale".to_owned(),
     }
+}
+
+pub(super) fn pictures(pbft: &Pbft, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    let servers = usize::from(pbft.servers);
+    if let Some(State::Client(client)) = state {
+        let same = |outcome| client.replies.values().filter(|(_, other)| other == outcome).count();
+        let most = client.replies.values().map(|(_, outcome)| same(outcome)).max();
+        return most
+            .map(|have| Picture::count("replies", have, pbft.replies_needed(), servers))
+            .into_iter()
+            .collect_vec();
+    }
+    let open = || stable.accepted.iter().filter(|(n, _)| **n > stable.executed.last_index());
+    let is_prepared = |n, proposal| stable.prepared.get(n) == Some(proposal);
+    let phases = open().take(drawn::ITEMS_SHOWN).map(|(n, proposal)| {
+        let phase = if is_prepared(n, proposal) { "prepared" } else { "pre-prepared" };
+        Item::new(format!("{n}: {}", text(&proposal.command))).version(phase).standing(Standing::Tentative)
+    });
+    let mut pictures = vec![Picture::set("phase", phases).of_epoch(stable.view + 1)];
+    let Some(State::Replica(replica)) = state else { return pictures };
+    if let Some((&n, proposal)) = open().next().or(stable.accepted.get_max().map(|(n, last)| (n, last))) {
+        let count =
+            |name, have| Picture::count(name, have, pbft.quorum(), servers).of_epoch(proposal.view + 1);
+        let what = (proposal.view, proposal.digest);
+        // The primary's pre-prepare counts as its prepare.
+        let backups = votes(&replica.prepares, n, what).filter(|&node| node != pbft.primary(proposal.view));
+        pictures.push(count("prepares", 1 + backups.count()));
+        pictures.push(count("commits", votes(&replica.commits, n, what).count()));
+    }
+    pictures.push(drawn::store(&replica.machine));
+    pictures
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

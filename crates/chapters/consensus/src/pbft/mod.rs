@@ -57,6 +57,7 @@ use lightcone_kit::replicated::{Op, Ret};
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -137,6 +138,12 @@ impl Pbft {
     /// How many answers a replica waits for: all but f. With 3f + 1 replicas these are 2f + 1.
     pub fn quorum(&self) -> usize {
         usize::from(self.servers) - self.faulty()
+    }
+
+    /// How many matching replies a client waits for.
+    fn replies_needed(&self) -> usize {
+        // The deviation: one reply is enough.
+        if self.is(Variant::FirstReply) { 1 } else { self.faulty() + 1 }
     }
 
     /// The primary of a view (§4).
@@ -238,6 +245,10 @@ impl Protocol for Pbft {
 
     fn log(&self, _: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(describe::log(stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -202,6 +202,7 @@ impl Step<'_, '_> {
 
     /// A client asks, or a backup passes it on (§4.1).
     fn request(&mut self, from: NodeId, request: &Arc<Request>) {
+        let me = self.ctx.me();
         if let Some(outcome) = self.replica.machine.executed(request) {
             return self.reply(request, outcome);
         }
@@ -210,8 +211,11 @@ impl Step<'_, '_> {
             self.propose_waiting();
         } else if from.is_client() && self.view().is_some() {
             let primary = self.pbft.primary(self.disk().view);
-            self.ctx
-                .note(|| format!("{primary} is the primary. I pass this on, and watch what becomes of it."));
+            self.ctx.note(|| {
+                format!(
+                    "{me} passes the request on to the primary, {primary}, and waits for it to be executed."
+                )
+            });
             self.ctx.send(primary, Msg::Request(request.clone()));
         }
     }
@@ -234,7 +238,7 @@ impl Step<'_, '_> {
             if !self.is_in_window(n) {
                 return self
                     .ctx
-                    .note(|| "Too many numbers are in use: the rest waits for a checkpoint.".to_owned());
+                    .note(|| "All sequence numbers up to the high water mark are in use: further requests wait for a checkpoint.".to_owned());
             }
             let command = Command::Client(request);
             let proposal = Proposal { view, digest: digest(&command), command };
@@ -248,9 +252,12 @@ impl Step<'_, '_> {
     /// The primary says which request has number n. The backup accepts it if it has accepted no other one with this number
     /// in this view (§4.2).
     fn pre_prepare(&mut self, from: NodeId, n: Index, proposal: Proposal) {
+        let me = self.ctx.me();
         let view = proposal.view;
         if self.view() != Some(view) || from != self.pbft.primary(view) || !self.is_in_window(n) {
-            return self.ctx.note(|| "That is not for this view, or not from its primary.".to_owned());
+            return self.ctx.note(|| {
+                format!("{me} ignores the pre-prepare: its view, sender or sequence number is wrong.")
+            });
         }
         if digest(&proposal.command) != proposal.digest {
             return self.ctx.note(|| format!("{from} lies: the digest does not fit the request."));
@@ -285,8 +292,7 @@ impl Step<'_, '_> {
         let is_known = disk.prepared.get(&n).is_some_and(|known| known.view == proposal.view);
         let (view, digest) = (proposal.view, proposal.digest);
         let primary = self.pbft.primary(view);
-        let others =
-            self.votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
+        let others = votes(&self.replica.prepares, n, (view, digest)).filter(|node| *node != primary).count();
         // What it has executed is committed, and no view can change it. It may be the only one that others can ask.
         let is_done =
             disk.executed.entries_from(n, 1).first().is_some_and(|done| done.command == proposal.command);
@@ -298,21 +304,10 @@ impl Step<'_, '_> {
         self.execute();
     }
 
-    /// Who has said this about a number.
-    fn votes<'b>(
-        &self,
-        votes: &'b Votes,
-        n: Index,
-        what: (u64, Digest),
-    ) -> impl Iterator<Item = NodeId> + 'b {
-        let all = votes.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
-        all.filter(move |(_, said)| **said == what).map(|((_, node), _)| *node)
-    }
-
     /// *committed-local*: a quorum knows that a quorum was told so (§4.2).
     fn committed(&self, n: Index) -> Option<Command> {
         let Proposal { view, digest, command } = self.disk().prepared.get(&n)?;
-        let enough = self.votes(&self.replica.commits, n, (*view, *digest)).count() >= self.pbft.quorum();
+        let enough = votes(&self.replica.commits, n, (*view, *digest)).count() >= self.pbft.quorum();
         // The deviation: to be prepared is enough.
         (enough || self.pbft.is(Variant::NoCommit)).then(|| command.clone())
     }
@@ -358,6 +353,12 @@ impl Step<'_, '_> {
         let reply = Msg::Reply { view: self.disk().view, serial: request.serial, outcome };
         self.ctx.send(request.client, reply);
     }
+}
+
+/// Who has said this about a number.
+pub(super) fn votes(votes: &Votes, n: Index, what: (u64, Digest)) -> impl Iterator<Item = NodeId> + '_ {
+    let all = votes.range((n, NodeId::server(0))..(n.next(), NodeId::server(0)));
+    all.filter(move |(_, said)| **said == what).map(|((_, node), _)| *node)
 }
 
 /// Notes what somebody says about a number. The word of a later view counts.

@@ -74,10 +74,11 @@ impl Step<'_, '_> {
 
     /// A request is not executed, or a new primary does not begin.
     pub(super) fn on_no_progress(&mut self) {
+        let me = self.ctx.me();
         self.replica.is_timing = false;
         let view = self.disk().view;
         let primary = self.pbft.primary(view);
-        self.ctx.note(|| format!("{primary} has had enough time. I want view {}.", view + 1));
+        self.ctx.note(|| format!("{me} suspects the primary, {primary}, and asks for view {}.", view + 1));
         self.change_to(view + 1);
     }
 
@@ -104,6 +105,7 @@ impl Step<'_, '_> {
 
     /// Somebody wants another view.
     pub(super) fn view_change(&mut self, from: NodeId, change: &Arc<ViewChange>) {
+        let me = self.ctx.me();
         let disk = self.disk();
         if change.view < disk.view || (change.view == disk.view && !disk.is_changing) {
             return self.show_view(from);
@@ -116,7 +118,11 @@ impl Step<'_, '_> {
         let later = self.replica.view_changes.values().map(|change| change.view);
         let later = later.filter(|view| *view > self.disk().view).collect_vec();
         if let Some(view) = reached_by(later, self.pbft.faulty() + 1) {
-            self.ctx.note(|| format!("More than f want view {view}: one of them is honest. I join them."));
+            self.ctx.note(|| {
+                format!(
+                    "More than f replicas ask for view {view}, so one of them is honest: {me} joins them."
+                )
+            });
             self.change_to(view);
         }
         self.begin_view();
@@ -172,7 +178,7 @@ impl Step<'_, '_> {
         let primary = self.pbft.primary(view);
         let kept = new.commands.len();
         self.ctx.note(|| {
-            format!("View {view} begins, with {primary} as its primary. {kept} numbers are taken over.")
+            format!("View {view} begins, with {primary} as its primary. Sequence numbers taken over: {kept}.")
         });
         let numbers = new.commands.iter().map(|(n, command)| (*n, digest(command))).collect_vec();
         for (n, digest) in numbers {

@@ -62,8 +62,7 @@ impl Step<'_, '_> {
         }
         let stays = self.server.lease.heard.is_some_and(|heard| now < heard + patience);
         if stays {
-            self.ctx
-                .note(|| format!("{me} has heard a leader of late, and does not listen to {from} (§4.2.3)."));
+            self.ctx.note(|| format!("{me} has heard a leader recently, and ignores {from} (§4.2.3)."));
         }
         stays
     }

@@ -104,7 +104,7 @@ impl ClientStep<'_, '_> {
                 let (latest, op) = (*latest, request.op.clone());
                 self.ctx.note(|| {
                     format!(
-                        "The client has lost count: {latest} requests of its were executed. It counts on."
+                        "The client has forgotten its request number. It goes on after {latest}, the last one executed."
                     )
                 });
                 self.ctx.persist(|disk| disk.serial = disk.serial.max(latest));

@@ -92,8 +92,12 @@ impl Step<'_, '_> {
         let (me, term, candidate) = (self.me(), self.term(), rpc.candidate_id);
         // 1. "Reply false if term < currentTerm" (§5.1).
         if rpc.term < term {
-            self.ctx
-                .note(|| format!("{me} refuses {candidate}: term {} is over, it is now {term}.", rpc.term));
+            self.ctx.note(|| {
+                format!(
+                    "{me} refuses its vote: {candidate}'s term {} is older than {me}'s term {term}.",
+                    rpc.term
+                )
+            });
             return false;
         }
         // 2. "If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's log,

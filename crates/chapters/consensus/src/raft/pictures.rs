@@ -27,12 +27,11 @@ pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Pi
         Role::Leader { progress } => {
             // A leader has voted for itself.
             let is_me = |voter| Some(voter) == stable.voted_for;
-            let index = server.commit_index.next().min(stable.log.last_index());
-            let stores = |voter: NodeId| {
-                is_me(voter)
-                    || progress.get(usize::from(voter.number())).is_some_and(|it| it.match_index >= index)
-            };
-            if index.0 > 0 {
+            if let Some(index) = drawn::counted(server.commit_index, stable.log.last_index()) {
+                let stores = |voter: NodeId| {
+                    is_me(voter)
+                        || progress.get(usize::from(voter.number())).is_some_and(|it| it.match_index >= index)
+                };
                 pictures.push(count("copies", &stores));
             }
             let answered = |voter: NodeId| {

@@ -103,7 +103,7 @@ impl Step<'_, '_> {
             return;
         }
         self.ctx.note(|| match is_trusting {
-            true => format!("{me} takes it that it still leads, and answers from its log up to {applied}."),
+            true => format!("{me} assumes that it still leads, and answers from its log up to {applied}."),
             false => format!(
                 "Most servers confirm that {me} leads: it answers from its log up to {applied} (§6.4)."
             ),

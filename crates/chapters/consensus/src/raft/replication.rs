@@ -204,10 +204,7 @@ impl Step<'_, '_> {
         // 1. "Reply false if term < currentTerm" (§5.1).
         if rpc.term < term {
             self.ctx.note(|| {
-                format!(
-                    "{me} refuses {from}: it leads term {}, but that is over, it is now {term}.",
-                    rpc.term
-                )
+                format!("{me} rejects {from}'s append: term {} is older than {me}'s term {term}.", rpc.term)
             });
             return self.answer(from, rpc, Appended::OldTerm);
         }

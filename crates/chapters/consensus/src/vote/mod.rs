@@ -20,6 +20,7 @@ use itertools::Itertools;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
@@ -220,21 +221,23 @@ impl Vote {
     }
 
     /// An acceptor hears a proposal.
-    fn on_propose(&self, from: NodeId, value: Value, ctx: &mut Ctx<'_, Vote>) {
+    fn on_propose(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
         let value = if self.params.variant == Variant::Foregone { Value::Water } else { value };
         let (me, disk) = (ctx.me(), ctx.stable().clone());
         if disk.is_closed {
-            return ctx.note(|| format!("{from} proposes {value}. I have promised to vote no more."));
+            return ctx.note(|| format!("{me} ignores {value}: it has promised to vote no more."));
         }
         match disk.votes.first() {
             Some(_) if disk.votes.contains(&value) => {
-                return ctx.note(|| format!("I have voted for {value} already."));
+                return ctx.note(|| format!("{me} has voted for {value} already."));
             }
             Some(first) if !self.is_liar(me) => {
-                return ctx.note(|| format!("{from} proposes {value}. My one vote went to {first}."));
+                return ctx.note(|| format!("{me} refuses {value}: its one vote went to {first}."));
             }
-            Some(first) => ctx.note(|| format!("I voted for {first}, and vote for {value} as well: I lie.")),
-            None => ctx.note(|| format!("{value} is the first that I hear of: it has my vote, for good.")),
+            Some(first) => {
+                ctx.note(|| format!("{me} lies: it voted for {first}, and votes for {value} as well."))
+            }
+            None => ctx.note(|| format!("{me} hears of {value} first, and gives it its only vote.")),
         }
         // On disk first: a vote that could be forgotten could be cast twice.
         ctx.persist(|disk| disk.votes.push(value));
@@ -242,8 +245,9 @@ impl Vote {
     }
 
     fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
+        let me = ctx.me();
         if !ctx.stable().is_closed {
-            ctx.note(|| "From now on I vote no more, so that what I report stays true.".to_owned());
+            ctx.note(|| format!("{me} promises to vote no more, so that its report stays true."));
             ctx.persist(|disk| disk.is_closed = true);
         }
         let vote = ctx.stable().votes.first().copied();
@@ -251,6 +255,7 @@ impl Vote {
     }
 
     fn on_vote(&self, client: &mut Client, from: NodeId, value: Value, ctx: &mut Ctx<'_, Vote>) {
+        let me = ctx.me();
         if client.learned.is_some() || client.votes.contains(&(from, value)) {
             return;
         }
@@ -260,7 +265,7 @@ impl Vote {
         let (votes, quorum) =
             (client.votes.iter().filter(|(_, other)| *other == value).count(), self.quorum());
         if votes < quorum {
-            return ctx.note(|| format!("{votes} of {quorum} votes for {value}."));
+            return ctx.note(|| format!("{me} has {votes} of the {quorum} votes that {value} needs."));
         }
         ctx.note(|| format!("{quorum} votes for {value}: it is chosen."));
         self.learn(client, value, ctx);
@@ -275,6 +280,7 @@ impl Vote {
     }
 
     fn on_report(&self, client: &mut Client, from: NodeId, vote: Option<Value>, ctx: &mut Ctx<'_, Vote>) {
+        let me = ctx.me();
         let needed = usize::from(self.nodes.servers.saturating_sub(self.params.silent)).max(1);
         let Some(reports) = &mut client.reports else { return };
         reports.insert(from, vote);
@@ -289,10 +295,10 @@ impl Vote {
         client.reports = None;
         let heard = usize::from(self.nodes.servers) - unheard;
         ctx.note(|| match candidates.as_slice() {
-            [] => format!("{heard} have reported, and no value can have been chosen: I am free."),
-            [one] => format!("{heard} have reported: only {one} can have been chosen. I take it."),
+            [] => format!("{heard} have reported, and no value can have been chosen: {me} may pick any."),
+            [one] => format!("{heard} have reported: only {one} can have been chosen, so {me} takes it."),
             [one, other, ..] => {
-                format!("Either of {one} and {other} may have been chosen, and I cannot know which: I guess {one}.")
+                format!("Either of {one} and {other} may have been chosen. {me} cannot know which, and guesses {one}.")
             }
         });
         match (candidates.first().copied().or(any), client.asked) {
@@ -378,13 +384,12 @@ impl Protocol for Vote {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Vote>) -> State {
+        let me = ctx.me();
         if ctx.me().is_client() {
             return State::Client(Client::default());
         }
         for value in ctx.stable().votes.clone() {
-            ctx.note(|| {
-                format!("My disk says that I voted for {value}. Perhaps nobody has heard: I say so again.")
-            });
+            ctx.note(|| format!("{me} finds its vote for {value} on its disk, and announces it again."));
             self.send_vote(value, ctx);
         }
         State::Acceptor
@@ -392,8 +397,8 @@ impl Protocol for Vote {
 
     fn on(&self, state: &mut State, event: Event<'_, Vote>, ctx: &mut Ctx<'_, Vote>) {
         match (state, event) {
-            (State::Acceptor, Event::Message { from, msg: Msg::Propose(value) }) => {
-                self.on_propose(from, *value, ctx);
+            (State::Acceptor, Event::Message { msg: Msg::Propose(value), .. }) => {
+                self.on_propose(*value, ctx);
             }
             (State::Acceptor, Event::Message { from, msg: Msg::Ask }) => self.on_ask(from, ctx),
             (State::Client(client), Event::Message { from, msg: Msg::Vote(value) }) => {
@@ -444,6 +449,25 @@ impl Protocol for Vote {
                 View::default().field("votes", votes).field("learned", learned)
             }
         }
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        let Some(State::Client(client)) = state else {
+            return Vec::from_iter(
+                (!stable.votes.is_empty()).then(|| Picture::set("votes", stable.votes.iter().map(Item::new))),
+            );
+        };
+        let votes = client
+            .votes
+            .iter()
+            .map(|(from, value)| Item::new(value).version(from).standing(Standing::Tentative));
+        let mut pictures = vec![Picture::set("votes", votes)];
+        pictures.extend(
+            client
+                .learned
+                .map(|value| Picture::value("learned", Item::new(value)).of_epoch(value as u64 + 1)),
+        );
+        pictures
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

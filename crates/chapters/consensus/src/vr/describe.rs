@@ -5,10 +5,12 @@ use lightcone_kit::one_log;
 use lightcone_kit::replicated::{Index, Outcome, command_text};
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{MsgView, View, Weight};
 
 use super::messages::{Body, Held, Msg};
-use super::{Stable, State, Status};
+use super::{Stable, State, Status, Vr};
+use crate::drawn;
 
 /// How many entries of a long log are shown.
 const SHOWN: u64 = 20;
@@ -63,6 +65,15 @@ pub(super) fn view(state: &State, stable: &Stable) -> View {
     let before = replica.log.last_index().0.saturating_sub(SHOWN);
     let log = one_log::items(&replica.log, replica.commit, before, SHOWN);
     View { log, log_before: before, ..view.field("state machine", one_log::values(&replica.machine)) }
+}
+
+pub(super) fn pictures(vr: &Vr, state: Option<&State>) -> Vec<Picture> {
+    let Some(State::Replica(replica)) = state else { return Vec::new() };
+    let leads = replica.status == Status::Normal && replica.is_primary();
+    let entry = drawn::counted(replica.commit, replica.log.last_index()).filter(|_| leads);
+    let logs = replica.prepared.values().copied().chain([replica.log.last_index()]);
+    let copies = entry.map(|entry| drawn::copies(entry, logs, vr.servers).of_epoch(replica.view));
+    copies.into_iter().chain([drawn::store(&replica.machine)]).collect_vec()
 }
 
 pub(super) fn message(msg: &Msg) -> MsgView {

@@ -54,6 +54,7 @@ use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::{Op, Ret, Serial};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, View};
 use lightcone_sim::scenario::Scenario;
@@ -291,6 +292,10 @@ impl Protocol for Vr {
 
     fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(one_log::view(Vr::shown(state, stable), before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, _: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

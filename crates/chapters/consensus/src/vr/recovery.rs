@@ -103,9 +103,7 @@ impl Step<'_, '_> {
             recovering.counted = None;
             let restarts = self.replica.restarts.of(me) + 1;
             self.replica.restarts.set(me, restarts);
-            self.ctx.note(|| {
-                format!("{me} asks what it has forgotten. What it said before its crash does not count.")
-            });
+            self.ctx.note(|| format!("{me} begins recovery: it asks the others for the view and the log."));
             self.ask_to_recover();
         }
     }

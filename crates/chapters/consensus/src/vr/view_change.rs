@@ -16,9 +16,8 @@ impl Step<'_, '_> {
         }
         let (me, view) = (self.ctx.me(), self.replica.view + 1);
         let next = self.vr.primary(view);
-        self.ctx.note(|| {
-            format!("{me} has waited long enough, and wants view {view}, whose primary is {next} (§4.2).")
-        });
+        self.ctx
+            .note(|| format!("{me} starts a view change to view {view}, whose primary is {next} (§4.2)."));
         self.leave_for(view);
     }
 

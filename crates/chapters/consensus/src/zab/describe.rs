@@ -5,11 +5,13 @@ use lightcone_kit::one_log;
 use lightcone_kit::replicated::{Index, Outcome, command_text};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::leader::{Leading, Phase};
 use super::messages::{Answer, Held, Msg};
-use super::{Role, Server, Stable, State, client};
+use super::{Role, Server, Stable, State, Zab, client};
+use crate::drawn;
 
 /// How many entries of a long history are shown.
 const SHOWN: u64 = 20;
@@ -82,6 +84,19 @@ pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u6
 
 /// A message's type, label, sentence and epoch.
 type Words = (&'static str, String, String, Option<u64>);
+
+pub(super) fn pictures(zab: &Zab, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+    let Some(State::Server(server)) = state else { return Vec::new() };
+    let mut pictures = vec![drawn::store(&server.machine)];
+    if let Role::Leading(leading @ Leading { phase: Phase::Broadcast, .. }) = &server.role
+        && let Some(entry) = drawn::counted(server.delivered, stable.history.last_index())
+    {
+        pictures.push(
+            drawn::copies(entry, leading.accepted.values().copied(), zab.servers).of_epoch(leading.epoch),
+        );
+    }
+    pictures
+}
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence, epoch) = match msg {

@@ -53,6 +53,7 @@ use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::Ret;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
+use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
@@ -303,6 +304,10 @@ impl Protocol for Zab {
 
     fn log(&self, state: Option<&State>, stable: &Stable, before: u64, count: u64) -> Option<LogView> {
         Some(describe::log(state, stable, before, count))
+    }
+
+    fn pictures(&self, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
+        describe::pictures(self, state, stable)
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -34,9 +34,12 @@ fn where_all_begin_alike_all_decide_that_in_the_first_round() {
         assert_eq!(decisions(&story, count), vec![inputs[..1].to_owned(); inputs.len()], "{inputs}");
         assert_eq!(story.broken(), [""; 0]);
         let proposals = story.labels_of("proposal");
-        let wanted = format!("1: {}!", &inputs[..1]);
+        let wanted = format!("proposal 1: {}!", &inputs[..1]);
         assert!(
-            proposals.iter().filter(|(_, label)| label.starts_with("1:")).all(|(_, label)| *label == wanted),
+            proposals
+                .iter()
+                .filter(|(_, label)| label.starts_with("proposal 1:"))
+                .all(|(_, label)| *label == wanted),
             "{inputs}: {proposals:?}"
         );
     }
@@ -107,7 +110,7 @@ fn without_chance_two_that_swap_their_values_never_decide() {
         .filter(|(node, _)| *node == A)
         .map(|(_, label)| label)
         .collect();
-    assert_eq!(said[..4], ["1: 0", "2: 1", "3: 0", "4: 1"]);
+    assert_eq!(said[..4], ["report 1: 0", "report 2: 1", "report 3: 0", "report 4: 1"]);
     assert_eq!(said.len(), 20);
 }
 

@@ -13,6 +13,7 @@ mod hostile;
 mod multi;
 mod paxos;
 mod pbft;
+mod pictures;
 mod raft;
 mod vote;
 mod vr;

@@ -120,7 +120,7 @@ fn a_person_can_keep_a_duel_going_by_hand_and_end_it() {
 fn a_value_that_may_be_chosen_survives_its_proposer() {
     let story = play::<Paxos>(example::<Paxos>("A value survives its proposer"));
     assert_eq!(story.role(A, Ns::ms(200)), None, "A is down");
-    assert!(story.noted(C, "tea may have been chosen in 1.A"));
+    assert!(story.noted(C, "tea may have been chosen in ballot 1.A"));
     assert_eq!(story.answers(), [Some("chosen tea".to_owned()), Some("chosen tea".to_owned())]);
     assert_eq!(story.broken(), [""; 0]);
 }
@@ -130,7 +130,7 @@ fn a_late_learner_asks_and_learns() {
     let story = play::<Paxos>(example::<Paxos>("A learner comes late"));
     assert_eq!(learned(&story, B, Ns::ms(500)), "tea");
     assert_eq!(story.role(C, Ns::s(1)), None);
-    assert!(story.noted(C, "I was here before"));
+    assert!(story.noted(C, "C has restarted"));
     assert_eq!(learned(&story, C, Ns::ms(2_100)), "tea");
 }
 

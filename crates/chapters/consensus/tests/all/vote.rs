@@ -48,7 +48,7 @@ fn the_first_that_is_heard_is_chosen_and_whoever_proposes_another_learns_it_too(
     assert_eq!(story.broken(), [""; 0]);
     for acceptor in [A, B, C] {
         assert_eq!(story.role(acceptor, END), Some("voted"));
-        assert!(story.noted(acceptor, "My one vote went to tea"));
+        assert!(story.noted(acceptor, "its one vote went to tea"));
     }
 }
 
@@ -91,7 +91,7 @@ fn a_vote_is_on_disk_and_is_said_again_after_a_crash() {
     assert_eq!(untold.answers(), [None], "nobody hears of the votes");
     let told = play::<Vote>(vote(3, 1, script.into_iter().chain([up(400, A), up(400, B)])));
     assert_eq!(told.answers(), some(&["chosen tea"]));
-    assert!(told.noted(A, "My disk says that I voted for tea"));
+    assert!(told.noted(A, "finds its vote for tea on its disk"));
     assert_eq!(told.broken(), [""; 0]);
 }
 
@@ -105,7 +105,7 @@ fn whoever_recovers_learns_what_was_chosen_and_nothing_else_can_be_afterwards() 
     // Where it comes first, nobody votes any more.
     let story = play::<Vote>(with_script(usual(), [recover(100, 2), proposes(300, 0, "tea")]));
     assert_eq!(story.answers(), [None, Some("nothing was voted for".to_owned())]);
-    assert!(story.noted(A, "I have promised to vote no more"));
+    assert!(story.noted(A, "it has promised to vote no more"));
     // Where it was not agreed on beforehand, it is refused.
     let refused = with(with_script(usual(), [recover(100, 2)]), "recovery", false);
     assert_eq!(play::<Vote>(refused).answers(), some(&["here nobody may recover"]));
@@ -121,7 +121,7 @@ fn an_acceptor_that_votes_for_all_has_two_learners_disagree() {
     let lied = play::<Vote>(with(vote(3, 2, script), "liars", 1));
     assert_eq!(lied.answers(), some(&["chosen tea", "chosen coffee"]));
     assert_eq!(lied.broken(), ["agreement"]);
-    assert!(lied.noted(C, "I lie"));
+    assert!(lied.noted(C, "C lies"));
 }
 
 #[test]

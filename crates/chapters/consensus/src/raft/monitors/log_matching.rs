@@ -75,13 +75,15 @@ impl Monitor<Raft> for LogMatching {
             let pair = (first.node.min(node), first.node.max(node));
             if first.digest != digest && self.told.insert(pair) {
                 let other = first.node;
-                report.violated(
+                let text = if other == node {
+                    format!("{node} has had two different logs up to an entry {index} of term {term}.")
+                } else {
                     format!(
                         "{node} and {other} both have an entry {index} of term {term}, but their logs up to it are \
                          not the same."
-                    ),
-                    [first.event],
-                );
+                    )
+                };
+                report.violated(text, [first.event]);
             }
         }
     }

@@ -62,7 +62,7 @@ fn a_new_tail_is_complete_only_with_its_history() {
             story
                 .session()
                 .explain(event)
-                .is_some_and(|told| told.notes.iter().any(|note| note.contains("all that my")))
+                .is_some_and(|told| told.notes.iter().any(|note| note.contains("has caught up")))
         };
         let event = trace.order().iter().copied().find(is_copying).unwrap();
         script.act(801, Action::CrashInside { event, after });
