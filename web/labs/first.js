@@ -35,13 +35,30 @@
 
   function list(text) {
     const top = element("header", { className: "home-top" }, element("a", { className: "home-brand", href: "../", textContent: "Lightcone" }));
-    const main = element("main", { className: "home-main" }, element("h1", { textContent: "Labs" }), line(), ...text.body.children);
+    const chapters = [...text.body.children];
+    const buttons = chapters.map((chapter, place) => {
+      const name = element("strong", { textContent: chapter.querySelector("h2").textContent });
+      const size = element("span", { className: "small", textContent: `${chapter.querySelectorAll("li").length} labs` });
+      return element("button", { type: "button", onclick: () => choose(place) }, name, size);
+    });
+    function choose(chosen) {
+      chapters.forEach((chapter, place) => {
+        chapter.hidden = place !== chosen;
+        buttons[place].ariaCurrent = place === chosen ? "true" : null;
+      });
+    }
+    choose(0);
+    const entries = element("ol", {}, ...buttons.map((button) => element("li", {}, button)));
+    const contents = element("nav", { className: "contents", ariaLabel: "Chapters" }, entries);
+    const main = element("main", { className: "home-main" }, element("h1", { textContent: "Labs" }), line(), contents, ...chapters);
     return element("div", { className: "home" }, top, main);
   }
 
   function lab(text, id, step) {
     const steps = [...text.querySelectorAll("[data-step]")];
     const shown = steps[Math.min(Math.max(step, 1), steps.length) - 1];
+    // On a phone the way on follows the text, as it does in the program.
+    if (matchMedia("(max-width: 760px)").matches) shown.querySelector(".text-scroll").append(shown.querySelector(".steps"));
     const src = `../figures/${id}/${shown.dataset.step}.svg`;
     const figure = element("img", { className: "stage-figure", src, alt: "The run of this step, as a diagram" });
     return element("main", { className: "lab both" }, shown, element("section", { className: "stage-frame" }, figure, line()));

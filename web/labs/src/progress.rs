@@ -47,17 +47,32 @@ pub struct Done {
     /// The day from which on a step's question is asked again.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     again: BTreeMap<usize, u32>,
+    /// What the steps that were seen still ask for. Progress that was stored without this list keeps its ticks.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    open: BTreeSet<(usize, Ask)>,
+}
+
+/// What a step asks of the reader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Ask {
+    /// To answer its question, rightly or not.
+    Question,
+    /// To do its task, or to look at the solution.
+    Task,
 }
 
 /// Something that the reader has done, in the lab of this id at this step.
 #[derive(Clone, Debug)]
 pub enum Did {
-    /// They saw the step.
-    See(Rc<str>, usize),
+    /// They saw the step, which asks this of them.
+    See(Rc<str>, usize, Vec<Ask>),
     /// They gave this answer to its question, and it was right or wrong.
     Answer(Rc<str>, usize, String, bool),
     /// They did its task.
     Solve(Rc<str>, usize),
+    /// They looked at the solution of its task.
+    LookUp(Rc<str>, usize),
     /// They want all of it forgotten.
     Forget,
     /// They want this progress added: from a file, or from before it was forgotten.
@@ -93,6 +108,21 @@ pub fn today() -> u32 {
 }
 
 impl Done {
+    /// Whether a step was seen and asks for nothing more.
+    pub fn is_finished(&self, step: usize) -> bool {
+        self.seen.contains(&step) && self.open_at(step).is_none()
+    }
+
+    /// The first thing that a step which was seen still asks for.
+    pub fn open_at(&self, step: usize) -> Option<Ask> {
+        self.open.iter().find(|open| open.0 == step).map(|open| open.1)
+    }
+
+    /// The steps that keep a lab of so many steps from its tick.
+    pub fn unfinished(&self, steps: usize) -> impl Iterator<Item = usize> {
+        (0..steps).filter(|&step| !self.is_finished(step))
+    }
+
     /// Whether the question of a step has been answered, and need not be asked again.
     pub fn knows(&self, step: usize, today: u32) -> bool {
         self.answered.contains(&step) && !self.is_due(step, today)
@@ -128,6 +158,7 @@ impl Done {
             answers.push(answer);
         }
         self.answered.insert(step);
+        self.open.remove(&(step, Ask::Question));
     }
 
     /// Orders the rounds in which a question is answered. Each wrong round moves the day of the review on, and a right one ends
@@ -138,6 +169,9 @@ impl Done {
 
     /// Adds what was done elsewhere. Of each question the later round counts.
     fn merge(&mut self, other: &Done) {
+        let is_met = |done: &Done, ask: &(usize, Ask)| done.seen.contains(&ask.0) && !done.open.contains(ask);
+        let open = self.open.union(&other.open).filter(|ask| !is_met(self, ask) && !is_met(other, ask));
+        self.open = open.copied().collect();
         self.seen.extend(&other.seen);
         self.answered.extend(&other.answered);
         self.solved.extend(&other.solved);
@@ -227,9 +261,11 @@ impl Progress {
     fn after(&self, did: Did, today: u32) -> Progress {
         let mut progress = self.clone();
         match did {
-            Did::See(id, step) => {
+            Did::See(id, step, asks) => {
                 let done = progress.done(&id);
-                done.seen.insert(step);
+                if done.seen.insert(step) {
+                    done.open.extend(asks.into_iter().map(|ask| (step, ask)));
+                }
                 // Who answers an old question once more is on the way elsewhere.
                 if !done.is_due(step, today) && *id != *OPENED {
                     progress.last = Some((id.to_string(), step));
@@ -238,7 +274,12 @@ impl Progress {
             Did::Answer(id, step, answer, is_right) => {
                 progress.done(&id).answer(step, answer, is_right, today)
             }
-            Did::Solve(id, step) => drop(progress.done(&id).solved.insert(step)),
+            Did::Solve(id, step) => {
+                let done = progress.done(&id);
+                done.solved.insert(step);
+                done.open.remove(&(step, Ask::Task));
+            }
+            Did::LookUp(id, step) => drop(progress.done(&id).open.remove(&(step, Ask::Task))),
             Did::Forget => progress = Progress::default(),
             Did::Restore(other) => progress.merge(&other),
             Did::Elsewhere | Did::Reread => {}
@@ -321,6 +362,23 @@ mod tests {
         assert!(ours.rebased(&Progress::default(), &Did::Elsewhere).is_empty());
         let unsaved = Progress { is_unsaved: true, ..ours.clone() };
         assert_eq!(unsaved.rebased(&Progress::default(), &Did::Reread), ours);
+    }
+
+    #[wasm_bindgen_test(unsupported = test)]
+    fn a_step_is_finished_by_doing_what_it_asks_and_an_earlier_tick_stays() {
+        let id = || Rc::from("raft/election");
+        let see = || Did::See(id(), 0, vec![Ask::Question, Ask::Task]);
+        let is_finished = |progress: &Progress| progress.of(&id()).is_finished(0);
+        let skipped = Progress::default().after(see(), 0);
+        let (asked, looked) = (answered(&skipped, "A", false, 0), skipped.after(Did::LookUp(id(), 0), 0));
+        assert!(![&skipped, &asked, &looked].into_iter().any(is_finished));
+        assert!(is_finished(&asked.after(Did::Solve(id(), 0), 0).after(see(), 0)));
+        assert!(is_finished(&merged(&asked, &looked)), "a half in each tab");
+        assert!(!is_finished(&merged(&Progress::default(), &skipped)), "an export earns no tick");
+
+        let earlier: Progress = serde_json::from_str(r#"{"labs":{"raft/election":{"seen":[0]}}}"#).unwrap();
+        let kept = [earlier.after(see(), 0), merged(&earlier, &skipped), merged(&skipped, &earlier)];
+        assert!(kept.iter().all(is_finished));
     }
 
     /// As release 0.1 wrote it.

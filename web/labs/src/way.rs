@@ -14,13 +14,19 @@ pub enum Onward {
     Continue(&'static Summary, usize),
     /// With another lab.
     Next(&'static Summary),
-    /// They have seen all of the course.
+    /// They have finished all of the course.
     Through,
 }
 
-/// Whether the reader has seen all steps of a lab.
+/// Whether a lab has its tick: the reader has seen all steps, and done what they ask.
 pub fn is_through(lab: &Summary, done: &Done) -> bool {
-    (0..lab.steps.len()).all(|step| done.seen.contains(&step))
+    done.unfinished(lab.steps.len()).next().is_none()
+}
+
+/// Where to go on in a lab: at the first step that was not seen, else at the first that still asks for something.
+pub fn resume(lab: &Summary, done: &Done) -> usize {
+    let steps = lab.steps.len();
+    (0..steps).find(|step| !done.seen.contains(step)).or_else(|| done.unfinished(steps).next()).unwrap_or(0)
 }
 
 /// The lab that comes after this one.
@@ -35,7 +41,10 @@ pub fn onward(progress: &Progress) -> Onward {
     // Imported progress may come from a later release, whose lab has more steps.
     let last = last.map(|(lab, step)| (lab, step.min(lab.steps.len().saturating_sub(1))));
     if let Some((lab, step)) = last.filter(|(lab, _)| is_open(lab)) {
-        return Onward::Continue(lab, step);
+        let done = progress.of(&lab.id);
+        // After the last step there is only what was skipped.
+        let is_over = step + 1 == lab.steps.len() && done.is_finished(step);
+        return Onward::Continue(lab, if is_over { resume(lab, &done) } else { step });
     }
     if let Some((lab, _)) = last {
         // From there on, then what was passed over.
@@ -44,11 +53,7 @@ pub fn onward(progress: &Progress) -> Onward {
     }
     let begun = course().iter().find(|lab| is_open(lab) && !progress.of(&lab.id).seen.is_empty());
     if let Some(lab) = begun {
-        let done = progress.of(&lab.id);
-        return Onward::Continue(
-            lab,
-            (0..lab.steps.len()).find(|step| !done.seen.contains(step)).unwrap_or(0),
-        );
+        return Onward::Continue(lab, resume(lab, &progress.of(&lab.id)));
     }
     let first = course().iter().find(|lab| is_open(lab));
     first.map_or(Onward::Through, if progress.is_empty() { Onward::Start } else { Onward::Next })

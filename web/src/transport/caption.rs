@@ -17,6 +17,17 @@ pub struct Caption {
     pub is_wrong: bool,
 }
 
+impl Caption {
+    /// What happened last at a moment of a run.
+    pub fn at(session: &dyn Session, now: Key) -> Caption {
+        let broken = broken(session, now);
+        Caption {
+            is_wrong: broken.is_some(),
+            text: broken.unwrap_or_else(|| words::happened(session, session.scenario(), now)).into(),
+        }
+    }
+}
+
 /// What has just happened. While the run plays, that is the last event that matters: all others pass too quickly to read.
 #[hook]
 pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
@@ -26,14 +37,7 @@ pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
     } else {
         work.now
     };
-    let caption = use_memo((work.run.clone(), at), |(run, at)| {
-        let session = run.session();
-        let broken = broken(&*session, *at);
-        Caption {
-            is_wrong: broken.is_some(),
-            text: broken.unwrap_or_else(|| words::happened(&*session, session.scenario(), *at)).into(),
-        }
-    });
+    let caption = use_memo((work.run.clone(), at), |(run, at)| Caption::at(&*run.session(), *at));
     match work.story_at(at) {
         Some(sentence) => Caption { text: sentence.to_owned().into(), ..*caption },
         None => (*caption).clone(),

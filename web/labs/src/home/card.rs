@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::home::thumbnail::Thumbnail;
 use crate::progress::Done;
+use crate::way::resume;
 
 /// Properties of [`Card`].
 #[derive(Properties, PartialEq)]
@@ -30,7 +31,7 @@ pub fn Card(props: &Props) -> Html {
     let (enter, leave) = (over(true), over(false));
     let (focus, blur) = (over(true), over(false));
     let lab = props.lab;
-    let href = Place::Lab { id: lab.id.clone(), step: next(&props.done, lab.steps.len()) }.fragment();
+    let href = Place::Lab { id: lab.id.clone(), step: resume(lab, &props.done) }.fragment();
     html! {
         <li class="card" onpointerenter={move |_| enter()} onpointerleave={move |_| leave()} onfocusin={move |_| focus()} onfocusout={move |_| blur()}>
             <Thumbnail id={lab.id.as_str()} plays={props.plays || *hovered} />
@@ -46,32 +47,27 @@ pub fn Card(props: &Props) -> Html {
     }
 }
 
-/// Where to go on: at the first step that was not seen.
-fn next(done: &Done, steps: usize) -> usize {
-    (0..steps).find(|step| !done.seen.contains(step)).unwrap_or(0)
-}
-
-fn steps(done: &Done, steps: usize) -> String {
-    let seen = done.seen.iter().filter(|&&step| step < steps).count();
-    match seen {
-        0 => format!("{steps} steps"),
-        seen if seen == steps => format!("all {steps} steps seen"),
-        seen => format!("{seen} of {steps} steps seen"),
-    }
+/// How far the reader is, or the lab's tick.
+fn steps(done: &Done, steps: usize) -> Html {
+    let words = match (done.seen.range(..steps).count(), done.unfinished(steps).count()) {
+        (0, _) => format!("{steps} steps"),
+        (_, 0) => return html! { <span class="good">{ icon(Sign::Check) }{ "Finished" }</span> },
+        (seen, left) if seen == steps => format!("all {steps} steps seen, {left} still to do"),
+        (seen, _) => format!("{seen} of {steps} steps seen"),
+    };
+    html! { <span>{ words }</span> }
 }
 
 /// How many challenges there are, and how many were met.
-fn tasks(props: &Props) -> Html {
+fn tasks(props: &Props) -> String {
     let steps = props.lab.steps.iter().enumerate();
     let challenges: Vec<usize> = steps.filter(|(_, of)| of.challenge).map(|(step, _)| step).collect();
     let solved = challenges.iter().filter(|step| props.done.solved.contains(step)).count();
     let all = challenges.len();
     let word = if all == 1 { "challenge" } else { "challenges" };
     match (solved, all) {
-        (_, 0) => html! { <span></span> },
-        (0, all) => html! { <span>{ format!("{all} {word}") }</span> },
-        (solved, all) => {
-            html! { <span class="good">{ icon(Sign::Check) }{ format!("{solved} of {all} {word} met") }</span> }
-        }
+        (_, 0) => String::new(),
+        (0, all) => format!("{all} {word}"),
+        (solved, all) => format!("{solved} of {all} {word} met"),
     }
 }

@@ -1,23 +1,26 @@
 //! Home: the course as chapters and labs, and a sandbox for each protocol.
 
 mod card;
+mod contents;
 mod onward;
 mod remembered;
 mod thumbnail;
 mod viewport;
 
-use lightcone_labs::{CHAPTERS, Summary, course, find_labs, find_protocols};
+use lightcone_labs::{Summary, find_labs, find_protocols};
 use lightcone_protocols::all;
+use lightcone_web::hooks::media::{NARROW, use_media};
+use lightcone_web::hooks::reveal::use_reveal;
 use lightcone_web::icons::{Sign, icon};
 use web_sys::{Event, HtmlInputElement, InputEvent};
 use yew::prelude::*;
 
 use crate::home::card::Card;
+use crate::home::contents::{SANDBOXES, contents, first_chapter};
 use crate::home::onward::way;
 use crate::home::remembered::Remembered;
 use crate::progress::Progress;
 use crate::source::{Opening, open_file};
-use crate::way::is_through;
 
 /// Properties of [`Home`].
 #[derive(Properties, PartialEq)]
@@ -36,6 +39,11 @@ pub fn Home(props: &Props) -> Html {
     let words = use_state_eq(String::new);
     let found = find_labs(&words);
     let is_search = !words.trim().is_empty();
+    let chapter = use_state_eq(|| first_chapter(&props.progress));
+    // On a phone the chapter begins below the window.
+    let list = use_reveal((*chapter, use_media(NARROW)), |before, now| before.0 != now.0 && now.1);
+    let title = if is_search { "Found" } else { *chapter };
+    let listed: Vec<_> = found.iter().copied().filter(|lab| is_search || lab.chapter == *chapter).collect();
     let oninput = {
         let words = words.setter();
         Callback::from(move |event: InputEvent| {
@@ -72,14 +80,14 @@ pub fn Home(props: &Props) -> Html {
                     <span class="home-gap"></span>
                     { chooser(props.open.clone()) }
                 </div>
-                <div class="chapters">
-                    if is_search {
-                        <section class="chapter" aria-label="Found">{ cards(&found, &found, &props.progress) }</section>
-                    } else {
-                        { for CHAPTERS.iter().filter_map(|chapter| self::chapter(chapter, &found, &props.progress)) }
-                    }
+                { contents(&chapter, &props.progress, is_search) }
+                <div ref={list} class="chapters">
+                    <section class="chapter" aria-label={title} hidden={listed.is_empty()}>
+                        <h2 class={is_search.then_some("unseen")}>{ title }</h2>
+                        { cards(&listed, &props.progress) }
+                    </section>
+                    { sandboxes(&words, &found, is_search || *chapter == SANDBOXES) }
                 </div>
-                { sandboxes(&words, &found) }
                 { more() }
                 <Remembered progress={props.progress.clone()} />
             </main>
@@ -92,50 +100,20 @@ fn short(id: &str) -> String {
     id.chars().take(60).collect()
 }
 
-/// A chapter, if a lab of it was found.
-fn chapter(chapter: &str, found: &[&'static Summary], progress: &Progress) -> Option<Html> {
-    let labs: Vec<&'static Summary> = found.iter().copied().filter(|lab| lab.chapter == chapter).collect();
-    (!labs.is_empty()).then(|| {
-        html! {
-            <section key={chapter.to_owned()} class="chapter" aria-label={chapter.to_owned()}>
-                <div class="chapter-head"><h2>{ chapter }</h2>{ far(chapter, progress) }</div>
-                { cards(&labs, found, progress) }
-            </section>
-        }
-    })
-}
-
-/// A card for each lab. The first of all that were found plays.
-fn cards(labs: &[&'static Summary], found: &[&'static Summary], progress: &Progress) -> Html {
-    let first = found.first().map(|lab| &lab.id);
+/// A card for each lab. The first plays.
+fn cards(labs: &[&'static Summary], progress: &Progress) -> Html {
     html! {
         <ul class="cards">
-            { for labs.iter().map(|&lab| html! {
-                <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={first == Some(&lab.id)} />
+            { for labs.iter().enumerate().map(|(place, &lab)| html! {
+                <Card key={lab.id.clone()} {lab} done={progress.of(&lab.id)} plays={place == 0} />
             }) }
         </ul>
     }
 }
 
-/// How many labs of a chapter the reader has been through.
-fn far(chapter: &str, progress: &Progress) -> Html {
-    let labs = || course().iter().filter(|lab| lab.chapter == chapter);
-    let (through, all) =
-        (labs().filter(|lab| is_through(lab, &progress.of(&lab.id))).count(), labs().count());
-    if through == 0 {
-        return html! { <span class="small">{ format!("{all} labs") }</span> };
-    }
-    html! {
-        <span class="small chapter-far">
-            <progress max={all.to_string()} value={through.to_string()} aria-hidden="true"></progress>
-            { format!("{through} of {all} labs finished") }
-        </span>
-    }
-}
-
 /// A sandbox for each protocol that a search finds, by its own words or by a lab that runs it.
-fn sandboxes(words: &str, found: &[&'static Summary]) -> Html {
-    let entries = find_protocols(words, found, all());
+fn sandboxes(words: &str, found: &[&'static Summary], are_wanted: bool) -> Html {
+    let entries = if are_wanted { find_protocols(words, found, all()) } else { Vec::new() };
     html! {
         <section class="chapter" aria-label="Sandboxes" hidden={entries.is_empty()}>
             <h2>{ "Sandboxes" }</h2>

@@ -62,9 +62,11 @@ pub fn use_acts(
     };
     let onsolution = {
         let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
+        let progress = progress.dispatcher();
         Callback::from(move |()| {
             let Some(task) = known.lab.steps.get(step).and_then(|step| step.task.as_ref()) else { return };
             helped.set(true);
+            progress.dispatch(Did::LookUp(known.id.clone(), step));
             let usual = stage::document(&known.lab, step, None, false, frame.size());
             frame.open(&Document {
                 view: usual.view,

@@ -4,18 +4,20 @@
 //! Where the lab itself is in a sandboxed frame, no page there may read another's address. The sandbox tells it then, a
 //! moment after each change (crates/xtask/src/one.js).
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
 use gloo::utils::window;
-use js_sys::Reflect;
+use js_sys::{Array, Function, Object, Reflect};
 use lightcone_formats::link::Document;
+use lightcone_sim::scenario::Scenario;
 use lightcone_web::lab::fit;
 use lightcone_web::link;
 use serde_json::Value;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Event, HtmlIFrameElement, MessageEvent, Window};
+use web_sys::{Event, HtmlIFrameElement, KeyboardEvent, MessageEvent, Window};
 use yew::prelude::*;
 
 /// How often the frame's address is read, in ms.
@@ -26,6 +28,20 @@ const EVERY: u32 = 300;
 pub struct Frame {
     node: NodeRef,
     bare: bool,
+    staged: Rc<RefCell<Staged>>,
+}
+
+/// The runs that the lab itself has put into the frame. Any other is somebody's edit.
+#[derive(Debug, Default, PartialEq)]
+pub struct Staged {
+    last: Option<Scenario>,
+    /// The one that it replaces, until the sandbox has taken that up.
+    replaced: Option<Scenario>,
+}
+
+/// Whether two scenarios have the same events, as far as both go.
+pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
+    one.script == other.script && one.is_same_world(other)
 }
 
 /// The frame's attribute that holds the last address set on it or reported by the sandbox.
@@ -35,9 +51,14 @@ const ADDRESS_ATTRIBUTE: &str = "data-told";
 const BARE: &str = "bare";
 
 impl Frame {
-    /// The frame that this reference is bound to; `bare`: with the diagram alone in it.
-    pub fn new(node: NodeRef, bare: bool) -> Frame {
-        Frame { node, bare }
+    /// The frame that this reference is bound to.
+    pub fn new(node: NodeRef, staged: Rc<RefCell<Staged>>) -> Frame {
+        Frame { node, bare: false, staged }
+    }
+
+    /// The same frame, with the diagram alone in it or not.
+    pub fn bare(self, bare: bool) -> Frame {
+        Frame { bare, ..self }
     }
 
     /// The element, once it is on the page.
@@ -59,6 +80,13 @@ impl Frame {
 
     /// Opens a document in it. The place of the one before is taken: Back leads to the step before, not through every run.
     pub fn open(&self, document: &Document) {
+        let replaced = self.document().map(|before| before.scenario);
+        self.staged.replace(Staged { last: Some(document.scenario.clone()), replaced });
+        self.show(document);
+    }
+
+    /// Shows the run that is in it in another way. An edit stays one.
+    pub fn show(&self, document: &Document) {
         // Going where one is would tell the sandbox nothing.
         self.settle();
         let mut document = document.clone();
@@ -117,6 +145,39 @@ impl Frame {
     pub fn document(&self) -> Option<Document> {
         self.settle();
         read(&self.fragment())
+    }
+
+    /// The document in it, if somebody has edited its run since the lab opened that.
+    pub fn edited(&self) -> Option<Document> {
+        let document = self.document()?;
+        let mut staged = self.staged.borrow_mut();
+        if is_same_run(staged.last.as_ref()?, &document.scenario) {
+            staged.replaced = None;
+            return None;
+        }
+        let is_late = staged.replaced.as_ref().is_some_and(|before| is_same_run(before, &document.scenario));
+        (!is_late).then_some(document)
+    }
+
+    /// Presses a key in the sandbox, with the modifiers of an event; whether it was of use there.
+    pub fn press(&self, key: &str, like: Option<&KeyboardEvent>) -> Result<bool, JsValue> {
+        let Some(window) = self.window() else { return Ok(false) };
+        // The sandbox knows events of its own window only.
+        let kind: Function = Reflect::get(&window, &"KeyboardEvent".into())?.dyn_into()?;
+        let how = Object::new();
+        let set = |name: &str, value: JsValue| Reflect::set(&how, &name.into(), &value);
+        if let Some(like) = like {
+            for name in ["code", "ctrlKey", "shiftKey", "altKey", "metaKey"] {
+                set(name, Reflect::get(like, &name.into())?)?;
+            }
+        }
+        set("key", key.into())?;
+        set("bubbles", true.into())?;
+        set("cancelable", true.into())?;
+        let pressed: Event =
+            Reflect::construct(&kind, &Array::of2(&"keydown".into(), &how))?.unchecked_into();
+        let Some(document) = window.document() else { return Ok(false) };
+        Ok(!document.dispatch_event(&pressed)?)
     }
 }
 

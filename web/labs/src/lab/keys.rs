@@ -2,7 +2,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::document;
-use js_sys::{Array, Function, Object, Reflect};
+use js_sys::Reflect;
 use lightcone_web::hooks::latest::use_latest;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, Event, KeyboardEvent};
@@ -16,9 +16,12 @@ use crate::lecture::Command;
 /// lab; j, k and l go through the run.
 fn meaning(key: &str, presenting: bool) -> Option<Command> {
     Some(match (key, presenting) {
-        ("v", _) | ("Escape", true) => Command::Present,
-        ("n", false) | ("ArrowRight" | " " | "PageDown", true) => Command::Go(1),
-        ("N", false) | ("ArrowLeft" | "PageUp", true) => Command::Go(-1),
+        ("v", _) => Command::Present,
+        ("Escape", true) => Command::Back,
+        ("n", false) | ("ArrowRight" | " ", true) => Command::Go(1),
+        ("N", false) | ("ArrowLeft", true) => Command::Go(-1),
+        ("PageDown", true) => Command::Click(1),
+        ("PageUp", true) => Command::Click(-1),
         ("Home", true) => Command::ToStart,
         ("b" | ".", true) => Command::Black,
         ("o", true) => Command::Laser,
@@ -55,7 +58,8 @@ pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Command>) {
             let sandbox = document.clone();
             // Before the sandbox hears them.
             listener(document, EventListenerPhase::Capture, move |event| {
-                if !closes(event, &sandbox) {
+                // What the lab itself presses there is meant for the sandbox.
+                if event.is_trusted() && !closes(event, &sandbox) {
                     obeys(event);
                 }
             })
@@ -111,27 +115,7 @@ fn forward(event: &KeyboardEvent, frame: &Frame) {
     if event.default_prevented() || writes(event) || presses || stays {
         return;
     }
-    if press(event, frame).unwrap_or(false) {
+    if frame.press(&key, Some(event)).unwrap_or(false) {
         event.prevent_default();
     }
-}
-
-/// Presses the same key in the sandbox; whether it was of use there.
-fn press(event: &KeyboardEvent, frame: &Frame) -> Result<bool, JsValue> {
-    let Some(window) = frame.window() else { return Ok(false) };
-    // The sandbox knows events of its own window only.
-    let kind: Function = Reflect::get(&window, &"KeyboardEvent".into())?.dyn_into()?;
-    let how = Object::new();
-    let set = |name: &str, value: JsValue| Reflect::set(&how, &name.into(), &value);
-    set("key", event.key().into())?;
-    set("code", event.code().into())?;
-    set("ctrlKey", event.ctrl_key().into())?;
-    set("shiftKey", event.shift_key().into())?;
-    set("altKey", event.alt_key().into())?;
-    set("metaKey", event.meta_key().into())?;
-    set("bubbles", true.into())?;
-    set("cancelable", true.into())?;
-    let pressed: Event = Reflect::construct(&kind, &Array::of2(&"keydown".into(), &how))?.unchecked_into();
-    let Some(document) = window.document() else { return Ok(false) };
-    Ok(!document.dispatch_event(&pressed)?)
 }

@@ -3,7 +3,7 @@
 use lightcone_formats::link::Document;
 use lightcone_labs::{Beat, Explained, Summary, explained, linked};
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::hooks::media::{STILL, matches};
+use lightcone_web::hooks::media::{NARROW, STILL, matches, use_media};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::{OPENED, Place};
 use lightcone_web::lab::stage;
@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::course::{Known, summary_of};
 use crate::lab::acts::{Acts, use_acts};
-use crate::lab::frame::{Frame, use_document, use_ready};
+use crate::lab::frame::{Frame, Staged, is_same_run, use_document, use_ready};
 use crate::lab::inside::use_drops;
 use crate::lab::keys::use_keys;
 use crate::lab::mine::{recall, remember};
@@ -20,12 +20,12 @@ use crate::lab::parts::{Parts, choose_parts};
 use crate::lab::prediction::Prediction;
 use crate::lab::prose::{ProseRenderer, Spot, marked};
 use crate::lab::share::Share;
-use crate::lab::steps::steps;
+use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
 use crate::lab::verdict::{Verdict, judge};
 use crate::lecture::{Caption, Command, Lecturing, use_lecture};
-use crate::progress::{Did, Progress, today};
+use crate::progress::{Ask, Did, Progress, today};
 use crate::source::Opening;
 use crate::way;
 
@@ -53,9 +53,10 @@ pub fn Page(props: &Props) -> Html {
     let lab = &known.lab;
     // The address may ask for more steps than there are.
     let step = props.step.min(lab.steps.len().saturating_sub(1));
-    let lecturing = use_lecture(known, step);
+    let frame = Frame::new(node.clone(), use_mut_ref(Staged::default));
+    let lecturing = use_lecture(known, step, &frame);
     let shown = lecturing.shown(known, step);
-    let frame = Frame::new(node.clone(), shown.is_some());
+    let frame = frame.bare(shown.is_some());
     let done = progress.of(&known.id);
     // Whether the run in the sandbox holds a solution that was shown: what it does was not done by the reader.
     let helped = use_state_eq(|| recall(known, step).is_some_and(|mine| mine.helped));
@@ -64,7 +65,7 @@ pub fn Page(props: &Props) -> Html {
     let is_ready = use_ready(&frame);
     // What is shown to an audience is nobody's own.
     let made = made.filter(|_| shown.is_none());
-    use_stage(&frame, known, (step, shown), progress, &helped);
+    use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped);
     let is_edited = use_edited(known, step, shown.is_some());
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
@@ -78,6 +79,8 @@ pub fn Page(props: &Props) -> Html {
             remember(id, *step, made, *helped);
         }
     });
+    // On a phone the way on follows the text, so that nobody comes to it before the question.
+    let is_way_in_text = use_media(NARROW) && *parts != Parts::Run;
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     let Some(of) = lab.steps.get(step) else { return html! { <main></main> } };
     // The text after a question gives its answer away, and the text after a task describes its result.
@@ -85,7 +88,7 @@ pub fn Page(props: &Props) -> Html {
     let is_over = of.task.is_none() || verdict == Verdict::Done || done.solved.contains(&step);
     let render = |prose, terms| ProseRenderer::new(&acts.onspot, terms).blocks(prose);
     html! {
-        <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), lecturing.lecture.laser.then_some("pointing"))}>
+        <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), lecturing.lecture.laser.then_some("pointing"), lecturing.detour.as_ref().map(|_| "detour"))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
                 <header class="text-top">
                     <a class="button quiet" href="#">{ icon(Sign::Right) }<span>{ "Labs" }</span></a>
@@ -95,7 +98,7 @@ pub fn Page(props: &Props) -> Html {
                     { choose_parts(&parts) }
                 </header>
                 <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
-                    <h1 ref={title} tabindex="-1">{ &lab.title }</h1>
+                    <h1 ref={title} class={(step > 0).then_some("known")} tabindex="-1">{ &lab.title }</h1>
                     <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                     <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
                     <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
@@ -106,9 +109,11 @@ pub fn Page(props: &Props) -> Html {
                     <div class="recap">{ (shows_answer && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
                     <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
                     <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
+                    <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
                     { keys_line() }
+                    <div class="way-in-text">{ is_way_in_text.then(|| steps(known, step, &done)) }</div>
                 </div>
-                { steps(known, step, &done) }
+                <div>{ (!is_way_in_text).then(|| steps(known, step, &done)) }</div>
             </section>
             <section class="stage-frame" aria-label="Sandbox">
                 if !is_ready && *known.id != *OPENED {
@@ -237,8 +242,7 @@ fn source(source: &str) -> Html {
 
 /// Whether a run differs from the step's own.
 fn differs(known: &Known, step: usize, made: &Document) -> bool {
-    let given = known.lab.scenario_of(step);
-    made.scenario.script != given.script || !made.scenario.is_same_world(given)
+    !is_same_run(&made.scenario, known.lab.scenario_of(step))
 }
 
 /// A word where the text tells of another run than the one in the sandbox.
@@ -261,20 +265,24 @@ fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callba
 }
 
 /// Puts a step into the sandbox whenever one is come to, or what is shown of it to an audience. The reader's own run is kept
-/// where the step before had the same scenario, and found again after a lecture.
+/// where the step before had the same scenario, and found again after a lecture. `place` ends with the number of returns from
+/// a detour.
 #[hook]
 fn use_stage(
     frame: &Frame,
     known: &Known,
-    place: (usize, Option<Beat>),
+    place: (usize, Option<Beat>, u32),
     progress: &UseReducerHandle<Progress>,
     helped: &UseStateHandle<bool>,
 ) {
     let before = use_mut_ref(|| None::<usize>);
     let (frame, progress, helped) = (frame.clone(), progress.clone(), helped.clone());
-    use_effect_with((known.clone(), place), move |(known, (step, shown))| {
+    use_effect_with((known.clone(), place), move |(known, (step, shown, _))| {
         let lab = &known.lab;
-        progress.dispatch(Did::See(known.id.clone(), *step));
+        let of = lab.steps.get(*step);
+        let question = of.and_then(|of| of.prediction.as_ref()).map(|_| Ask::Question);
+        let task = of.and_then(|of| of.task.as_ref()).map(|_| Ask::Task);
+        progress.dispatch(Did::See(known.id.clone(), *step, question.into_iter().chain(task).collect()));
         if let Some(beat) = shown {
             // What the reader did a moment ago is kept before anything else takes its place.
             let home = before.take().zip(frame.document());
@@ -284,7 +292,6 @@ fn use_stage(
             return frame.open(&stage::before_audience(lab, *step, *beat, frame.size()));
         }
         let before = before.replace(Some(*step));
-        let asks = lab.steps.get(*step).is_some_and(|step| step.prediction.is_some());
         let (done, today) = (progress.of(&known.id), today());
         let (knows, is_due) = (done.knows(*step, today), done.is_due(*step, today));
         // Who is asked once more has not seen what comes.
@@ -298,7 +305,7 @@ fn use_stage(
         if mine.is_none() {
             helped.set(false);
         }
-        let hides = asks && !knows;
+        let hides = question.is_some() && !knows;
         let mut document = stage::document(lab, *step, mine.as_ref(), hides, frame.size());
         document.quiz = hides;
         frame.open(&document);

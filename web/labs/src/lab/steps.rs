@@ -5,7 +5,7 @@ use lightcone_web::lab::place::Place;
 use yew::prelude::*;
 
 use crate::course::Known;
-use crate::progress::Done;
+use crate::progress::{Ask, Done};
 use crate::way;
 
 /// The way through a lab.
@@ -14,6 +14,8 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
     let last = lab.steps.len().saturating_sub(1);
     let to = |step: usize| Place::Lab { id: known.id.to_string(), step };
     let going = |place: Place| Callback::from(move |_: MouseEvent| place.go());
+    // While the step asks for something, the way on does not draw the eye.
+    let onward = classes!("button", done.open_at(step).is_none().then_some("strong"));
     html! {
         <nav class="steps" aria-label="Steps">
             <button type="button" class="button" title="The previous step (Shift+N)" disabled={step == 0} onclick={going(to(step.saturating_sub(1)))}>{ "Back" }</button>
@@ -21,20 +23,44 @@ pub fn steps(known: &Known, step: usize, done: &Done) -> Html {
                 { for lab.steps.iter().enumerate().map(|(place, of)| {
                     let is_here = place == step;
                     let asks = of.task.is_some();
-                    let class = classes!("dot", done.seen.contains(&place).then_some("seen"), asks.then_some("asks"), done.solved.contains(&place).then_some("solved"));
-                    let more = if done.solved.contains(&place) { ", done" } else { "" };
+                    let class = classes!("dot", done.is_finished(place).then_some("seen"), asks.then_some("asks"), done.solved.contains(&place).then_some("solved"));
+                    let more = if done.open_at(place).is_some() { ", still to do" } else if done.solved.contains(&place) { ", done" } else { "" };
                     html! { <li key={place.to_string()}>
                         <a {class} href={to(place).fragment()} aria-current={is_here.then_some("step")} title={of.title.clone()} aria-label={format!("Step {}: {}{more}", place + 1, of.title)}></a>
                     </li> }
                 }) }
             </ol>
             if step < last {
-                <button key="next" type="button" class="button strong" title="The next step (N)" onclick={going(to(step + 1))}>{ "Next" }{ icon(Sign::Right) }</button>
+                <button key="next" type="button" class={onward} title="The next step (N)" onclick={going(to(step + 1))}>{ "Next" }{ icon(Sign::Right) }</button>
             } else if let Some(next) = way::next(&known.id) {
-                <button key="lab" type="button" class="button strong" title={format!("The next lab: {} (N)", next.title)} onclick={going(Place::Lab { id: next.id.clone(), step: 0 })}>{ "Next lab" }{ icon(Sign::Right) }</button>
+                <button key="lab" type="button" class={onward} title={format!("The next lab: {} (N)", next.title)} onclick={going(Place::Lab { id: next.id.clone(), step: 0 })}>{ "Next lab" }{ icon(Sign::Right) }</button>
             } else {
-                <button key="end" type="button" class="button strong" onclick={going(Place::Home)}>{ "All labs" }</button>
+                <button key="end" type="button" class={onward} onclick={going(Place::Home)}>{ "All labs" }</button>
             }
         </nav>
+    }
+}
+
+/// At the end of a lab: its tick, or what that still takes.
+pub fn tick(known: &Known, done: &Done) -> Html {
+    let steps = &known.lab.steps;
+    if done.unfinished(steps.len()).next().is_none() {
+        return html! { <p class="tick good">{ icon(Sign::Check) }{ "You have finished this lab." }</p> };
+    }
+    let one = |step: usize| {
+        let verb = match done.open_at(step) {
+            Some(Ask::Question) => "Answer the question of ",
+            Some(Ask::Task) => "Do the task of ",
+            None => "Read ",
+        };
+        let href = Place::Lab { id: known.id.to_string(), step }.fragment();
+        html! { <li key={step.to_string()}>{ verb }<a {href}>{ format!("step {}", step + 1) }</a></li> }
+    };
+    html! {
+        <section class="tick blocks" aria-label="Still to do">
+            <h3>{ "To finish this lab" }</h3>
+            <ul>{ for done.unfinished(steps.len()).map(one) }</ul>
+            <p class="small">{ "A wrong answer counts, and so does a look at a task's solution." }</p>
+        </section>
     }
 }

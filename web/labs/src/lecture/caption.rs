@@ -45,14 +45,19 @@ pub fn Caption(props: &Props) -> Html {
     let Some(of) = lab.steps.get(*step) else { return html! { <section /> } };
     let notice = if *is_edited { " · This is the lab's own run, without your changes." } else { "" };
     html! {
-        <section class="caption-lab" aria-label="Lecture" data-beat={name(*beat)} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
+        <section class="caption-lab" aria-label="Lecture" data-beat={if lecturing.detour.is_some() { "detour" } else { name(*beat) }} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
             <div class="caption-told" aria-live="polite">
-                <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
-                <h1>{ &of.title }</h1>
-                if *beat == Beat::Table {
-                    <div class="tables">{ tables(known, *step, onrun) }</div>
+                if let Some(happened) = &lecturing.detour {
+                    <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
+                    <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
                 } else {
-                    { content_of(of, *beat, &right, &deeds) }
+                    <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
+                    <h1>{ &of.title }</h1>
+                    if *beat == Beat::Table {
+                        <div class="tables">{ tables(known, *step, onrun) }</div>
+                    } else {
+                        { content_of(of, *beat, &right, &deeds) }
+                    }
                 }
             </div>
             { keys(lecturing) }
@@ -151,12 +156,15 @@ fn keys(lecturing: &Lecturing) -> Html {
         let obey = lecturing.obey.clone();
         Callback::from(move |_: MouseEvent| obey.emit(command))
     };
+    let is_detour = lecturing.detour.is_some();
+    let (back, on) = if is_detour { ("Step back", "Step") } else { ("Previous part", "Next part") };
     html! {
         <div class="caption-buttons">
             <p class="small" role="status">{ lecturing.blocked.then_some(NOT_OPENED) }</p>
             <div class="row" role="group" aria-label="Lecture">
-                <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
-                <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
+                <button type="button" class="button strong" title="Back to the lab (Esc)" hidden={!is_detour} onclick={press(Command::Back)}>{ "Back to the lab" }</button>
+                <button type="button" class="button quiet" aria-label={back} title={format!("{back} (←, Page Up)")} onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
+                <button type="button" class="button quiet" aria-label={on} title={format!("{on} (→, Space, Page Down)")} onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
                 <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Command::Notes)}>{ icon(Sign::Screen) }</button>
                 <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Command::Present)}>{ icon(Sign::Cross) }</button>
             </div>

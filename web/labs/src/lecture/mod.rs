@@ -1,9 +1,10 @@
 //! Lecture mode for a lab: the diagram with large captions below it, advanced one press at a time.
 //!
-//! The run is the lab's own, whatever has been done to it at home, and nothing that is shown counts as done. What the
-//! sandbox's own lecture has (dark screen, red dot, the window with notes) is used from there.
+//! The run is the lab's own, whatever has been done to it at home, and nothing that is shown counts as done. An edit
+//! before the audience is a detour. What the sandbox's own lecture has (dark screen, red dot, the window with notes) is used from there.
 
 mod caption;
+mod detour;
 mod notes;
 
 use lightcone_labs::Beat;
@@ -12,9 +13,12 @@ use lightcone_web::hooks::layout::use_layout_effect;
 use lightcone_web::lab::place::Place;
 use lightcone_web::lecture::channel::{Order, open_window, use_channel};
 use lightcone_web::lecture::state::{Lecture, LectureAction};
+use lightcone_web::transport::caption::Caption as Sentence;
 use yew::prelude::*;
 
 use crate::course::Known;
+use crate::lab::frame::Frame;
+use crate::lecture::detour::use_detour;
 use crate::way;
 
 pub use caption::Caption;
@@ -24,6 +28,10 @@ pub use caption::Caption;
 pub enum Command {
     /// So many steps on; before an audience, so many presses.
     Go(isize),
+    /// The same by a clicker, which on a detour goes from highlight to highlight.
+    Click(isize),
+    /// From a detour to the lab, and from the lab out of the lecture.
+    Back,
     /// To the lab's beginning.
     ToStart,
     /// The lecture begins, or ends.
@@ -45,6 +53,10 @@ pub struct Lecturing {
     pub beat: usize,
     /// Whether the browser did not open the window with notes.
     pub blocked: bool,
+    /// While the lecturer's edit has the lab's place: what has just happened in that run.
+    pub detour: Option<Sentence>,
+    /// How often a detour was left.
+    pub returns: u32,
     /// Obeys.
     pub obey: Callback<Command>,
 }
@@ -59,7 +71,7 @@ impl Lecturing {
 
 /// A lab before an audience, or at home.
 #[hook]
-pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
+pub fn use_lecture(known: &Known, step: usize, frame: &Frame) -> Lecturing {
     let lecture = use_reducer(Lecture::default);
     let number = *use_memo((), |()| dom::chance());
     let blocked = use_state_eq(|| false);
@@ -77,9 +89,13 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
             }
         }
     });
+    let returns = use_state_eq(|| 0);
+    let detour = use_detour(frame, lecture.on, (step, *place, *returns));
     let obey = {
+        let (frame, back) = (frame.clone(), returns.setter());
         let (dispatch, set, blocked) = (lecture.dispatcher(), place.setter(), blocked.setter());
-        use_callback((known.clone(), lecture.on, lecture.black), move |command, (known, on, dark)| {
+        let given = (known.clone(), lecture.on, lecture.black, *returns);
+        use_callback(given, move |command, (known, on, dark, returns)| {
             let lab = &known.lab;
             let here = *heading.borrow();
             let go = |to: (usize, usize)| {
@@ -89,9 +105,13 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
                     Place::Lab { id: known.id.to_string(), step: to.0 }.go();
                 }
             };
+            // The frame is asked, since a press may follow an edit at once.
+            let is_detour = *on && frame.edited().is_some();
             match command {
-                Command::Go(by) if *on => go(lab.beat_after(here, by)),
-                Command::Go(by) => match here.0.checked_add_signed(by) {
+                Command::Go(by) if is_detour => detour::step(&frame, by),
+                Command::Click(by) if is_detour => detour::leap(&frame, by),
+                Command::Go(by) | Command::Click(by) if *on => go(lab.beat_after(here, by)),
+                Command::Go(by) | Command::Click(by) => match here.0.checked_add_signed(by) {
                     Some(to) if to < lab.steps.len() => go((to, 0)),
                     Some(_) => {
                         let next =
@@ -100,10 +120,14 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
                     }
                     None => {}
                 },
-                Command::ToStart => go((0, 0)),
+                Command::ToStart => {
+                    go((0, 0));
+                    back.set(returns + u32::from(is_detour));
+                }
                 // One thing at a time: first the light comes back.
-                Command::Present if *dark => dispatch.dispatch(LectureAction::Black),
-                Command::Present => {
+                Command::Present | Command::Back if *dark => dispatch.dispatch(LectureAction::Black),
+                Command::Back if is_detour => back.set(returns + 1),
+                Command::Present | Command::Back => {
                     go((here.0, 0));
                     dispatch.dispatch(LectureAction::Toggle);
                     dom::full_screen(!on);
@@ -121,17 +145,18 @@ pub fn use_lecture(known: &Known, step: usize) -> Lecturing {
         })
     };
     let beat = if place.0 == step { place.1 } else { 0 };
-    let slip = lecture.notes.then(|| notes::slip(known, (step, beat), *lecture));
+    let slip = lecture.notes.then(|| notes::slip(known, (step, beat), *lecture, detour.as_ref()));
     use_channel(number, slip, {
         let obey = obey.clone();
         Callback::from(move |order| match order {
-            Order::Step | Order::Highlight(true) => obey.emit(Command::Go(1)),
-            Order::StepBack | Order::Highlight(false) => obey.emit(Command::Go(-1)),
+            Order::Step => obey.emit(Command::Go(1)),
+            Order::StepBack => obey.emit(Command::Go(-1)),
+            Order::Highlight(on) => obey.emit(Command::Click(if on { 1 } else { -1 })),
             Order::ToStart => obey.emit(Command::ToStart),
             Order::Black => obey.emit(Command::Black),
             // A lab's steps do not play.
             Order::Play | Order::ReportState => {}
         })
     });
-    Lecturing { lecture: *lecture, beat, blocked: *blocked, obey }
+    Lecturing { lecture: *lecture, beat, blocked: *blocked, detour, returns: *returns, obey }
 }

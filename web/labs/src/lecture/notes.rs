@@ -4,15 +4,16 @@ use lightcone_labs::{Beat, Lab, Step, paragraphs};
 use lightcone_web::lab::stage;
 use lightcone_web::lecture::channel::Slip;
 use lightcone_web::lecture::state::Lecture;
+use lightcone_web::transport::caption::Caption;
 
 use crate::course::Known;
 
 /// What the lecturer wants to know at a beat.
-pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture) -> Slip {
+pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture, detour: Option<&Caption>) -> Slip {
     let lab = &known.lab;
     let Some(of) = lab.steps.get(step) else { return Slip::default() };
     let beats = of.beats();
-    Slip {
+    let slip = Slip {
         title: lab.title.clone(),
         place: format!("step {} of {}, {} of {}", step + 1, lab.steps.len(), beat + 1, beats.len()),
         now: beats.get(beat).map_or(String::new(), |beat| line(of, *beat)),
@@ -28,7 +29,10 @@ pub fn slip(known: &Known, (step, beat): (usize, usize), lecture: Lecture) -> Sl
         coming: Vec::new(),
         playing: None,
         black: lecture.black,
-    }
+    };
+    let Some(detour) = detour else { return slip };
+    let next = format!("The next event of the edited run. “Back to the lab” returns to: {}", slip.now);
+    Slip { place: format!("detour from {}", slip.place), now: detour.text.to_string(), next, ..slip }
 }
 
 /// A beat in a line.
