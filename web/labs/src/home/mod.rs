@@ -41,7 +41,8 @@ pub fn Home(props: &Props) -> Html {
     let is_search = !words.trim().is_empty();
     let chapter = use_state_eq(|| first_chapter(&props.progress));
     // On a phone the chapter begins below the window.
-    let list = use_reveal((*chapter, use_media(NARROW)), |before, now| before.0 != now.0 && now.1);
+    let is_narrow = use_media(NARROW);
+    let list = use_reveal((*chapter, is_narrow), |before, now| before.0 != now.0 && now.1);
     let title = if is_search { "Found" } else { *chapter };
     let listed: Vec<_> = found.iter().copied().filter(|lab| is_search || lab.chapter == *chapter).collect();
     let oninput = {

@@ -56,7 +56,7 @@ pub fn use_acts(
         let (frame, lab) = (frame.clone(), Rc::clone(&known.lab));
         Callback::from(move |()| {
             if let Some(document) = frame.document() {
-                frame.open(&stage::mended(&lab, step, &document));
+                frame.show(&stage::mended(&lab, step, &document));
             }
         })
     };
@@ -118,10 +118,10 @@ fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
         let (moment, pick) = match spot {
             Spot::Moment(at) => (Some(Key::end_of(at)), None),
             Spot::Event(event) => (moment_of(&document.scenario, event, &code::loaded()), Some(event)),
-            Spot::Search(question) => return frame.open(&stage::searching(&document, &question)),
+            Spot::Search(question) => return frame.show(&stage::searching(&document, &question)),
         };
         if let Some(moment) = moment {
-            frame.open(&stage::at(&document, moment, pick));
+            frame.show(&stage::at(&document, moment, pick));
         }
     })
 }

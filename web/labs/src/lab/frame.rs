@@ -24,16 +24,17 @@ use yew::prelude::*;
 const EVERY: u32 = 300;
 
 /// The sandbox's frame.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Frame {
     node: NodeRef,
     bare: bool,
     staged: Rc<RefCell<Staged>>,
+    onopen: Callback<()>,
 }
 
 /// The runs that the lab itself has put into the frame. Any other is somebody's edit.
 #[derive(Debug, Default, PartialEq)]
-pub struct Staged {
+struct Staged {
     last: Option<Scenario>,
     /// The one that it replaces, until the sandbox has taken that up.
     replaced: Option<Scenario>,
@@ -50,12 +51,13 @@ const ADDRESS_ATTRIBUTE: &str = "data-told";
 /// The sandbox's name for the diagram alone.
 const BARE: &str = "bare";
 
-impl Frame {
-    /// The frame that this reference is bound to.
-    pub fn new(node: NodeRef, staged: Rc<RefCell<Staged>>) -> Frame {
-        Frame { node, bare: false, staged }
-    }
+/// The frame that this reference is bound to. `onopen` hears of each [`Frame::open`], and must not change.
+#[hook]
+pub fn use_frame(node: &NodeRef, onopen: Callback<()>) -> Frame {
+    Frame { node: node.clone(), bare: false, staged: use_mut_ref(Staged::default), onopen }
+}
 
+impl Frame {
     /// The same frame, with the diagram alone in it or not.
     pub fn bare(self, bare: bool) -> Frame {
         Frame { bare, ..self }
@@ -80,6 +82,12 @@ impl Frame {
 
     /// Opens a document in it. The place of the one before is taken: Back leads to the step before, not through every run.
     pub fn open(&self, document: &Document) {
+        self.onopen.emit(());
+        self.replace(document);
+    }
+
+    /// The same, for the run of the step's controls, which stay as they are.
+    pub fn replace(&self, document: &Document) {
         let replaced = self.document().map(|before| before.scenario);
         self.staged.replace(Staged { last: Some(document.scenario.clone()), replaced });
         self.show(document);

@@ -95,21 +95,25 @@ fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Command>) -> bo
     true
 }
 
-/// The name of the element that an event comes from; of whichever document.
-fn tag(event: &Event) -> String {
+/// A property of the element that an event comes from; of whichever document.
+fn property(event: &Event, name: &str) -> String {
     let target = event.target().map(JsValue::from).unwrap_or_default();
-    Reflect::get(&target, &"tagName".into()).ok().and_then(|name| name.as_string()).unwrap_or_default()
+    Reflect::get(&target, &name.into()).ok().and_then(|name| name.as_string()).unwrap_or_default()
 }
 
-/// Whether the key writes where it is pressed.
+/// Whether the key writes where it is pressed. A slider leaves the clicker and the letters to the lab.
 fn writes(event: &KeyboardEvent) -> bool {
-    matches!(tag(event).as_str(), "INPUT" | "TEXTAREA" | "SELECT")
+    if property(event, "type") == "range" {
+        return event.key().starts_with("Arrow") || matches!(event.key().as_str(), "Home" | "End");
+    }
+    matches!(property(event, "tagName").as_str(), "INPUT" | "TEXTAREA" | "SELECT")
 }
 
 /// Hands a key that the text has no use for to the sandbox. Arrows up and down scroll the text.
 fn forward(event: &KeyboardEvent, frame: &Frame) {
     let key = event.key();
-    let presses = matches!(tag(event).as_str(), "BUTTON" | "A") && matches!(key.as_str(), " " | "Enter");
+    let presses = matches!(property(event, "tagName").as_str(), "BUTTON" | "A")
+        && matches!(key.as_str(), " " | "Enter");
     let stays = matches!(key.as_str(), "Tab" | "Enter" | "Shift" | "Control" | "Alt" | "Meta")
         || (matches!(key.as_str(), "ArrowUp" | "ArrowDown") && !event.shift_key());
     if event.default_prevented() || writes(event) || presses || stays {

@@ -1,6 +1,7 @@
 //! One lab: its text beside the sandbox.
 
 pub mod acts;
+pub mod controls;
 mod curve;
 pub mod fetched;
 pub mod frame;

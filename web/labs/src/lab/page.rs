@@ -7,12 +7,13 @@ use lightcone_web::hooks::media::{NARROW, STILL, matches, use_media};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::{OPENED, Place};
 use lightcone_web::lab::stage;
-use web_sys::HtmlElement;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::course::{Known, summary_of};
 use crate::lab::acts::{Acts, use_acts};
-use crate::lab::frame::{Frame, Staged, is_same_run, use_document, use_ready};
+use crate::lab::controls::use_controls;
+use crate::lab::frame::{Frame, is_same_run, use_document, use_frame, use_ready};
 use crate::lab::inside::use_drops;
 use crate::lab::keys::use_keys;
 use crate::lab::mine::{recall, remember};
@@ -47,13 +48,16 @@ pub struct Props {
 /// A lab beside its sandbox.
 #[component]
 pub fn Page(props: &Props) -> Html {
-    let node = use_node_ref();
+    let (node, asks_node) = (use_node_ref(), use_node_ref());
     let parts = use_state_eq(|| Parts::Both);
     let Props { known, progress, open, .. } = props;
     let lab = &known.lab;
     // The address may ask for more steps than there are.
     let step = props.step.min(lab.steps.len().saturating_sub(1));
-    let frame = Frame::new(node.clone(), use_mut_ref(Staged::default));
+    // Whatever else the lab opens puts the controls back.
+    let moved = use_state_eq(|| None);
+    let onopen = use_callback(moved.setter(), |(), moved| moved.set(None));
+    let frame = use_frame(&node, onopen);
     let lecturing = use_lecture(known, step, &frame);
     let shown = lecturing.shown(known, step);
     let frame = frame.bare(shown.is_some());
@@ -63,15 +67,21 @@ pub fn Page(props: &Props) -> Html {
     let acts = use_acts(&frame, known, step, progress, &helped);
     let made = use_document(&frame, (step, acts.again, shown.is_some()));
     let is_ready = use_ready(&frame);
-    // What is shown to an audience is nobody's own.
-    let made = made.filter(|_| shown.is_none());
-    use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped);
+    let asks_question = lab.steps.get(step).is_some_and(|of| of.prediction.is_some());
+    let is_asked = asks_question
+        && shown
+            .map_or(!done.knows(step, today()), |beat| matches!(beat, Beat::Tell | Beat::Table | Beat::Ask));
+    let controls = use_controls(&frame, known, step, &moved, is_asked, shown.is_some());
+    // What is shown to an audience, or made by the controls, is nobody's own.
+    let made = made.filter(|_| shown.is_none() && !controls.are_moved);
+    use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped, moved.is_some());
     let is_edited = use_edited(known, step, shown.is_some());
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
     let (title, heading) = use_headings(step, props.has_navigated);
 
     let verdict = use_verdict(known, step, made.as_deref());
+    let verdict = if controls.are_moved { Verdict::Controlled } else { verdict };
     use_solved(known, step, verdict == Verdict::Done && !*helped, progress);
     use_mended(&acts, (step, acts.again), verdict == Verdict::Done, made.is_some());
     use_effect_with((known.id.clone(), step, made.clone(), *helped), |(id, step, made, helped)| {
@@ -84,9 +94,15 @@ pub fn Page(props: &Props) -> Html {
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
     let Some(of) = lab.steps.get(step) else { return html! { <main></main> } };
     // The text after a question gives its answer away, and the text after a task describes its result.
-    let shows_answer = of.prediction.is_none() || done.knows(step, today());
-    let is_over = of.task.is_none() || verdict == Verdict::Done || done.solved.contains(&step);
-    let render = |prose, terms| ProseRenderer::new(&acts.onspot, terms).blocks(prose);
+    let is_over = of.task.is_none()
+        || verdict == Verdict::Done
+        || done.solved.contains(&step)
+        || (*helped && moved.is_some());
+    let render = |prose, terms, is_after: bool| {
+        let between =
+            |place: usize| controls.html(|control| (control.is_after, control.place) == (is_after, place));
+        ProseRenderer::new(&acts.onspot, terms).blocks_with(prose, between)
+    };
     html! {
         <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), lecturing.lecture.laser.then_some("pointing"), lecturing.detour.as_ref().map(|_| "detour"))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
@@ -102,11 +118,12 @@ pub fn Page(props: &Props) -> Html {
                     <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
                     <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
                     <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
-                    { render(&of.prose, &terms.prose) }
+                    { render(&of.prose, &terms.prose, false) }
                     <div class="tables">{ tables(known, step, &acts.onrun) }</div>
-                    <div class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
-                    <div class="after">{ (shows_answer && is_over).then(|| render(&of.after, &terms.after)) }</div>
-                    <div class="recap">{ (shows_answer && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
+                    { below(done.open_at(step), &asks_node) }
+                    <div ref={asks_node.clone()} class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
+                    <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
+                    <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
                     <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
                     <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                     <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
@@ -123,7 +140,7 @@ pub fn Page(props: &Props) -> Html {
             </section>
             <div class="caption-place">
                 if let Some(beat) = shown {
-                    <Caption known={known.clone()} {step} {beat} {is_edited} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
+                    <Caption known={known.clone()} {step} {beat} {is_edited} controls={controls.clone()} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
                 }
             </div>
         </main>
@@ -161,6 +178,14 @@ fn asks(
             </div>
         </>
     }
+}
+
+/// Says at the lower edge of the text that the step asks for something further down. The question covers it once it is in sight.
+fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
+    let asks = asks.clone();
+    let onclick = move |_: MouseEvent| asks.cast::<Element>().iter().for_each(Element::scroll_into_view);
+    let word = if ask == Some(Ask::Task) { "A task follows" } else { "A question follows" };
+    html! { <p class="follows" aria-hidden="true" hidden={ask.is_none()} {onclick}>{ word }{ icon(Sign::Down) }</p> }
 }
 
 /// Begins the lecture.
@@ -274,6 +299,7 @@ fn use_stage(
     place: (usize, Option<Beat>, u32),
     progress: &UseReducerHandle<Progress>,
     helped: &UseStateHandle<bool>,
+    is_controlled: bool,
 ) {
     let before = use_mut_ref(|| None::<usize>);
     let (frame, progress, helped) = (frame.clone(), progress.clone(), helped.clone());
@@ -286,7 +312,7 @@ fn use_stage(
         if let Some(beat) = shown {
             // What the reader did a moment ago is kept before anything else takes its place.
             let home = before.take().zip(frame.document());
-            if let Some((home, made)) = home {
+            if let Some((home, made)) = home.filter(|_| !is_controlled) {
                 remember(&known.id, home, &made, *helped);
             }
             return frame.open(&stage::before_audience(lab, *step, *beat, frame.size()));
@@ -299,7 +325,8 @@ fn use_stage(
             helped.set(mine.helped);
             return frame.open(&mine.made);
         }
-        let goes_on = before.is_some_and(|before| lab.scenario_of(before) == lab.scenario_of(*step));
+        let goes_on =
+            !is_controlled && before.is_some_and(|before| lab.scenario_of(before) == lab.scenario_of(*step));
         let mine =
             frame.document().filter(|mine| goes_on && mine.scenario.is_same_world(lab.scenario_of(*step)));
         if mine.is_none() {

@@ -38,7 +38,17 @@ impl<'a> ProseRenderer<'a> {
 
     /// Blocks, one after another. Each has the place of its list as its key: prose does not change.
     pub fn blocks(&self, blocks: &[Block]) -> Html {
-        html! { <div class="blocks">{ for blocks.iter().enumerate().map(|(key, one)| self.block(key, one)) }</div> }
+        self.blocks_with(blocks, |_| None)
+    }
+
+    /// The same, with what `between` gives for each number of blocks that have gone before.
+    pub fn blocks_with(&self, blocks: &[Block], between: impl Fn(usize) -> Option<Html>) -> Html {
+        let at = |place: usize| {
+            let more =
+                between(place).map(|more| html! { <div key={format!("before {place}")}>{ more }</div> });
+            more.into_iter().chain(blocks.get(place).map(|one| self.block(place, one)))
+        };
+        html! { <div class="blocks">{ for (0..=blocks.len()).flat_map(at) }</div> }
     }
 
     fn block(&self, key: usize, block: &Block) -> Html {

@@ -42,6 +42,7 @@ pub fn Task(props: &Props) -> Html {
     };
     let (onsolution, onagain) =
         (props.onsolution.reform(|_: MouseEvent| ()), props.onagain.reform(|_: MouseEvent| ()));
+    let has_missed = matches!(&props.verdict, Verdict::NotYet(why) if !why.is_empty());
     let (title, label) = match task.kind {
         TaskKind::Action => ("Do it", "Action"),
         TaskKind::Challenge => ("Challenge", "Challenge"),
@@ -53,6 +54,7 @@ pub fn Task(props: &Props) -> Html {
             <div ref={feedback} class="feedback">
                 <p class={classes!("verdict", sort(&props.verdict))} role="status" data-verdict={sort(&props.verdict)}>{ sign(&props.verdict) }<span>{ words(props) }</span></p>
                 { missing(&props.verdict) }
+                <button type="button" class="button strong try-again" hidden={!has_missed} onclick={onagain.clone()}>{ icon(Sign::Reset) }<span>{ "Try again" }</span></button>
             </div>
             <div class="row">
                 if task.hint.is_some() {
@@ -62,7 +64,7 @@ pub fn Task(props: &Props) -> Html {
                     <button type="button" class="button" onclick={props.onplay.reform(|_: MouseEvent| ())}>{ icon(Sign::Play) }<span>{ "Play it again" }</span></button>
                 }
                 <button type="button" class="button" onclick={onsolution} disabled={task.solution.is_empty()}>{ "Show a solution" }</button>
-                <button type="button" class="button" onclick={onagain}>{ icon(Sign::Reset) }<span>{ "Start again" }</span></button>
+                <button type="button" class="button" hidden={has_missed} onclick={onagain}>{ icon(Sign::Reset) }<span>{ "Start again" }</span></button>
             </div>
             <div ref={hint} class="hint-text" role="status">{ task.hint.as_ref().filter(|_| *hinted).map(|hint| html! { <p>{ marked(hint) }</p> }) }</div>
         </section>
@@ -74,7 +76,7 @@ fn follows_edit(before: &Verdict, now: &Verdict) -> bool {
     before != now && matches!((before, now), (Verdict::NotYet(_), Verdict::NotYet(_) | Verdict::Done))
 }
 
-/// What the run still lacks.
+/// Why the run does not reach the goal.
 fn missing(verdict: &Verdict) -> Html {
     let Verdict::NotYet(missing) = verdict else { return html! { <ul hidden=true /> } };
     html! {
@@ -88,6 +90,7 @@ fn sort(verdict: &Verdict) -> &'static str {
     match verdict {
         Verdict::Waiting => "waiting",
         Verdict::Elsewhere => "elsewhere",
+        Verdict::Controlled => "controlled",
         Verdict::TooLong => "too-long",
         Verdict::NotYet(_) => "not-yet",
         Verdict::Done => "done",
@@ -98,7 +101,7 @@ fn sign(verdict: &Verdict) -> Html {
     match verdict {
         Verdict::Done => icon(Sign::Check),
         Verdict::Elsewhere | Verdict::TooLong => icon(Sign::Alert),
-        Verdict::Waiting | Verdict::NotYet(_) => {
+        Verdict::Waiting | Verdict::Controlled | Verdict::NotYet(_) => {
             html! { <span class="choice-sign" aria-hidden="true">{ "○" }</span> }
         }
     }
@@ -108,8 +111,9 @@ fn words(props: &Props) -> &'static str {
     match (&props.verdict, props.shown) {
         (Verdict::Waiting, _) => "The sandbox is starting.",
         (Verdict::Elsewhere, _) => "The task is about a different run. Start again to return to it.",
+        (Verdict::Controlled, _) => "A control has changed the run. Start again to return to the task.",
         (Verdict::TooLong, _) => "This run is too long to check. Start again.",
-        (Verdict::NotYet(missing), _) if !missing.is_empty() => "Not yet. Still missing:",
+        (Verdict::NotYet(missing), _) if !missing.is_empty() => "Not yet.",
         (Verdict::NotYet(_), _) if props.solved => "Not in this run. You solved it earlier.",
         (Verdict::NotYet(_), _) => "Not yet. Change the run in the diagram.",
         (Verdict::Done, true) => "Done, with the solution shown. Start again to find a way of your own.",

@@ -13,9 +13,11 @@ pub enum Verdict {
     Waiting,
     /// It is another run than the one that is asked about: another seed, another protocol, other parameters.
     Elsewhere,
+    /// The step's controls have made it.
+    Controlled,
     /// It is too long to be judged at once.
     TooLong,
-    /// It does not do what is asked. This is still missing, once the reader has changed the run.
+    /// It does not do what is asked. These sentences say why, once the reader has changed the run.
     NotYet(Rc<[String]>),
     /// It does.
     Done,
@@ -38,7 +40,7 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<&Scenario>) -> Ve
         return Verdict::Done;
     }
     let is_changed = made.script != given.script;
-    Verdict::NotYet(if is_changed { judge.missing(&task.when, end(&*session)).into() } else { [].into() })
+    Verdict::NotYet(if is_changed { judge.feedback(task, end(&*session)).into() } else { [].into() })
 }
 
 #[cfg(test)]

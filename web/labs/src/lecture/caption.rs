@@ -11,6 +11,7 @@ use lightcone_web::words;
 use yew::prelude::*;
 
 use crate::course::Known;
+use crate::lab::controls::Controls;
 use crate::lab::page::tables;
 use crate::lab::prose::marked;
 use crate::lecture::{Command, Lecturing};
@@ -26,6 +27,8 @@ pub struct Props {
     pub beat: Beat,
     /// Whether the reader has edited this step's run, which the lecture does not show.
     pub is_edited: bool,
+    /// The step's sliders and switches.
+    pub controls: Controls,
     /// The lecture.
     pub lecturing: Lecturing,
     /// Shows a run of a table.
@@ -35,7 +38,7 @@ pub struct Props {
 /// What the audience reads below the diagram, and what lies over all.
 #[component]
 pub fn Caption(props: &Props) -> Html {
-    let Props { known, step, beat, is_edited, lecturing, onrun } = props;
+    let Props { known, step, beat, is_edited, controls, lecturing, onrun } = props;
     let lab = &known.lab;
     // The runs that answer are computed once.
     let right = use_memo((known.clone(), *step), |(known, step)| {
@@ -43,6 +46,7 @@ pub fn Caption(props: &Props) -> Html {
     });
     let deeds = use_memo((known.clone(), *step), |(known, step)| deeds(known, *step));
     let Some(of) = lab.steps.get(*step) else { return html! { <section /> } };
+    let beats = of.beats();
     let notice = if *is_edited { " · This is the lab's own run, without your changes." } else { "" };
     html! {
         <section class="caption-lab" aria-label="Lecture" data-beat={if lecturing.detour.is_some() { "detour" } else { name(*beat) }} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
@@ -58,6 +62,7 @@ pub fn Caption(props: &Props) -> Html {
                     } else {
                         { content_of(of, *beat, &right, &deeds) }
                     }
+                    <div>{ controls.html(|control| (if control.is_after { beats.last() } else { beats.first() }) == Some(beat)) }</div>
                 }
             </div>
             { keys(lecturing) }

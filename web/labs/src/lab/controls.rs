@@ -1,0 +1,176 @@
+//! Sliders and switches in the text. Moving one computes the step's run again.
+
+use std::rc::Rc;
+
+use gloo::timers::callback::Timeout;
+use lightcone_formats::link::Document;
+use lightcone_labs::Control;
+use lightcone_sim::scenario::Scenario;
+use lightcone_web::lab::{code, stage};
+use lightcone_web::store::run::Run;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::course::Known;
+use crate::lab::frame::Frame;
+
+/// A slider rests so many ms before its run is opened: browsers limit how often an address may change.
+const REST: u32 = 100;
+
+/// Where the reader has put the controls of a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Moved {
+    step: usize,
+    /// A setting for each control.
+    settings: Vec<usize>,
+    /// The control that was moved last.
+    last: usize,
+}
+
+/// The controls of a step, as they stand.
+#[derive(Clone, PartialEq)]
+pub struct Controls {
+    known: Known,
+    step: usize,
+    settings: Vec<usize>,
+    /// What each reports of the run in the sandbox.
+    reports: Rc<Vec<Option<String>>>,
+    /// Why the settings have no run, and the control below which that stands.
+    refusal: Option<(usize, String)>,
+    /// Puts a control to a setting.
+    onset: Callback<(usize, usize)>,
+    /// Whether the run in the sandbox is that of other settings than the step's own.
+    pub are_moved: bool,
+}
+
+/// The controls of a step. `is_asked`: its question is still open. `is_presented`: an audience looks on.
+#[hook]
+pub fn use_controls(
+    frame: &Frame,
+    known: &Known,
+    step: usize,
+    moved: &UseStateHandle<Option<Moved>>,
+    is_asked: bool,
+    is_presented: bool,
+) -> Controls {
+    let wanted = (**moved).clone().filter(|moved| moved.step == step);
+    let (last_good, refusal) = (use_state_eq(|| None::<Scenario>), use_state_eq(|| None));
+    use_effect_with(wanted.clone(), {
+        let (frame, lab) = (frame.clone(), known.lab.clone());
+        let (last_good, refusal) = (last_good.setter(), refusal.setter());
+        move |wanted| {
+            if wanted.is_none() {
+                last_good.set(None);
+                refusal.set(None);
+            }
+            let timer = wanted.clone().map(|Moved { settings, last, .. }| {
+                Timeout::new(REST, move || match lab.controlled(step, &settings, &code::loaded()) {
+                    Ok(scenario) => {
+                        let scene = stage::document(&lab, step, None, is_asked, frame.size());
+                        frame.replace(&Document {
+                            scenario: scenario.clone(),
+                            quiz: is_asked || is_presented,
+                            ..scene
+                        });
+                        last_good.set(Some(scenario));
+                        refusal.set(None);
+                    }
+                    Err(why) => refusal.set(Some((last, why))),
+                })
+            });
+            move || drop(timer)
+        }
+    });
+    let own = known.lab.scenario_of(step);
+    let scenario = last_good.as_ref().filter(|_| wanted.is_some()).unwrap_or(own);
+    // A report would answer the question.
+    let reports =
+        use_memo((known.clone(), step, (!is_asked).then(|| scenario.clone())), |(known, step, run)| {
+            run.as_ref().map(|scenario| reports(controls_of(known, *step), scenario)).unwrap_or_default()
+        });
+    let refusal = (*refusal).clone().filter(|_| wanted.is_some());
+    let initial = || controls_of(known, step).iter().map(|control| control.initial).collect();
+    let settings: Vec<usize> = wanted.map_or_else(initial, |moved| moved.settings);
+    let onset =
+        use_callback((moved.setter(), step, settings.clone()), |(last, to), (set, step, settings)| {
+            let settings =
+                settings.iter().enumerate().map(|(place, &at)| if place == last { to } else { at });
+            set.set(Some(Moved { step: *step, settings: settings.collect(), last }));
+        });
+    Controls { known: known.clone(), step, settings, reports, refusal, onset, are_moved: scenario != own }
+}
+
+fn controls_of(known: &Known, step: usize) -> &[Control] {
+    known.lab.steps.get(step).map_or(&[], |step| &step.controls)
+}
+
+/// What each control says about a run.
+fn reports(controls: &[Control], scenario: &Scenario) -> Vec<Option<String>> {
+    if controls.iter().all(|control| control.report.is_none()) {
+        return Vec::new();
+    }
+    let run = Run::whole(scenario);
+    let line = |control: &Control| {
+        control.report.as_ref().map(|report| match &run {
+            Ok(run) if run.is_done() => report.of(&*run.session()),
+            Ok(_) => "This run is too long to check.".to_owned(),
+            Err(why) => why.clone(),
+        })
+    };
+    controls.iter().map(line).collect()
+}
+
+impl Controls {
+    /// Those of them that are wanted at one place.
+    pub fn html(&self, is_here: impl Fn(&Control) -> bool) -> Option<Html> {
+        let all = controls_of(&self.known, self.step).iter().zip(&self.settings).enumerate();
+        let here = all.filter(|(_, (control, _))| is_here(control));
+        let here: Vec<Html> = here.map(|(place, (control, &at))| self.one(place, control, at)).collect();
+        (!here.is_empty()).then(|| html! { <div class="lab-controls">{ for here }</div> })
+    }
+
+    fn one(&self, place: usize, control: &Control, at: usize) -> Html {
+        let onset = self.onset.reform(move |to| (place, to));
+        let refusal = self.refusal.as_ref().filter(|refusal| refusal.0 == place);
+        let refusal =
+            refusal.map(|(_, why)| format!("{}. The diagram keeps the last run.", why.trim_end_matches('.')));
+        html! {
+            <div key={format!("{} {place}", self.step)} class="lab-control">
+                { if control.is_slider { slider(control, at, &onset) } else { switch(control, at, &onset) } }
+                <p class="control-report" role="status">{ self.reports.get(place).cloned().flatten() }</p>
+                <p class="control-refusal" role="status">{ refusal }</p>
+            </div>
+        }
+    }
+}
+
+fn slider(control: &Control, at: usize, onset: &Callback<usize>) -> Html {
+    let name = control.settings.get(at).map(|setting| setting.name.clone());
+    let onset = onset.clone();
+    let oninput = move |event: InputEvent| {
+        if let Some(to) =
+            event.target_dyn_into::<HtmlInputElement>().and_then(|field| field.value().parse().ok())
+        {
+            onset.emit(to);
+        }
+    };
+    let last = control.settings.len().saturating_sub(1);
+    html! {
+        <label class="control-row">
+            <span class="control-label">{ &control.label }</span>
+            <strong aria-hidden="true">{ name.clone() }</strong>
+            <input type="range" min="0" max={last.to_string()} value={at.to_string()} aria-valuetext={name} {oninput} />
+        </label>
+    }
+}
+
+fn switch(control: &Control, at: usize, onset: &Callback<usize>) -> Html {
+    html! {
+        <div class="control-row" role="group" aria-label={control.label.clone()}>
+            <span class="control-label">{ &control.label }</span>
+            { for control.settings.iter().enumerate().map(|(place, setting)| html! {
+                <button type="button" class="button" aria-pressed={(place == at).to_string()} onclick={onset.reform(move |_| place)}>{ &setting.name }</button>
+            }) }
+        </div>
+    }
+}
