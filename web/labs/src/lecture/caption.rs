@@ -11,6 +11,7 @@ use lightcone_web::words;
 use yew::prelude::*;
 
 use crate::course::Known;
+use crate::lab::controls::Controls;
 use crate::lab::page::tables;
 use crate::lab::prose::marked;
 use crate::lecture::{Command, Lecturing};
@@ -26,6 +27,8 @@ pub struct Props {
     pub beat: Beat,
     /// Whether the reader has edited this step's run, which the lecture does not show.
     pub is_edited: bool,
+    /// The step's sliders and switches.
+    pub controls: Controls,
     /// The lecture.
     pub lecturing: Lecturing,
     /// Shows a run of a table.
@@ -35,7 +38,7 @@ pub struct Props {
 /// What the audience reads below the diagram, and what lies over all.
 #[component]
 pub fn Caption(props: &Props) -> Html {
-    let Props { known, step, beat, is_edited, lecturing, onrun } = props;
+    let Props { known, step, beat, is_edited, controls, lecturing, onrun } = props;
     let lab = &known.lab;
     // The runs that answer are computed once.
     let right = use_memo((known.clone(), *step), |(known, step)| {
@@ -43,16 +46,23 @@ pub fn Caption(props: &Props) -> Html {
     });
     let deeds = use_memo((known.clone(), *step), |(known, step)| deeds(known, *step));
     let Some(of) = lab.steps.get(*step) else { return html! { <section /> } };
+    let beats = of.beats();
     let notice = if *is_edited { " · This is the lab's own run, without your changes." } else { "" };
     html! {
-        <section class="caption-lab" aria-label="Lecture" data-beat={name(*beat)} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
+        <section class="caption-lab" aria-label="Lecture" data-beat={if lecturing.detour.is_some() { "detour" } else { name(*beat) }} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
             <div class="caption-told" aria-live="polite">
-                <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
-                <h1>{ &of.title }</h1>
-                if *beat == Beat::Table {
-                    <div class="tables">{ tables(known, *step, onrun) }</div>
+                if let Some(happened) = &lecturing.detour {
+                    <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
+                    <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
                 } else {
-                    { content_of(of, *beat, &right, &deeds) }
+                    <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
+                    <h1>{ &of.title }</h1>
+                    if *beat == Beat::Table {
+                        <div class="tables">{ tables(known, *step, onrun) }</div>
+                    } else {
+                        { content_of(of, *beat, &right, &deeds) }
+                    }
+                    <div>{ controls.html(|control| (if control.is_after { beats.last() } else { beats.first() }) == Some(beat)) }</div>
                 }
             </div>
             { keys(lecturing) }
@@ -151,12 +161,15 @@ fn keys(lecturing: &Lecturing) -> Html {
         let obey = lecturing.obey.clone();
         Callback::from(move |_: MouseEvent| obey.emit(command))
     };
+    let is_detour = lecturing.detour.is_some();
+    let (back, on) = if is_detour { ("Step back", "Step") } else { ("Previous part", "Next part") };
     html! {
         <div class="caption-buttons">
             <p class="small" role="status">{ lecturing.blocked.then_some(NOT_OPENED) }</p>
             <div class="row" role="group" aria-label="Lecture">
-                <button type="button" class="button quiet" aria-label="Previous part" title="Previous part (←, Page Up)" onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
-                <button type="button" class="button quiet" aria-label="Next part" title="Next part (→, Space, Page Down)" onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
+                <button type="button" class="button strong" title="Back to the lab (Esc)" hidden={!is_detour} onclick={press(Command::Back)}>{ "Back to the lab" }</button>
+                <button type="button" class="button quiet" aria-label={back} title={format!("{back} (←, Page Up)")} onclick={press(Command::Go(-1))}>{ icon(Sign::StepBack) }</button>
+                <button type="button" class="button quiet" aria-label={on} title={format!("{on} (→, Space, Page Down)")} onclick={press(Command::Go(1))}>{ icon(Sign::Step) }</button>
                 <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Command::Notes)}>{ icon(Sign::Screen) }</button>
                 <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Command::Present)}>{ icon(Sign::Cross) }</button>
             </div>
