@@ -220,6 +220,10 @@ pub(crate) struct Picture {
     /// The end of the picture [default: the end of the run]. `--until` instead ends the run itself.
     #[arg(long, value_name = "TIME")]
     pub(crate) to: Option<Ns>,
+    /// What the picture is about, such as `RequestVote from B`, `call c1` or `violation`; `auto` for what happened last. It
+    /// fills the picture, and the rest is dim. It is looked for between --from and --to. Can be repeated.
+    #[arg(long, value_name = "SUBJECT", conflicts_with = "overview")]
+    pub(crate) focus: Vec<String>,
     /// The size: `slide` (16:9), `column` or `page` of a paper, or WIDTHxHEIGHT in px [default: as large as the run needs]
     #[arg(long, value_name = "SIZE", conflicts_with = "width")]
     pub(crate) size: Option<Size>,

@@ -4,6 +4,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use lightcone_diagram::{Focus, focus};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::{FRAMES_PER_S, Laid, Picture as Drawing, Size};
 use lightcone_raster::Painter;
@@ -149,6 +150,16 @@ fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Fa
     view.labels = picture.labels.unwrap_or(view.labels);
     view.stamps = picture.stamps.unwrap_or(view.stamps);
     view.overview = picture.overview;
+    if !picture.focus.is_empty() {
+        let on = picture.focus.iter().filter(|subject| *subject != "auto").cloned().collect();
+        let named = Focus { on, from: picture.from, to: picture.to.or(picture.at) };
+        focus::find(simulation.session.as_ref(), &named)
+            .map_err(|error| Failure::BadInput(error.to_string()))?;
+        view.focus = Some(named);
+    } else if picture.from.or(picture.to).is_some() {
+        // The part that was asked for takes the place of a link's focus.
+        view.focus = None;
+    }
     Ok(drawing)
 }
 

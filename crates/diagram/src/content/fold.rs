@@ -14,7 +14,9 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
 use crate::base::palette::host_hue;
+use crate::base::scene::Target;
 use crate::base::view::View;
+use crate::content::focus::Marks;
 use crate::content::locals::{Bunch, bunches};
 
 /// What the layout needs to know of a message, asked of the session once.
@@ -51,8 +53,10 @@ pub(crate) struct Stretch {
 }
 
 /// All that folds, by lane in node order.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Folds {
+    /// What is in focus. That never folds.
+    pub focus: Option<Marks>,
     /// By sender, then by message.
     pub messages: Vec<Vec<MessageSummary>>,
     /// Summaries of rewritten messages, which differ from those sent.
@@ -67,9 +71,9 @@ pub(crate) struct Folds {
 }
 
 /// Looks at every message of a run once.
-pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
+pub(crate) fn fold(session: &dyn Session, view: &View, focus: Option<Marks>) -> Folds {
     let trace = session.trace();
-    let mut folds = Folds::default();
+    let mut folds = Folds { focus, ..Folds::default() };
     for (node, lane) in trace.lanes() {
         folds.messages.push(summaries(session, view, node, lane));
         folds.forged.extend(forged(session, view, node, lane));
@@ -79,7 +83,13 @@ pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
     folds.quiet = trace.lanes().map(|(_, lane)| vec![false; lane.events.len()]).collect();
     if view.fold_routine {
         unfold(session, &mut folds);
-        let pinned = pinned(session);
+        for id in folds.focus.iter().flat_map(|focus| &focus.messages) {
+            let sent = trace.nodes().index(id.node).map(|sender| &mut folds.messages[sender]);
+            if let Some(summary) = sent.and_then(|sent| sent.get_mut(id.seq as usize - 1)) {
+                summary.folded = false;
+            }
+        }
+        let pinned = pinned(session, &folds);
         for (index, (node, lane)) in trace.lanes().enumerate() {
             folds.quiet[index] = quiet(session, &folds, node, lane, &pinned);
             stretches(&mut folds, index, node, lane, u32::MAX);
@@ -91,7 +101,7 @@ pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
 
 /// Folds what a log tells between two messages. The first of such events stands for all.
 fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
-    let pinned = pinned(session);
+    let pinned = pinned(session, folds);
     for (index, (node, lane)) in session.trace().lanes().enumerate() {
         let bunches = bunches(session, view, (node, lane), &pinned);
         for bunch in &bunches {
@@ -113,6 +123,11 @@ impl Folds {
             return Some(*summary);
         }
         self.messages.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
+    }
+
+    /// Whether there is a focus, and a mark is not in it.
+    pub fn is_aside(&self, target: Target) -> bool {
+        self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
     }
 
     pub fn is_quiet(&self, lane: usize, event: u32) -> bool {
@@ -184,13 +199,14 @@ fn changes_status(lane: &Lane, event: u32) -> bool {
     lane.statuses.binary_search_by_key(&event, |&(from, _)| from).is_ok()
 }
 
-/// Events that carry a violation or a remark: never quiet.
-fn pinned(session: &dyn Session) -> Vec<EventId> {
+/// Events that carry a violation or a remark, or are in focus: never quiet.
+fn pinned(session: &dyn Session, folds: &Folds) -> Vec<EventId> {
     let mut pinned: Vec<_> = session.trace().violations().iter().map(|violation| violation.event).collect();
     pinned.extend(session.scenario().script.iter().filter_map(|entry| match entry.action {
         Action::Note { event, .. } | Action::CrashInside { event, .. } => Some(event),
         _ => None,
     }));
+    pinned.extend(folds.focus.iter().flat_map(|focus| &focus.events));
     pinned.sort();
     pinned
 }

@@ -3,6 +3,7 @@
 pub mod critical;
 pub mod differences;
 pub(crate) mod flights;
+pub mod focus;
 pub(crate) mod fold;
 pub mod groups;
 pub(crate) mod index;

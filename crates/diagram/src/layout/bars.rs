@@ -4,7 +4,9 @@ use lightcone_sim::ids::{EventId, OpId};
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Instant, Trace};
 
+use crate::base::scene::Target;
 use crate::base::text::{shorten, width};
+use crate::content::fold::Folds;
 use crate::layout::lanes::Lanes;
 use crate::layout::weave::Weave;
 
@@ -33,6 +35,10 @@ pub(crate) struct Bar {
     pub to: f64,
     /// Where the next one begins that stands at the same height.
     pub free: f64,
+    /// Where its words begin: with it, or with the frame that it reaches into.
+    pub words: f64,
+    /// Whether there is a focus, and neither it nor one of its ends is in it.
+    pub is_aside: bool,
     /// Across: the edges of the bar.
     pub near: f64,
     pub far: f64,
@@ -44,7 +50,7 @@ fn room(text: f64) -> (f64, f64) {
 }
 
 /// All operations of a run, by where they begin. Those of one client that overlap stand beside each other.
-pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, text: f64) -> Bars {
+pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, folds: &Folds, text: f64) -> Bars {
     let (below, height) = room(text);
     let mut bars = Vec::new();
     for (lane, (node, line)) in trace.lanes().enumerate() {
@@ -65,11 +71,21 @@ pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, text: f64) -> Ba
             ends[level] = to;
             if let Some(before) = last[level].replace(bars.len()) {
                 let before: &mut Bar = &mut bars[before];
-                before.free = from;
+                before.free = before.free.min(from);
             }
             let near = across + below + level as f64 * (height + 2.0);
-            let free = f64::INFINITY;
-            bars.push(Bar { id: op.id, called, returned, from, to, free, near, far: near + height });
+            let (words, free) = match weave.window.filter(|window| from < window.1 && to > window.0) {
+                Some(window) => (from.max(window.0), window.1),
+                None => (from, f64::INFINITY),
+            };
+            let ends = op
+                .returned
+                .into_iter()
+                .chain([op.invoked])
+                .map(|index| Target::Event(EventId { node, index }));
+            let is_aside = ends.chain([Target::Op(op.id)]).all(|target| folds.is_aside(target));
+            let far = near + height;
+            bars.push(Bar { id: op.id, called, returned, from, to, free, words, is_aside, near, far });
         }
     }
     Bars::of(bars)
@@ -144,7 +160,7 @@ pub(crate) fn fitting(
 /// How far a bar reaches with what stands beside it, where that ends before a place along the axis.
 pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
     let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
-    let room = (end - bar.from - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
+    let room = (end - bar.words - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
     match fitting(session.op(bar.id).as_ref(), bar.returned.is_none(), text, room) {
         Some((words, true)) => end + 2.0 * lead + width(&words, text),
         _ => end,

@@ -18,6 +18,8 @@ pub(crate) struct Cache {
     /// By name and chunk: the last shapes of a layer, and what they were drawn for.
     pub layers: Map<(&'static str, u32), CachedLayer>,
     pub captions: Map<u32, Rc<Vec<Caption>>>,
+    /// The captions within the frame of a focus.
+    pub framed: Option<Rc<Vec<Caption>>>,
     pub related: Option<(Selected, Option<Rc<Related>>)>,
     pub overview: Option<CachedWindow>,
     /// Clocks of events, as far as they were asked for.

@@ -129,6 +129,8 @@ pub(crate) struct Ground {
     columns: usize,
     rows: usize,
     areas: Vec<Area>,
+    /// The lanes among the areas: a label that has no other place may lie over them.
+    lanes: Vec<u32>,
     lines: Vec<Line>,
     cells: Vec<Cell>,
 }
@@ -146,6 +148,9 @@ const CLEAR: f64 = 2.0;
 /// So much air is about a text, in parts of its size: two that touch would read as one.
 const AIR: (f64, f64) = (0.5, 0.25);
 
+/// Another arrow is near a label within so much of its ends and of its sides, in parts of its size.
+const NEAR: (f64, f64) = (0.6, 0.3);
+
 /// The side of a cell in px.
 const CELL: f64 = 56.0;
 
@@ -155,7 +160,7 @@ impl Ground {
         let columns = ((bounds.2 - bounds.0) / CELL).ceil().max(1.0) as usize;
         let rows = ((bounds.3 - bounds.1) / CELL).ceil().max(1.0) as usize;
         let cells = vec![Cell::default(); columns * rows];
-        Ground { bounds, columns, rows, areas: Vec::new(), lines: Vec::new(), cells }
+        Ground { bounds, columns, rows, areas: Vec::new(), lanes: Vec::new(), lines: Vec::new(), cells }
     }
 
     /// The cells that an upright rectangle touches.
@@ -181,8 +186,14 @@ impl Ground {
         }
     }
 
+    /// Takes a lane.
+    pub fn take_lane(&mut self, area: Area) {
+        self.lanes.push(self.areas.len() as u32);
+        self.take(area);
+    }
+
     /// Takes a text's area, and the air about it.
-    fn take_text(&mut self, words: &Words) {
+    pub fn take_text(&mut self, words: &Words) {
         self.take(Area::of(words).padded(words.size * AIR.0, words.size * AIR.1));
     }
 
@@ -207,11 +218,45 @@ impl Ground {
         }
     }
 
-    /// Whether an area is free, and how many lines cross it.
-    fn crossings(&self, area: &Area) -> Option<usize> {
+    fn holds(&self, area: &Area) -> bool {
         let (dx, dy) = area.reach();
         let (left, top, right, bottom) = self.bounds;
-        if area.x - dx < left || area.y - dy < top || area.x + dx > right || area.y + dy > bottom {
+        area.x - dx >= left && area.y - dy >= top && area.x + dx <= right && area.y + dy <= bottom
+    }
+
+    /// How badly a place suits the label of an arrow, if it is free and costs no more than `most`. Lanes and other arrows under
+    /// it count, and other arrows so near that it would seem to be theirs.
+    pub fn cost_at_arrow(&self, words: &Words, own: Line, most: usize) -> Option<usize> {
+        let area = Some(Area::of(words)).filter(|area| self.holds(area))?;
+        let near = area.padded(words.size * NEAR.0, words.size * NEAR.1);
+        let (mut lanes, mut lines) = (Vec::new(), Vec::new());
+        let mut cost = 0;
+        for cell in self.cells_of(&near).map(|cell| &self.cells[cell]) {
+            for index in cell.areas.iter().filter(|&&index| self.areas[index as usize].overlaps(&area)) {
+                self.lanes.binary_search(index).ok()?;
+                if !lanes.contains(index) {
+                    lanes.push(*index);
+                    cost += 2;
+                }
+            }
+            for index in &cell.lines {
+                let line = self.lines[*index as usize];
+                if line != own && near.is_crossed(line.from, line.to) && !lines.contains(index) {
+                    lines.push(*index);
+                    cost += if area.is_crossed(line.from, line.to) { 3 } else { 1 };
+                }
+            }
+            if cost > most {
+                return None;
+            }
+        }
+        // Among other arrows, a label that only stands beside its own could be any one's.
+        Some(cost + if lines.is_empty() || area.is_crossed(own.from, own.to) { 0 } else { 2 })
+    }
+
+    /// Whether an area is free, and how many lines cross it.
+    fn crossings(&self, area: &Area) -> Option<usize> {
+        if !self.holds(area) {
             return None;
         }
         let mut lines: Vec<u32> = Vec::new();
@@ -253,12 +298,12 @@ impl Ground {
     }
 
     /// Places several lines of text as one block, all or none: the first place that is free and that the fewest
-    /// arrows cross.
-    pub fn place_block(&mut self, blocks: impl IntoIterator<Item = Vec<Words>>) -> Option<Vec<Words>> {
-        let mut best: Option<(usize, Vec<Words>)> = None;
+    /// arrows cross, at most `most`.
+    pub fn place_block(&mut self, blocks: &[Vec<Words>], most: usize) -> Option<Vec<Words>> {
+        let mut best: Option<(usize, &Vec<Words>)> = None;
         for block in blocks {
             let crossings: Option<usize> = block.iter().map(|words| self.crossings(&Area::of(words))).sum();
-            let Some(crossings) = crossings else { continue };
+            let Some(crossings) = crossings.filter(|&crossings| crossings <= most) else { continue };
             if best.as_ref().is_none_or(|best| crossings < best.0) {
                 best = Some((crossings, block));
             }
@@ -267,10 +312,10 @@ impl Ground {
             }
         }
         let (_, block) = best?;
-        for words in &block {
+        for words in block {
             self.take_text(words);
         }
-        Some(block)
+        Some(block.clone())
     }
 }
 

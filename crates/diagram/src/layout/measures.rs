@@ -12,7 +12,24 @@ use crate::layout::scale::Gaps;
 /// What keeps marks apart at a zoom, and the width of a column in logical order.
 pub(crate) fn measures(session: &dyn Session, view: &View, space: &Space) -> (Gaps, f64) {
     let zoom = space.px_per_s / view.stretch / natural_zoom(session);
-    let (gaps, column) = (gaps(view, zoom), column(view, zoom));
+    with_words(session, view, zoom, (gaps(view, zoom), column(view, zoom)))
+}
+
+/// The same in a frame, where one factor scales all distances.
+pub(crate) fn scaled(session: &dyn Session, view: &View, factor: f64) -> (Gaps, f64) {
+    let (usual, by) = (gaps(view, 1.0), factor.clamp(0.2, 12.0));
+    let gaps = Gaps {
+        neighbours: usual.neighbours * by,
+        line: usual.line * by.max(0.45),
+        slant: usual.slant * by,
+        idle: usual.idle * by,
+        broken: usual.broken * by.clamp(0.4, 1.25),
+    };
+    with_words(session, view, by.min(1.0), (gaps, column(view, 1.0) * by))
+}
+
+/// Widens gaps and columns for the words that stand at each event.
+fn with_words(session: &dyn Session, view: &View, zoom: f64, (gaps, column): (Gaps, f64)) -> (Gaps, f64) {
     let mut room: f64 = 0.0;
     if view.stamps != Stamps::None {
         room = (stamps::width(session, view) + 1.2) * view.text_px;
@@ -46,7 +63,7 @@ fn column(view: &View, zoom: f64) -> f64 {
 }
 
 /// What a usual message gets along the axis: px and ns.
-const USUAL: f64 = 48.0 * 1e9;
+pub(crate) const USUAL: f64 = 48.0 * 1e9;
 
 /// What a usual event of a log gets along the axis, in px.
 const RECORDED: f64 = 24.0;

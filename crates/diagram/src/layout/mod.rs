@@ -8,6 +8,7 @@ pub(crate) mod cache;
 pub(crate) mod captions;
 pub(crate) mod cluster;
 pub(crate) mod edge;
+mod framing;
 mod gutter;
 pub(crate) mod labels;
 pub(crate) mod lanes;
@@ -40,6 +41,7 @@ use lightcone_sim::trace::Instant;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
+use crate::content::focus::gather;
 use crate::content::fold::{Folds, fold};
 use crate::content::groups::named_alike;
 use crate::content::index::Index;
@@ -109,7 +111,7 @@ impl Layout {
         }
         let folds = match known.filter(|known| known.folds_as(&view)) {
             Some(known) => known.folds.clone(),
-            None => Rc::new(fold(session, &view)),
+            None => Rc::new(fold(session, &view, view.focus.as_ref().map(|focus| gather(session, focus).0))),
         };
         let weave = Weave::new(known.map(|known| &known.weave), session, &view, &space, &lanes, &folds);
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
@@ -128,7 +130,7 @@ impl Layout {
         let trace = session.trace();
         let bands = bands(session.scenario(), trace, &lanes, view.text_px);
         stop_at_bands(&bands, trace, &lanes, &mut weave);
-        let bars = bars(trace, &lanes, &weave, view.text_px);
+        let bars = bars(trace, &lanes, &weave, &folds, view.text_px);
         let strips = strips(session, &lanes, &weave, view.text_px);
         let pulses = pulses(&folds, trace, &lanes, &weave);
         let stills = stills(trace, &weave);
@@ -204,6 +206,7 @@ impl Layout {
             && self.view.hidden_kinds == view.hidden_kinds
             && self.view.fold_local == view.fold_local
             && self.view.unfolded == view.unfolded
+            && self.view.focus == view.focus
     }
 
     /// Whether the run is seen from afar; then [`crate::overview`] draws it.

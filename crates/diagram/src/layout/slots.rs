@@ -92,19 +92,25 @@ impl Marks {
             // In true time everything stands where its time is.
             let (list, owners) = match view.scale {
                 TimeScale::True => (Vec::new(), Vec::new()),
-                _ => marks(trace, view, lanes, folds),
+                _ => marks(trace, collect_slots(trace, view, lanes, folds)),
             };
             let shown = (lanes.shown().to_vec(), lanes.rows().to_vec());
             let of = (view.scale, view.text_px, shown, folds.clone());
             Rc::new(Marks { list, owners, of })
         })
     }
+
+    /// Those of slots that were chosen for one layout alone.
+    pub(super) fn of_slots(trace: &Trace, view: &View, lanes: &Lanes, slots: Vec<Slot>) -> Marks {
+        let (list, owners) = marks(trace, slots);
+        let shown = (lanes.shown().to_vec(), lanes.rows().to_vec());
+        Marks { list, owners, of: (view.scale, view.text_px, shown, Rc::default()) }
+    }
 }
 
-/// Everything that needs a place, in order of time, and the event that each belongs to.
-fn marks(trace: &Trace, view: &View, lanes: &Lanes, folds: &Folds) -> (Vec<Mark>, Vec<Owner>) {
+/// The marks of slots, and the event that each belongs to.
+fn marks(trace: &Trace, slots: Vec<Slot>) -> (Vec<Mark>, Vec<Owner>) {
     let nodes = trace.nodes();
-    let slots = collect_slots(trace, view, lanes, folds);
     let mut place_of: Vec<Vec<u32>> =
         trace.lanes().map(|(_, lane)| vec![u32::MAX; lane.events.len()]).collect();
     let mut marks = Vec::with_capacity(slots.len());

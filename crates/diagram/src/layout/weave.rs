@@ -107,6 +107,8 @@ pub(crate) struct Weave {
     pub end: f64,
     /// Width of a column in logical order.
     pub column: f64,
+    /// The part that holds the focus, if that is framed.
+    pub window: Option<(f64, f64)>,
     /// What has a place; nothing from afar.
     marks: Option<Rc<Marks>>,
 }
@@ -148,6 +150,7 @@ impl Weave {
             length: 0.0,
             end: 0.0,
             column,
+            window: None,
             marks: None,
         };
         weave.add_arrows(trace, view, lanes, folds, gaps);
@@ -180,6 +183,7 @@ impl Weave {
             length: end + TAIL,
             end,
             column: COLUMN,
+            window: None,
             marks: None,
         };
         weave.cut_into_chunks();
@@ -343,8 +347,13 @@ impl Weave {
 
 /// The events of a lane in a chunk, by index.
 pub(crate) fn events_in(weave: &Weave, lane: usize, chunk: usize) -> std::ops::RangeInclusive<u32> {
+    events_between(weave, lane, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
+}
+
+/// The same between two places.
+pub(crate) fn events_between(weave: &Weave, lane: usize, span: (f64, f64)) -> std::ops::RangeInclusive<u32> {
     let xs = &weave.events[lane];
-    let from = xs.partition_point(|&x| x < chunk as f64 * CHUNK);
-    let to = xs.partition_point(|&x| x < (chunk + 1) as f64 * CHUNK);
+    let from = xs.partition_point(|&x| x < span.0);
+    let to = xs.partition_point(|&x| x < span.1);
     from as u32 + 1..=to as u32
 }

@@ -81,6 +81,8 @@ impl<'a> Present<'a> {
             let (area, flow) = (Area::of(&caption.words), layout.view.flow);
             let along = match caption.about {
                 About::Event(..) => return false,
+                // It was placed at what is seen of its arrow by then.
+                About::Arrow(_) if known >= layout.horizon() => return false,
                 About::Other => flow.place(caption.words.x, caption.words.y).along,
                 About::Arrow(_) => {
                     let (dx, dy) = area.reach();

@@ -1,9 +1,13 @@
 //! A text description of the diagram, for screen readers.
 
+use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 
 use crate::base::text::grouped;
 use crate::base::view::TimeScale;
+use crate::content::focus::MOST_GROUPS;
+use crate::content::titles::title as title_of_event;
 use crate::layout::Layout;
 use crate::shapes::moment::Moment;
 
@@ -36,6 +40,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     if !roles.is_empty() {
         sentences.push(roles.join(", "));
     }
+    sentences.extend(focus(moment));
     for band in layout.bands.iter().filter(|band| moment.shows(band.from)).take(8) {
         sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }
@@ -52,6 +57,28 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
         sentences.push(format!("Broken at {}: {}", violation.event, violation.text.trim_end_matches('.')));
     }
     sentences.join(". ") + "."
+}
+
+/// What is in focus, as far as it is shown: its span, and who says what to whom.
+fn focus(moment: &Moment<'_>) -> Option<String> {
+    let (focus, trace) = (moment.focus?, moment.trace);
+    let names = |nodes: Set<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
+    let said = focus.phases.iter().take(MOST_GROUPS).filter_map(|phase| {
+        let is_sent = |id: &&MsgId| trace.sender(**id).is_some_and(|event| moment.shows_event(event));
+        let sent = || phase.messages.iter().filter(is_sent);
+        let from = names(sent().map(|id| id.node).collect());
+        let to = names(sent().filter_map(|&id| Some(trace.message(id)?.to)).collect());
+        (!from.is_empty()).then(|| format!("\"{}\" from {from} to {to}", phase.label))
+    });
+    let mut parts: Vec<String> = said.collect();
+    if parts.is_empty() {
+        let shown = focus.events.iter().filter(|&&id| moment.shows_event(id)).take(4);
+        parts.extend(
+            shown.filter_map(|&id| Some(title_of_event(moment.session, trace, id, trace.event(id)?))),
+        );
+    }
+    let (from, what) = (trace.when(focus.span.0), parts.join("; "));
+    (!what.is_empty()).then(|| format!("In focus, from {from} on: {}", what.trim_end_matches('.')))
 }
 
 fn capital(text: &str) -> String {

@@ -19,7 +19,7 @@ use crate::shapes::annotations::{Depth, Present};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, describe, heads, intervals, lengths, marks, ops, through, worldlines,
+    arrows, axis, bands, cones, describe, flaws, heads, intervals, lengths, marks, ops, through, worldlines,
 };
 
 impl Layout {
@@ -32,11 +32,15 @@ impl Layout {
             now: frame.now,
             hides_future: self.view.hide_future,
             related: related.as_deref(),
+            focus: self.folds.focus.as_ref(),
         };
         let window = frame.window.unwrap_or((0.0, self.weave.length));
         let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
         painter.body();
-        let layers = painter.layers;
+        let mut layers = painter.layers;
+        for window in frame.window.into_iter().chain(self.window()) {
+            flaws::drop_cut_words(&mut layers, self.view.flow, window);
+        }
         let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
         let heads = painter.layers;
@@ -260,7 +264,8 @@ impl Painter<'_> {
 /// The event that has just happened, and the message that it handled, though they be folded. The veil begins in the
 /// midst of its mark, so that is drawn over it.
 fn current(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
-    let Some(id) = moment.trace.last_event(moment.now) else { return };
+    let last = moment.trace.last_event(moment.now);
+    let Some(id) = last.filter(|&id| !layout.folds.is_aside(Target::Event(id))) else { return };
     unfolded(pen, layout, moment, id);
     let lane = layout.nodes.index(id.node).filter(|&lane| !layout.folds.is_quiet(lane, id.index));
     let (Some(lane), Some((x, y)), Some(event)) = (lane, layout.event_at(id), moment.trace.event(id)) else {

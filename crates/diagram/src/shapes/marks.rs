@@ -16,7 +16,7 @@ use crate::content::titles::{lost_its_disk, title};
 use crate::layout::lanes::Lanes;
 use crate::layout::pulses::{Pulse, pulses_in};
 use crate::layout::weave::{Chunk, Weave, events_in};
-use crate::shapes::moment::Moment;
+use crate::shapes::moment::{ASIDE, Moment};
 use crate::shapes::pen::{AGAIN, CROSS, HEART, Pen, TIMER};
 
 /// More events than this on a lane in a chunk are drawn a px apart at least.
@@ -140,9 +140,10 @@ pub(crate) fn pulse_mark(pen: &mut Pen, moment: &Moment<'_>, pulse: &Pulse, plac
     let stretch = &pulse.stretch;
     let (class, glyph) = if pulse.is_retry { ("pulse again", AGAIN) } else { ("pulse", HEART) };
     let way = pen.way().glyph(place, glyph, u);
-    pen.circle(format!("{}-ground", stretch.first), "pulse-ground", place, 8.0 * u);
+    let aside = if moment.focus.is_some() { ASIDE } else { "" };
+    pen.circle(format!("{}-ground", stretch.first), format!("pulse-ground{aside}"), place, 8.0 * u);
     let client = if stretch.node.is_client() { " client" } else { "" };
-    pen.path(stretch.first.to_string(), format!("{class}{client}"), way)
+    pen.path(stretch.first.to_string(), format!("{class}{client}{aside}"), way)
         .hue(stretch.epoch.map(hue))
         .target(Target::Message(stretch.first))
         .title(pulse_title(moment, pulse));

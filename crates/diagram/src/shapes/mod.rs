@@ -9,6 +9,7 @@ pub(crate) mod cluster;
 mod cones;
 mod describe;
 mod draw;
+pub(crate) mod flaws;
 mod heads;
 mod intervals;
 mod lengths;

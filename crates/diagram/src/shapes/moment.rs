@@ -6,6 +6,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Instant, Trace};
 
 use crate::base::view::Selected;
+use crate::content::focus::Marks;
 use crate::content::related::Related;
 use crate::layout::weave::Arrow;
 
@@ -17,7 +18,12 @@ pub(crate) struct Moment<'a> {
     /// Whether what is not known yet is left out.
     pub hides_future: bool,
     pub related: Option<&'a Related>,
+    /// What is in focus. Then that alone decides what is dim.
+    pub focus: Option<&'a Marks>,
 }
+
+/// The classes of a mark that is not in the focus.
+pub(crate) const ASIDE: &str = " dim aside";
 
 impl Moment<'_> {
     /// Whether something that shows at this instant is drawn at all.
@@ -51,16 +57,23 @@ impl Moment<'_> {
         self.has_happened(sender) && (arrow.over > now || Key::fate(arrow.over, to, arrow.id) > self.now)
     }
 
-    /// ` dim` for what has nothing to do with the selection.
+    /// ` dim` for what has nothing to do with the focus or the selection. Faults are never out of focus.
     pub fn dim_event(&self, lane: usize, id: EventId) -> &'static str {
+        if let Some(focus) = self.focus {
+            let is_fault = self.trace.event(id).is_some_and(|event| !event.kind.is_activation());
+            return if is_fault || focus.events.contains(&id) { "" } else { ASIDE };
+        }
         match self.related {
             Some(related) if !related.has_event(self.trace, lane, id) => " dim",
             _ => "",
         }
     }
 
-    /// ` dim` for a message that has nothing to do with the selection.
+    /// ` dim` for a message that has nothing to do with the focus or the selection.
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
+        if let Some(focus) = self.focus {
+            return if focus.messages.contains(&arrow.id) { " in-focus" } else { ASIDE };
+        }
         match self.related {
             Some(related) if !related.has_arrow(self.trace, arrow) => " dim",
             _ => "",

@@ -6,7 +6,7 @@ use crate::base::text::{grouped, width};
 use crate::base::view::Flow;
 use crate::layout::bars::{AGAIN, Bar, Bars, fitting, words};
 use crate::layout::measures::CHUNK;
-use crate::shapes::moment::Moment;
+use crate::shapes::moment::{ASIDE, Moment};
 use crate::shapes::pen::Pen;
 
 /// How bars are seen.
@@ -30,7 +30,9 @@ pub(crate) fn chunk(pen: &mut Pen, moment: &Moment<'_>, bars: &Bars, chunk: usiz
     for bar in here.iter().filter(|bar| moment.shows(bar.called)) {
         draw(pen, moment, bar, viewport);
     }
-    for bar in near.iter().filter(|bar| moment.shows(bar.called) && end(bar, viewport) > from) {
+    for bar in
+        near.iter().filter(|bar| !bar.is_aside && moment.shows(bar.called) && end(bar, viewport) > from)
+    {
         label(pen, moment, bar, (from, to), viewport);
     }
 }
@@ -80,6 +82,7 @@ pub(crate) fn is_open(moment: &Moment<'_>, bar: &Bar) -> bool {
 fn draw(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, viewport: Viewport) {
     let open = is_open(moment, bar);
     let class = if open || bar.returned.is_none() { "op open" } else { "op" };
+    let class = format!("{class}{}", if bar.is_aside { ASIDE } else { "" });
     let words = words(moment.session.op(bar.id).as_ref(), open);
     let (from, to) = (at(bar.from, bar.near), at(end(bar, viewport), bar.far));
     pen.rect(bar.id.to_string(), class, from, to, viewport.text * 0.45)
@@ -94,9 +97,9 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
     let texts = moment.session.op(bar.id);
     let open = is_open(moment, bar);
     let end = end(bar, viewport);
-    let first = ((from - bar.from) / AGAIN).ceil().max(0.0) as usize;
+    let first = ((from - bar.words) / AGAIN).ceil().max(0.0) as usize;
     for count in first.. {
-        let start = bar.from + count as f64 * AGAIN;
+        let start = bar.words + count as f64 * AGAIN;
         if start >= to.min(end) {
             return;
         }

@@ -8,6 +8,8 @@ use lightcone_sim::time::Ns;
 const ACROSS_PX: f64 = 560.0;
 /// The room along the time axis that a picture is made for if nobody says. A run with much in it gets more.
 pub(super) const ALONG_PX: f64 = 1_600.0;
+/// The same for a picture with a focus.
+const FRAMED_PX: f64 = 1_200.0;
 /// The length up to which a picture whose time runs down is stretched.
 const DOWN_PX: f64 = 800.0;
 /// How much nearer than they like marks may stand for a picture to become shorter: so that labels can still be read.
@@ -37,6 +39,21 @@ pub(super) fn natural(session: &dyn Session, mut view: View, width: Option<f64>)
         view.stretch = Layout::stretch(session, &view, Space { along_px: width.unwrap_or(most), ..space });
     }
     Layout::new(session, &view, space)
+}
+
+/// The view's focus in a room, or in a width, or in the usual size.
+pub(super) fn framed(
+    session: &dyn Session,
+    view: &View,
+    room: Option<((f64, f64), bool)>,
+    width: Option<f64>,
+) -> Layout {
+    let (along_px, across_px) = match room {
+        Some(((wide, high), _)) if is_down(view) => (high, wide),
+        Some(((wide, high), fills)) => (wide, if fills { high } else { 0.0 }),
+        None => (width.unwrap_or(if is_down(view) { DOWN_PX } else { FRAMED_PX }), ACROSS_PX),
+    };
+    Layout::framed(session, view, Space { along_px, across_px, px_per_s: Layout::natural_zoom(session) })
 }
 
 /// Fits a span into a room of this width and height with text as large as can be. Where the room need not be filled, the
@@ -93,6 +110,9 @@ fn is_down(view: &View) -> bool {
 
 /// What is seen of the time axis, in px of the body.
 pub(super) fn part(layout: &Layout, (from, to): Span) -> (f64, f64) {
+    if let Some(window) = layout.window() {
+        return window;
+    }
     let from = from.map_or(0.0, |from| layout.clear_edge(layout.x_of((from, 0)) - MARGIN_PX));
     let to = to.map(|to| layout.x_of((to, u32::MAX)) + MARGIN_PX);
     (from, to.map_or(layout.length(), |to| to.min(layout.length()).max(from + 1.0)))

@@ -86,7 +86,7 @@ pub struct Picture {
     pub size: Size,
     /// For a light or a dark ground.
     pub theme: Theme,
-    /// Where it begins; `None`: at the beginning of the run.
+    /// Where it begins; `None`: at the beginning of the run. A view with a focus shows the frame of that instead.
     pub from: Option<Ns>,
     /// Where it ends; `None`: at the end of the run.
     pub to: Option<Ns>,
@@ -127,6 +127,12 @@ impl Picture {
         }
         let span = (self.from, self.to);
         let (layout, sheet) = match self.size.room() {
+            room if view.focus.is_some() && !view.overview => {
+                let width = if let Size::Wide(width) = self.size { Some(f64::from(width)) } else { None };
+                let layout = fit::framed(session, &view, room, width);
+                let sheet = room.map(|(room, fills)| fit::sheet(&layout, span, room, fills));
+                (layout, sheet)
+            }
             None => {
                 let width = if let Size::Wide(width) = self.size { Some(f64::from(width)) } else { None };
                 (fit::natural(session, view, width), None)
@@ -176,7 +182,8 @@ impl Laid {
     }
 
     fn scene(&self, session: &dyn Session, now: Key) -> Scene {
-        let frame = Frame::at(now);
+        let is_part = self.part != (0.0, self.layout.length()) && !self.layout.is_overview();
+        let frame = Frame { window: is_part.then_some(self.part), ..Frame::at(now) };
         let mut scene = if self.layout.is_overview() {
             overview(&self.layout, session, &frame).scene(&self.layout, session)
         } else {
@@ -187,9 +194,9 @@ impl Laid {
         scene
     }
 
-    /// How long the whole run is in the picture, in px.
+    /// How long the whole run is in the picture, or the frame of its focus, in px.
     pub fn length(&self) -> f64 {
-        self.layout.length()
+        self.layout.window().map_or(self.layout.length(), |(from, to)| to - from)
     }
 
     /// The width and height of the picture, in px.

@@ -12,7 +12,7 @@ use crate::content::titles::lost_its_disk;
 use crate::layout::captions::writer::{CROSSINGS, Writer};
 use crate::layout::labels::{About, Caption};
 use crate::layout::proposals::by;
-use crate::layout::weave::events_in;
+use crate::layout::weave::events_between;
 
 /// A word by an event.
 struct Word {
@@ -35,7 +35,7 @@ impl Writer<'_> {
         let trace = self.session.trace();
         let mut words = Vec::new();
         for (lane, (node, line)) in trace.lanes().enumerate() {
-            for index in events_in(&self.layout.weave, lane, self.chunk) {
+            for index in events_between(&self.layout.weave, lane, self.span) {
                 let Some(event) = line.events.get(index as usize - 1) else { continue };
                 let is_back = event.kind == EventKind::Recover;
                 words.push(Word {
@@ -107,13 +107,18 @@ impl Writer<'_> {
         if !is_same {
             contents.push(after.role.to_owned());
         }
-        contents.push([&short, epoch].concat());
+        // Beside a focus there is no abbreviation: the lane's head says it in full.
+        let is_short = self.layout.folds.focus.is_none();
+        contents.extend(is_short.then(|| [&short, epoch].concat()));
         if !is_same {
-            contents.push(short);
+            contents.extend(is_short.then_some(short));
         } else if self.flow() == Flow::LeftToRight && !epoch.is_empty() {
             contents.push(epoch.trim().to_owned());
         }
-        let next = line.statuses.get(place + 1);
+        let is_known = |index: u32| {
+            line.events.get(index as usize - 1).is_some_and(|next| self.is_known(next.key.instant()))
+        };
+        let next = line.statuses.get(place + 1).filter(|&&(index, _)| is_known(index));
         let until = next.and_then(|&(index, _)| self.layout.weave.event(lane, index));
         Some(Word {
             lane,

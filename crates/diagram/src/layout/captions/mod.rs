@@ -3,6 +3,7 @@
 //! A chunk's captions depend on the run and the view alone, never on the playhead: a step moves no word. No caption
 //! reaches beyond its chunk, so chunks need not know of each other.
 
+mod arrows;
 mod changes;
 mod spans;
 mod stamps;
@@ -12,13 +13,25 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 
 use crate::layout::Layout;
 use crate::layout::captions::writer::Writer;
-use crate::layout::labels::{Caption, Ground};
+use crate::layout::labels::{Area, Caption, Ground};
+use crate::layout::measures::CHUNK;
 use crate::layout::weave::Chunk;
 
 impl Layout {
+    /// The end of a focus whose future is hidden. Nothing after it shapes the words.
+    pub(crate) fn hidden_after(&self) -> Option<Ns> {
+        self.view.focus.as_ref().filter(|_| self.view.hide_future)?.to
+    }
+
+    /// How far along that is; without it, infinitely far.
+    pub(crate) fn horizon(&self) -> f64 {
+        self.hidden_after().map_or(f64::INFINITY, |end| self.weave.axis.x_of((end, 0)))
+    }
+
     /// A chunk's captions, placed when first asked for.
     pub(crate) fn captions(&self, session: &dyn Session, chunk: usize) -> Rc<Vec<Caption>> {
         let known = self.cache.borrow().captions.get(&(chunk as u32)).cloned();
@@ -30,23 +43,58 @@ impl Layout {
     }
 }
 
-/// Finds room for all that is to be said in a chunk, the most important first.
-pub(crate) fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> Vec<Caption> {
-    let mut writer = Writer::new(layout, session, chunk);
-    writer.take_obstacles();
-    writer.violations();
-    if layout.weave.chunks.get(chunk).is_some_and(Chunk::is_dense) {
+/// The captions of a chunk. Those within the frame of a focus are placed together, and belong to the chunk in which they end.
+fn captions(layout: &Layout, session: &dyn Session, chunk: usize) -> Vec<Caption> {
+    let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
+    let Some(window) = layout.window().filter(|window| window.0 < to && window.1 > from) else {
+        return write(layout, session, (from, to));
+    };
+    let known = layout.cache.borrow().framed.clone();
+    let framed = known.unwrap_or_else(|| Rc::new(write(layout, session, window)));
+    layout.cache.borrow_mut().framed = Some(framed.clone());
+    let ends_here = |caption: &&Caption| {
+        let area = caption.block.as_ref().map_or_else(|| Area::of(&caption.words), |(area, _)| *area);
+        let end = layout.view.flow.place(area.x + area.reach().0, area.y + area.reach().1).along;
+        (from..to).contains(&end.min(window.1 - 0.1))
+    };
+    let beside = [(from, window.0), (window.1, to)].into_iter().filter(|(from, to)| from < to);
+    framed
+        .iter()
+        .filter(ends_here)
+        .cloned()
+        .chain(beside.flat_map(|span| write(layout, session, span)))
+        .collect()
+}
+
+/// Finds room for all that is to be said in a part of the axis, the most important first.
+fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Caption> {
+    let begin = || {
+        let mut writer = Writer::between(layout, session, span);
+        writer.take_obstacles();
+        writer.violations();
+        writer
+    };
+    let about_events = |writer: &mut Writer<'_>| {
+        writer.events();
+        writer.notes();
+        writer.stamps();
+        writer.log_words();
+        writer.bands();
+        writer.pulses();
+    };
+    let mut writer = begin();
+    if layout.weave.chunks.get(writer.chunk).is_some_and(Chunk::is_dense) {
         writer.bands();
         writer.density_caption();
         return writer.captions;
     }
-    writer.events();
-    writer.notes();
-    writer.stamps();
-    writer.log_words();
-    writer.bands();
-    writer.pulses();
-    writer.arrows();
+    about_events(&mut writer);
+    if writer.arrows() > 0 {
+        // The labels of the focus come first where there is no room for both.
+        writer = begin();
+        writer.arrows();
+        about_events(&mut writer);
+    }
     writer.clocks();
     writer.captions
 }
@@ -82,7 +130,7 @@ pub(crate) fn captions_of_two(
     turn(&|writer, dense| if dense { writer.density_caption() } else { writer.pulses() });
     turn(&|writer, dense| {
         if !dense {
-            writer.arrows()
+            writer.arrows();
         }
     });
     two.map(|writer| writer.captions)

@@ -19,7 +19,7 @@ impl Writer<'_> {
             let Some(strip) = band.strips.first() else { continue };
             let [near, far] = band.span(strip, &layout.weave);
             let (from, to) = (near.0.max(far.0).max(self.span.0), near.1.min(far.1).min(self.span.1));
-            if to <= from {
+            if to <= from || !self.is_known(band.from) {
                 continue;
             }
             let class = if band.is_partition { "band-name" } else { "cut-name" };
@@ -42,7 +42,7 @@ impl Writer<'_> {
                         proposals
                     });
                     if let Some(words) = self.ground.place(strips.collect::<Vec<_>>(), CROSSINGS) {
-                        let key = format!("band-{}-{}-{piece}", band.entry, self.chunk);
+                        let key = format!("band-{}-{}-{piece}", band.entry, self.span.0 as u64);
                         self.name(key, band.entry, class, words, band.from);
                         break;
                     }

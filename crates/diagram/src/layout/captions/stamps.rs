@@ -14,7 +14,7 @@ use crate::layout::captions::writer::{CROSSINGS, Writer};
 use crate::layout::labels::{About, Caption};
 use crate::layout::measures::CHUNK;
 use crate::layout::proposals::by;
-use crate::layout::weave::events_in;
+use crate::layout::weave::events_between;
 
 impl Writer<'_> {
     /// What a logical clock shows at each event that has room for it.
@@ -61,7 +61,7 @@ impl Writer<'_> {
         let (layout, is_close) = (self.layout, class == "stamp");
         for (lane, (node, _)) in self.session.trace().lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
-            for index in events_in(&layout.weave, lane, self.chunk) {
+            for index in events_between(&layout.weave, lane, self.span) {
                 let event = EventId { node, index };
                 let Some((_, x)) = self.event_here(event) else { continue };
                 let placed = words(event, (lane, x)).into_iter().find_map(|content| {

@@ -4,23 +4,24 @@ use std::rc::Rc;
 
 use lightcone_sim::clock::Segment;
 use lightcone_sim::ids::EventId;
+use lightcone_sim::monitor::Violation;
 use lightcone_sim::scenario::Action;
 use lightcone_sim::session::Session;
-use lightcone_sim::trace::{FateKind, Instant};
+use lightcone_sim::trace::Instant;
 
 use crate::base::palette::hue;
 use crate::base::place::{Place, Words, at};
 use crate::base::scene::Target;
-use crate::base::text::{grouped, short_label};
-use crate::base::view::{Flow, Labels};
+use crate::base::text::grouped;
+use crate::base::view::Flow;
 use crate::layout::labels::{About, Area, Caption, Ground, Line};
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::{digits_of, seconds_text};
-use crate::layout::proposals::{at_arrow, blocks, by, by_pulse, by_tick, leader};
-use crate::layout::pulses::pulses_in;
+use crate::layout::proposals::{blocks, by_pulse, by_tick, leader};
+use crate::layout::pulses::{Pulse, pulses_in};
 use crate::layout::shaft::Shaft;
 use crate::layout::ticks::ticks_of;
-use crate::layout::weave::{Arrow, events_in};
+use crate::layout::weave::{Arrow, events_between};
 use crate::layout::{Layout, bars};
 
 /// A word that matters may be crossed by so many arrows before it hides; what is said of an arrow, by none: it would
@@ -30,9 +31,12 @@ pub(crate) const CROSSINGS: usize = 3;
 pub(crate) struct Writer<'a> {
     pub layout: &'a Layout,
     pub session: &'a dyn Session,
+    /// The chunk in which the span begins.
     pub chunk: usize,
-    /// The chunk's ends along the axis.
+    /// Where words may stand along the axis: a chunk, or the frame of a focus.
     pub span: (f64, f64),
+    /// See [`Layout::horizon`].
+    pub horizon: f64,
     pub text: f64,
     pub ground: Ground,
     pub captions: Vec<Caption>,
@@ -41,9 +45,14 @@ pub(crate) struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
+    /// A writer for a chunk.
     pub fn new(layout: &'a Layout, session: &'a dyn Session, chunk: usize) -> Writer<'a> {
-        let from = chunk as f64 * CHUNK;
-        let to = (from + CHUNK).min(layout.weave.length);
+        Writer::between(layout, session, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
+    }
+
+    /// A writer for any part of the axis.
+    pub fn between(layout: &'a Layout, session: &'a dyn Session, (from, to): (f64, f64)) -> Writer<'a> {
+        let to = to.min(layout.weave.length);
         let text = layout.view.text_px;
         let flow = layout.view.flow;
         let (left, top) = flow.xy(at(from, layout.lanes.from - text * 0.3));
@@ -52,13 +61,19 @@ impl<'a> Writer<'a> {
         Writer {
             layout,
             session,
-            chunk,
+            chunk: (from / CHUNK) as usize,
             span: (from, to),
+            horizon: layout.horizon(),
             text,
             ground,
             captions: Vec::new(),
             has_caption: None,
         }
+    }
+
+    /// Whether something may shape the words: not what is beyond the horizon.
+    pub fn is_known(&self, at: Instant) -> bool {
+        self.layout.hidden_after().is_none_or(|end| at.0 <= end)
     }
 
     pub fn flow(&self) -> Flow {
@@ -76,11 +91,14 @@ impl<'a> Writer<'a> {
         let unit = self.text / 12.0;
         let layout = self.layout;
         let (from, to) = self.span;
-        for (lane, _) in self.session.trace().lanes().enumerate() {
+        for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
-            self.ground.take(self.area((from + to) / 2.0, across + 1.0, (to - from) / 2.0, 4.0 * unit));
-            for index in events_in(&layout.weave, lane, self.chunk) {
-                if layout.folds.is_quiet(lane, index) {
+            self.ground.take_lane(self.area((from + to) / 2.0, across + 1.0, (to - from) / 2.0, 4.0 * unit));
+            for index in events_between(&layout.weave, lane, self.span) {
+                let event = &line.events[index as usize - 1];
+                let is_dim = event.kind.is_activation()
+                    && layout.folds.is_aside(Target::Event(EventId { node, index }));
+                if is_dim || layout.folds.is_quiet(lane, index) || !self.is_known(event.key.instant()) {
                     continue;
                 }
                 if let Some(x) = layout.weave.event(lane, index) {
@@ -88,12 +106,15 @@ impl<'a> Writer<'a> {
                 }
             }
         }
-        for pulse in pulses_in(&layout.pulses, self.chunk) {
+        for pulse in self.own_pulses() {
             if let Some(across) = layout.lanes.across_at(pulse.lane) {
                 self.ground.take(self.area(pulse.x, across + pulse.lift, 8.0 * unit, 7.0 * unit));
             }
         }
-        for bar in layout.bars.within(from, to).iter().filter(|bar| bar.to > from) {
+        for bar in layout.bars.within(from, to).iter().filter(|bar| bar.to > from && !bar.is_aside) {
+            if !self.is_known(bar.called) {
+                continue;
+            }
             let (a, b) = (bar.from.max(from), bars::reach(self.session, bar, self.text, to).min(to));
             let (near, far) = (bar.near, bar.far);
             self.ground.take(self.area((a + b) / 2.0, (near + far) / 2.0, (b - a) / 2.0, (far - near) / 2.0));
@@ -102,24 +123,32 @@ impl<'a> Writer<'a> {
             let (long, high) = ((other.along - one.along) / 2.0, (other.across - one.across) / 2.0);
             self.ground.take(self.area(one.along + long, one.across + high, long, high));
         }
-        for gap in layout.weave.axis.breaks.iter().filter(|gap| gap.to > from && gap.from < to) {
+        for gap in
+            layout.weave.axis.breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon))
+        {
             let middle = (gap.from + gap.to) / 2.0;
             let half = (layout.lanes.to - layout.lanes.from) / 2.0;
-            self.ground.take(self.area(middle, layout.lanes.from + half, 7.0, half));
+            self.ground.take_lane(self.area(middle, layout.lanes.from + half, 7.0, half));
         }
         for chunk in layout.weave.chunks_within(self.span) {
             for &place in &layout.weave.chunks[chunk].arrows {
                 let arrow = &layout.weave.arrows[place as usize];
-                if !arrow.folded && arrow.x0 < to && arrow.x1 > from {
+                let is_seen = !arrow.folded && !layout.folds.is_aside(Target::Message(arrow.id));
+                if is_seen && arrow.x0 < to && arrow.x1 > from {
                     self.take_arrow(arrow, unit);
                 }
             }
         }
     }
 
+    /// The marks of folded routine that have words: none beside a focus.
+    fn own_pulses(&self) -> &'a [Pulse] {
+        if self.layout.folds.focus.is_some() { &[] } else { pulses_in(&self.layout.pulses, self.chunk) }
+    }
+
     fn take_arrow(&mut self, arrow: &Arrow, unit: f64) {
         let Some(shaft) = Shaft::of(arrow, &self.layout.lanes) else { return };
-        let part = if arrow.held { 0.3 } else { arrow.part };
+        let part = self.seen_part(arrow);
         let end = shaft.after(part);
         if let Some(peak) = self.bow(arrow, shaft) {
             let side = at(arrow.x0 * 0.75 + arrow.x1 * 0.25, (shaft.from.across + peak.across * 3.0) / 4.0);
@@ -132,13 +161,12 @@ impl<'a> Writer<'a> {
             // Its way from there on is drawn too.
             self.ground.cross(Line { from: self.flow().xy(end), to: self.flow().xy(shaft.to) });
         }
-        let tip =
-            if arrow.part < 1.0 { end } else { shaft.after(1.0 - 8.0 * unit / shaft.length().max(16.0)) };
+        let tip = if part < 1.0 { end } else { shaft.after(1.0 - 8.0 * unit / shaft.length().max(16.0)) };
         self.ground.take(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit));
     }
 
     /// The farthest place of the bow in which a message goes to its own sender.
-    fn bow(&self, arrow: &Arrow, shaft: Shaft) -> Option<Place> {
+    pub fn bow(&self, arrow: &Arrow, shaft: Shaft) -> Option<Place> {
         let across = shaft.from.across - self.layout.lanes.gap * 0.25;
         (arrow.from == arrow.to).then(|| at((arrow.x0 + arrow.x1) / 2.0, across))
     }
@@ -150,13 +178,22 @@ impl<'a> Writer<'a> {
     /// What went wrong, in its one sentence, where it happened.
     pub fn violations(&mut self) {
         let trace = self.session.trace();
-        for (number, violation) in trace.violations().iter().enumerate() {
+        let mut violations: Vec<_> = trace.violations().iter().enumerate().collect();
+        let named = self.layout.folds.focus.as_ref().map(|focus| &focus.violations);
+        violations.sort_by_key(|(number, _)| named.is_some_and(|named| !named.contains(number)));
+        let mut told: Vec<&Violation> = Vec::new();
+        for (number, violation) in violations {
             let Some((lane, x)) = self.event_here(violation.event) else { continue };
             let from = trace.event(violation.event).map(|event| event.key.instant()).unwrap_or_default();
             if let Some(across) = self.layout.lanes.across_at(lane) {
                 let ring = 11.0 * self.text / 12.0;
                 self.ground.take(self.area(x, across, ring, ring));
             }
+            // What breaks several invariants, or one of them again, is told once. The ring's tooltip has the rest.
+            if told.iter().any(|told| told.event == violation.event || told.monitor == violation.monitor) {
+                continue;
+            }
+            told.push(violation);
             let key = format!("violation-{number}");
             let target = Some(Target::Event(violation.event));
             self.block(&key, "violation-text", (lane, x, violation.event), &violation.text, from, target);
@@ -175,13 +212,19 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// The lane and the place of an event, if words about it belong into the span.
     pub fn event_here(&self, event: EventId) -> Option<(usize, f64)> {
         if self.has_caption.is_some_and(|has_caption| has_caption(event)) {
             return None;
         }
+        let record =
+            self.session.trace().event(event).filter(|record| self.is_known(record.key.instant()))?;
+        if record.kind.is_activation() && self.layout.folds.is_aside(Target::Event(event)) {
+            return None;
+        }
         let lane = self.session.trace().nodes().index(event.node)?;
         let x = self.layout.weave.event(lane, event.index)?;
-        (x >= self.span.0 && x < self.span.0 + CHUNK).then_some((lane, x))
+        (x >= self.span.0 && x < self.span.1).then_some((lane, x))
     }
 
     /// A sentence in a few lines by an event; shorter if there is no room for all of it.
@@ -196,9 +239,13 @@ impl<'a> Writer<'a> {
     ) {
         let Some(across) = self.layout.lanes.across_at(lane) else { return };
         let words = Words::unplaced(text, self.text, class == "violation-text");
-        // Rather across an arrow than cut short.
+        // Rather far away than across an arrow, and rather that than cut short.
         let attempts = blocks(self.flow(), x, across, &words);
-        let placed = attempts.into_iter().find_map(|blocks| self.ground.place_block(blocks));
+        let is_whole =
+            |blocks: &&Vec<Vec<Words>>| blocks.iter().flatten().all(|line| !line.content.ends_with('…'));
+        let clear = attempts.iter().filter(is_whole).find_map(|blocks| self.ground.place_block(blocks, 0));
+        let placed =
+            clear.or_else(|| attempts.iter().find_map(|blocks| self.ground.place_block(blocks, usize::MAX)));
         let Some(placed) = placed else { return };
         let block = (Area::around(&placed), Rc::from(text));
         let event_at = self.flow().xy(at(x, across));
@@ -221,7 +268,7 @@ impl<'a> Writer<'a> {
     /// How often a folded stretch beats.
     pub fn pulses(&mut self) {
         let layout = self.layout;
-        for pulse in pulses_in(&layout.pulses, self.chunk) {
+        for pulse in self.own_pulses() {
             let Some(across) = layout.lanes.across_at(pulse.lane) else { continue };
             let content = format!("×{}", grouped(pulse.stretch.rounds as usize));
             let words = Words::unplaced(content, self.text, false);
@@ -241,72 +288,6 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// What messages say.
-    pub fn arrows(&mut self) {
-        let layout = self.layout;
-        if layout.view.labels == Labels::None {
-            return;
-        }
-        // Of a broadcast that says one thing to all, one arrow says it to either side first; of routine, one of all.
-        let mut labelled: Vec<(usize, u32, bool, String)> = Vec::new();
-        let mut rest = Vec::new();
-        for place in self.own_arrows() {
-            let arrow = &layout.weave.arrows[place as usize];
-            let Some(content) = self.session.message(arrow.id) else { continue };
-            let label =
-                if layout.view.labels == Labels::Kinds { content.kind.to_owned() } else { content.label };
-            let is_up = self.goes_up(arrow);
-            let is_labelled = labelled.iter().any(|(from, event, up, text)| {
-                (*from, *event) == (arrow.from, arrow.event)
-                    && (*up == is_up || arrow.routine)
-                    && *text == label
-            });
-            if is_labelled && !arrow.routine {
-                rest.push((place, label));
-            } else if !is_labelled && !label.is_empty() && self.arrow(place, &label, false) {
-                labelled.push((arrow.from, arrow.event, is_up, label));
-                if labelled.len() > 64 {
-                    labelled.remove(0);
-                }
-            }
-        }
-        for (place, label) in rest {
-            self.arrow(place, &label, true);
-        }
-    }
-
-    /// The arrows whose words stand in the chunk, in order of time: what comes later takes no room from what was before.
-    fn own_arrows(&self) -> Vec<u32> {
-        let weave = &self.layout.weave;
-        let mut places = Vec::new();
-        for chunk in weave.chunks_within(self.span).map(|chunk| &weave.chunks[chunk]) {
-            let is_own = |&&place: &&u32| {
-                let arrow = &weave.arrows[place as usize];
-                let middle = (arrow.x0 + arrow.x_end()) / 2.0;
-                let is_here = middle >= self.span.0 && middle < self.span.0 + CHUNK;
-                is_here && !arrow.folded && (!arrow.id.is_copy() || arrow.forged)
-            };
-            if !chunk.is_dense() {
-                places.extend(chunk.arrows.iter().filter(is_own));
-            }
-        }
-        places.sort_by_key(|&place| weave.arrows[place as usize].sent);
-        places
-    }
-
-    /// Whether the same words stand right beside these.
-    fn stutters(&self, words: &Words, apart: f64) -> bool {
-        let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
-        let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);
-        same.any(|caption| Area::of(&caption.words).overlaps(&area))
-    }
-
-    /// Whether a message goes to a lane before its sender's.
-    fn goes_up(&self, arrow: &Arrow) -> bool {
-        let across = |lane| self.layout.lanes.across_at(lane).unwrap_or_default();
-        across(arrow.to) < across(arrow.from)
-    }
-
     /// What clocks show that do not run true, at some of their ticks.
     pub fn clocks(&mut self) {
         let layout = self.layout;
@@ -317,9 +298,11 @@ impl<'a> Writer<'a> {
             if line.clock.segments().iter().all(runs_true) {
                 continue;
             }
-            let (ticks, step) = ticks_of(line, &layout.weave, view, self.chunk);
+            let chunks = self.chunk..(self.span.1 / CHUNK).ceil() as usize;
+            let ticks = chunks.map(|chunk| ticks_of(line, &layout.weave, view, chunk));
+            let ticks = ticks.flat_map(|(ticks, step)| ticks.into_iter().map(move |tick| (tick, step)));
             let mut last = f64::NEG_INFINITY;
-            for tick in ticks.iter().filter(|tick| tick.is_long) {
+            for (tick, step) in ticks.filter(|(tick, _)| tick.is_long) {
                 let content = seconds_text(tick.local, digits_of(step * 5.0));
                 let words = Words::unplaced(content, self.text, false);
                 if tick.x - last < self.text * 12.0 {
@@ -342,45 +325,5 @@ impl<'a> Writer<'a> {
                 });
             }
         }
-    }
-
-    /// Labels an arrow. A label is repeated only in full, and well apart.
-    fn arrow(&mut self, place: u32, label: &str, again: bool) -> bool {
-        let arrow = &self.layout.weave.arrows[place as usize];
-        let Some(shaft) = Shaft::of(arrow, &self.layout.lanes) else { return false };
-        let part = if arrow.held { 0.3 } else { arrow.part };
-        let (from, to) = (self.flow().xy(shaft.from), self.flow().xy(shaft.after(part)));
-        let first = short_label(label);
-        for content in [label, first] {
-            let words = Words::unplaced(content, self.text, false);
-            let mut proposals = match self.bow(arrow, shaft) {
-                Some(peak) => by(self.flow(), peak.along, peak.across, &words).concat(),
-                None => at_arrow(from, to, &words),
-            };
-            proposals.retain(|words| !self.stutters(words, if again { 3.0 } else { 1.0 }));
-            if let Some(words) = self.ground.place(proposals, 0) {
-                let class = match (arrow.client, arrow.fate) {
-                    (true, _) => "label client",
-                    (_, FateKind::Delivered) => "label",
-                    _ => "label lost",
-                };
-                self.add(Caption {
-                    key: arrow.id.to_string(),
-                    class,
-                    hue: arrow.epoch,
-                    target: Some(Target::Message(arrow.id)),
-                    words,
-                    leader: None,
-                    block: None,
-                    from: arrow.sent,
-                    about: About::Arrow(place),
-                });
-                return true;
-            }
-            if first == label || again {
-                break;
-            }
-        }
-        false
     }
 }

@@ -60,6 +60,7 @@ impl Overlay {
     /// What is visible of both runs at a moment. `frame.selected` is what is selected in the run of this side.
     pub fn scene(&self, two: Two<'_>, frame: &Frame, side: Side) -> Scene {
         let moment = |session| Moment {
+            focus: None,
             session,
             trace: session.trace(),
             now: frame.now,

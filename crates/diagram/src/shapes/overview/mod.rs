@@ -61,6 +61,7 @@ impl Overview {
 pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overview {
     let related = layout.related(session, frame.selected);
     let moment = Moment {
+        focus: None,
         session,
         trace: session.trace(),
         now: frame.now,

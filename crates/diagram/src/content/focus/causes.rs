@@ -1,0 +1,116 @@
+//! Follows causes: the path of a call, and the evidence of a violation.
+
+use lightcone_sim::ids::{EventId, MsgId, NodeId};
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{Cause, OpRecord};
+
+use crate::content::focus::search::Search;
+
+/// A call's messages are followed for so many hops: what a node goes on to do is no longer the call's.
+const HOPS: usize = 8;
+
+impl Search<'_> {
+    /// The messages that led to an event one after the other, the last first, back to a time.
+    pub fn chain(&self, mut event: EventId, since: Ns) -> Vec<MsgId> {
+        let mut chain = Vec::new();
+        while let (Some(record), Some(cause)) = (self.trace.event(event), self.trace.cause(event)) {
+            match record.cause {
+                Cause::Message(id) if record.at() >= since => chain.push(id),
+                Cause::Write(_) => {}
+                _ => break,
+            }
+            event = cause;
+        }
+        chain
+    }
+
+    /// Adds the calls of a client, or those that begin with some words.
+    pub fn add_calls(&mut self, client: Option<NodeId>, words: &str) -> Result<(), String> {
+        let split = |text: &str| -> Vec<String> {
+            let words = text.split(|letter: char| !letter.is_alphanumeric());
+            words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
+        };
+        let (mut is_found, mut others) = (false, Vec::new());
+        for op in self.ops() {
+            let asks = self.session.op(op.id).map(|(asks, _)| asks).unwrap_or_default();
+            if client.is_none_or(|client| client == op.id.client) && split(&asks).starts_with(&split(words)) {
+                is_found = true;
+                self.add_call(&op);
+            } else if others.len() < 8 {
+                others.push(format!("`call {} {asks}`", op.id.client));
+            }
+        }
+        let hint = if others.is_empty() { String::new() } else { format!(", only {}", others.join(", ")) };
+        if is_found { Ok(()) } else { Err(format!("no such call is open {}{hint}", self.when())) }
+    }
+
+    /// The calls that are open at some time of the span.
+    pub fn ops(&self) -> Vec<OpRecord> {
+        let is_open = |op: &&OpRecord| {
+            let (called, returned) = ends(op);
+            let (began, ended) = (self.time(called), returned.map_or(Ns::NEVER, |id| self.time(id)));
+            self.holds(began) || began < self.from && ended > self.from
+        };
+        self.trace.ops().filter(is_open).copied().collect()
+    }
+
+    /// Adds a call, what its client sends meanwhile, what follows from that, and what led to its answer.
+    fn add_call(&mut self, op: &OpRecord) {
+        let (called, returned) = ends(op);
+        let returned = returned.filter(|&id| self.time(id) <= self.to);
+        let until = returned.map_or(self.to, |id| self.time(id));
+        self.marks.ops.insert(op.id);
+        self.add_event(called);
+        let own = (called.index..returned.map_or(u32::MAX, |id| id.index.max(called.index + 1)))
+            .map(|index| EventId { index, ..called })
+            .take_while(|&id| self.time(id) <= until);
+        let mut front: Vec<EventId> = own.collect();
+        let mut seen: Set<EventId> = front.iter().copied().collect();
+        for _ in 0..HOPS {
+            for event in std::mem::take(&mut front) {
+                for id in self.trace.sends(event).map(|seq| MsgId::new(event.node, seq)) {
+                    let to = self.trace.message(id).map_or(called.node, |record| record.to);
+                    if !self.is_routine(id) && (!to.is_client() || to == called.node) {
+                        self.add_message(id);
+                        let next = self.handler(id).filter(|&next| self.time(next) < until);
+                        front.extend(next.filter(|&next| seen.insert(next)));
+                    }
+                }
+            }
+        }
+        if let Some(returned) = returned {
+            self.add_event(returned);
+            for id in self.chain(returned, self.time(called)).into_iter().take(HOPS) {
+                self.add_message(id);
+            }
+        }
+    }
+
+    /// Adds the violations of an invariant, or of all, with their evidence and the messages that those events handled.
+    pub fn add_violations(&mut self, name: &str) -> Result<(), String> {
+        let (mut is_found, mut others) = (false, Vec::new());
+        for (place, violation) in self.trace.violations().iter().enumerate() {
+            let at = self.time(violation.event);
+            if !self.holds(at) || !name.is_empty() && !violation.monitor.eq_ignore_ascii_case(name) {
+                others.push(format!("`violation {}` at {at}", violation.monitor));
+                continue;
+            }
+            is_found = true;
+            self.marks.violations.insert(place);
+            for &event in violation.evidence.iter().chain([&violation.event]) {
+                self.add_event(event);
+                self.trace.received_at(event).for_each(|id| self.add_message(id));
+            }
+        }
+        others.truncate(4);
+        let hint = if others.is_empty() { String::new() } else { format!(", only {}", others.join(", ")) };
+        if is_found { Ok(()) } else { Err(format!("no such violation happens {}{hint}", self.when())) }
+    }
+}
+
+/// The events at which a call is made and returns.
+pub(super) fn ends(op: &OpRecord) -> (EventId, Option<EventId>) {
+    let event = |index| EventId { node: op.id.client, index };
+    (event(op.invoked), op.returned.map(event))
+}

@@ -1,0 +1,55 @@
+//! Gathers messages that one label stands for: a broadcast, its answers, or a phase in which all tell all.
+
+use lightcone_sim::ids::{MsgId, NodeId};
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+
+/// Messages that say the same at about the same time, each on a link of its own.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Phase {
+    pub kind: &'static str,
+    pub label: String,
+    /// In the order of their sending.
+    pub messages: Vec<MsgId>,
+}
+
+impl Phase {
+    /// Whether several nodes broadcast in it.
+    pub fn is_mesh(&self) -> bool {
+        let senders: Set<NodeId> = self.messages.iter().map(|id| id.node).collect();
+        senders.len() > 1 && self.messages.len() >= 3 * senders.len()
+    }
+}
+
+/// The last phase with some label, while messages may still join it.
+#[derive(Default)]
+struct Open {
+    place: usize,
+    links: Set<(NodeId, NodeId)>,
+    until: Ns,
+}
+
+/// The phases of some messages, by when they begin.
+pub(super) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId>) -> Vec<Phase> {
+    let mut records: Vec<_> = messages.filter_map(|id| Some((id, session.trace().message(id)?))).collect();
+    records.sort_by_key(|(id, record)| (record.sent, *id));
+    let mut phases: Vec<Phase> = Vec::new();
+    let mut open: Map<(&'static str, String), Open> = Map::new();
+    for (id, record) in records {
+        let Some(content) = session.message(id) else { continue };
+        let last = open.or_default((content.kind, content.label.clone()));
+        let link = (id.node, record.to);
+        let is_again = last.links.contains(&link) && !id.is_copy();
+        if last.links.is_empty() || is_again || record.sent.0 > last.until {
+            *last = Open { place: phases.len(), ..Open::default() };
+            phases.push(Phase { kind: content.kind, label: content.label, messages: Vec::new() });
+        }
+        // The answers to one broadcast set out up to a few flights apart.
+        let flight = if record.natural.0 == Ns::NEVER { 0 } else { record.natural.0.since(record.sent.0).0 };
+        last.until = last.until.max(record.sent.0 + Ns(flight.saturating_mul(4)));
+        last.links.insert(link);
+        phases[last.place].messages.push(id);
+    }
+    phases
+}

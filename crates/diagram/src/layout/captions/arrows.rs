@@ -1,0 +1,191 @@
+//! Labels for messages. A label touches its own arrow, and a broadcast has one.
+
+use lightcone_sim::ids::MsgId;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::trace::FateKind;
+
+use crate::base::place::Words;
+use crate::base::scene::Target;
+use crate::base::text::{short_label, shorten};
+use crate::base::view::{Flow, Labels};
+use crate::content::focus::Phase;
+use crate::layout::captions::writer::Writer;
+use crate::layout::labels::{About, Area, Caption, Line};
+use crate::layout::proposals::{at_arrow, by, on_arrow};
+use crate::layout::shaft::Shaft;
+use crate::layout::weave::Arrow;
+
+/// How hard a label looks for room.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effort {
+    /// It repeats another: only well apart from that.
+    Again,
+    /// Only where no other arrow is near.
+    Clear,
+    /// On its arrow if need be, over lanes and other arrows.
+    Anywhere,
+}
+
+impl Writer<'_> {
+    /// What messages say. Gives the number of groups in focus for which there was no room.
+    pub fn arrows(&mut self) -> usize {
+        let layout = self.layout;
+        if layout.view.labels == Labels::None {
+            return 0;
+        }
+        let own = self.own_arrows();
+        if let Some(focus) = &layout.folds.focus {
+            return self.phases(&focus.phases, &own);
+        }
+        let mut labelled: Set<(usize, u32, String)> = Set::new();
+        for place in own {
+            let arrow = &layout.weave.arrows[place as usize];
+            let Some(content) = self.session.message(arrow.id) else { continue };
+            let label =
+                if layout.view.labels == Labels::Kinds { content.kind.to_owned() } else { content.label };
+            let broadcast = (arrow.from, arrow.event, label);
+            let (label, short) = (&broadcast.2, short_label(&broadcast.2));
+            if label.is_empty() || labelled.contains(&broadcast) {
+                continue;
+            }
+            let mut say = |content: &str| self.label(&[place], content, Effort::Clear).is_some();
+            if say(label) || short != label && say(short) {
+                labelled.insert(broadcast);
+            }
+        }
+        0
+    }
+
+    /// Gives each group in focus a label, and then those of its other senders one that have room for it.
+    fn phases(&mut self, phases: &[Phase], own: &[u32]) -> usize {
+        let (layout, text) = (self.layout, self.text);
+        let arrow = |place: u32| &layout.weave.arrows[place as usize];
+        let mut groups: Vec<(&str, &Phase, Vec<u32>, Option<u32>)> = Vec::new();
+        for phase in phases {
+            let ids: Set<MsgId> = phase.messages.iter().copied().collect();
+            let places: Vec<u32> =
+                own.iter().copied().filter(|&place| ids.contains(&arrow(place).id)).collect();
+            let label = if layout.view.labels == Labels::Kinds { phase.kind } else { &phase.label };
+            groups.extend((!places.is_empty()).then_some((label, phase, places, None)));
+        }
+        // A group with few arrows has few places to choose from.
+        groups.sort_by_key(|(_, _, places, _)| places.len());
+        for effort in [Effort::Clear, Effort::Anywhere] {
+            for (label, _, places, said) in groups.iter_mut().filter(|group| group.3.is_none()) {
+                *said = self.label(places, label, effort);
+            }
+        }
+        for (label, _, places, said) in groups.iter_mut().filter(|group| group.3.is_none()) {
+            let shorter = shorten(label, text, text * 9.0).into_iter().chain([short_label(label).to_owned()]);
+            *said = shorter.into_iter().find_map(|short| self.label(places, &short, Effort::Anywhere));
+        }
+        for (label, phase, places, said) in &groups {
+            let Some(said) = said.filter(|_| !phase.is_mesh()) else { continue };
+            let sender = |place: u32| (arrow(place).from, arrow(place).event);
+            let senders: Set<_> = places.iter().map(|&place| sender(place)).collect();
+            for other in senders.into_iter().filter(|&other| other != sender(said)) {
+                let sent: Vec<u32> = places.iter().copied().filter(|&place| sender(place) == other).collect();
+                self.label(&sent, label, Effort::Again);
+            }
+        }
+        groups.iter().filter(|group| group.3.is_none()).count()
+    }
+
+    /// The arrows whose words stand in the span, in order of time: what comes later takes no room from what was before.
+    fn own_arrows(&self) -> Vec<u32> {
+        let weave = &self.layout.weave;
+        let mut places = Vec::new();
+        for chunk in weave.chunks_within(self.span).map(|chunk| &weave.chunks[chunk]) {
+            let is_own = |&&place: &&u32| {
+                let arrow = &weave.arrows[place as usize];
+                let middle = arrow.x0 + (arrow.x1 - arrow.x0) * self.seen_part(arrow) / 2.0;
+                let is_here = middle >= self.span.0 && middle < self.span.1;
+                let is_news = !arrow.id.is_copy() || arrow.forged || self.layout.folds.focus.is_some();
+                is_here && !arrow.folded && is_news
+            };
+            if !chunk.is_dense() {
+                places.extend(chunk.arrows.iter().filter(is_own));
+            }
+        }
+        places.sort_by_key(|&place| weave.arrows[place as usize].sent);
+        places
+    }
+
+    /// How much of its way an arrow is drawn: in a frame whose future is hidden or cut off, up to there.
+    pub fn seen_part(&self, arrow: &Arrow) -> f64 {
+        let end = self.horizon.min(self.layout.weave.window.map_or(f64::INFINITY, |window| window.1));
+        let seen = ((end - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
+        if arrow.held { 0.3 } else { arrow.part.min(seen) }
+    }
+
+    /// Whether the same words stand right beside these.
+    fn stutters(&self, words: &Words, apart: f64) -> bool {
+        let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
+        let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);
+        same.any(|caption| Area::of(&caption.words).overlaps(&area))
+    }
+
+    /// Places for a label at an arrow, the best first, and the arrow's own line.
+    fn proposals(&self, arrow: &Arrow, words: &Words, effort: Effort) -> Option<(Vec<Words>, Line)> {
+        let shaft = Shaft::of(arrow, &self.layout.lanes)?;
+        let (from, to) = (self.flow().xy(shaft.from), self.flow().xy(shaft.after(self.seen_part(arrow))));
+        let mut proposals = match self.bow(arrow, shaft) {
+            Some(peak) => by(self.flow(), peak.along, peak.across, words).concat(),
+            None => at_arrow(from, to, words),
+        };
+        match effort {
+            Effort::Anywhere => {
+                proposals.splice(0..0, on_arrow(from, to, words));
+                // A stub has no side to stand at.
+                let end = self.flow().place(to.0, to.1);
+                proposals.extend(by(self.flow(), end.along, end.across, words)[0].drain(..4));
+            }
+            Effort::Again => proposals.retain(|words| !self.stutters(words, 3.0)),
+            Effort::Clear => proposals.retain(|words| !self.stutters(words, 1.0)),
+        }
+        Some((proposals, Line { from, to }))
+    }
+
+    /// Labels the one of some arrows at which the label is clearest.
+    fn label(&mut self, places: &[u32], label: &str, effort: Effort) -> Option<u32> {
+        let layout = self.layout;
+        let in_focus = layout.folds.focus.is_some();
+        let larger = if in_focus && self.flow() == Flow::LeftToRight { 13.0 / 12.0 } else { 1.0 };
+        let words = Words::unplaced(label, self.text * larger, in_focus);
+        let most = if effort == Effort::Anywhere { usize::MAX } else { 0 };
+        let mut best: Option<(usize, Words, u32)> = None;
+        'search: for &place in places {
+            let (proposals, own) = self.proposals(&layout.weave.arrows[place as usize], &words, effort)?;
+            for words in proposals {
+                let Some(cost) = self.ground.cost_at_arrow(&words, own, most) else { continue };
+                if best.as_ref().is_none_or(|best| cost < best.0) {
+                    best = Some((cost, words, place));
+                }
+                if cost == 0 {
+                    break 'search;
+                }
+            }
+        }
+        let (_, words, place) = best?;
+        self.ground.take_text(&words);
+        let arrow = &layout.weave.arrows[place as usize];
+        let class = match (arrow.client, arrow.fate) {
+            (true, _) => "label client",
+            _ if !self.is_known(arrow.over) => "label",
+            (_, FateKind::Delivered) => "label",
+            _ => "label lost",
+        };
+        self.add(Caption {
+            key: arrow.id.to_string(),
+            class,
+            hue: arrow.epoch,
+            target: Some(Target::Message(arrow.id)),
+            words,
+            leader: None,
+            block: None,
+            from: arrow.sent,
+            about: About::Arrow(place),
+        });
+        Some(place)
+    }
+}

@@ -1,0 +1,255 @@
+//! Frames a focus: chooses the axis on which it fills the room.
+//!
+//! Between the first and the last mark of the focus, only the focus and faults have places of their own. The rest stands where
+//! its time is, or is left out where the axis is broken. One factor scales all distances, and a few tries find it.
+
+use std::rc::Rc;
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+
+use crate::base::view::{Flow, Space, TimeScale, View};
+use crate::content::flights::ending;
+use crate::content::focus::Marks as InFocus;
+use crate::content::fold::Folds;
+use crate::layout::measures::{USUAL, natural_zoom, scaled};
+use crate::layout::scale::Axis;
+use crate::layout::slots::{Marks, Slot, axis, collect_slots};
+use crate::layout::weave::Weave;
+use crate::layout::{Layout, longest};
+
+/// The least factor: marks are still told apart.
+const TIGHTEST: f64 = 0.3;
+
+/// With more dim messages than this in the frame, none of them is drawn.
+const MOST_DIM: usize = 240;
+
+impl Layout {
+    /// The layout in which the view's focus fills `space.along_px`, less the heads and the tail. [`Layout::window`] is that
+    /// part of it. It chooses the zoom by itself. A view without a focus has the default one.
+    pub fn framed(session: &dyn Session, view: &View, space: Space) -> Layout {
+        let focus = Some(view.focus.clone().unwrap_or_default());
+        let view = View { focus, stretch: 1.0, overview: false, ..view.clone() };
+        let plain = Layout::new(session, &view, Space { px_per_s: natural_zoom(session), ..space });
+        let Some(marks) = &plain.folds.focus else { return plain };
+        let (trace, view) = (session.trace(), &plain.view);
+        let framing = Framing::new(session, &plain, marks);
+        let (room, margin) =
+            (plain.room(), view.text_px * if view.flow == Flow::TopToBottom { 2.2 } else { 4.0 });
+        let factor = framing.factor(room, margin.min(room / 4.0));
+        let (placed, (first, last)) = framing.place(factor);
+        // Room that the focus leaves goes to what led to it, more than to what follows.
+        let long = room.max(last - first + 2.0 * margin.min(room / 4.0) - 0.5);
+        let spare = long - (last - first);
+        let from = (first - (spare / 2.0).max(spare * 0.6 - margin * 0.2)).max(0.0).round();
+        let window = (from, from + long);
+        let mut folds = Folds::clone(&plain.folds);
+        framing.leave_out(&placed.0, &mut folds);
+        let measures = scaled(session, view, factor);
+        let mut weave = Weave::on_axis(trace, view, (&plain.lanes, &folds), placed, measures);
+        (weave.window, weave.length) = (Some(window), weave.length.max(window.1));
+        weave.cut_into_chunks();
+        let sized = (view.clone(), Space { px_per_s: framing.zoom(factor), ..plain.space });
+        let folding = (Rc::new(folds), plain.stales.clone());
+        Layout { is_folded: false, ..Layout::assemble(session, sized, plain.lanes.clone(), folding, weave) }
+    }
+
+    /// The part of the body that holds the focus, in px along the time axis; `None` unless the layout is [`Layout::framed`].
+    /// It is longer than the room where the focus does not fit.
+    pub fn window(&self) -> Option<(f64, f64)> {
+        self.weave.window
+    }
+
+    /// The room for the body along the time axis.
+    pub(crate) fn room(&self) -> f64 {
+        (self.space.along_px - self.gutter() - self.tail()).max(self.view.text_px * 8.0)
+    }
+}
+
+/// What all tries have in common.
+struct Framing<'a> {
+    session: &'a dyn Session,
+    view: &'a View,
+    space: Space,
+    focus: &'a InFocus,
+    /// From when to when the frame goes.
+    span: (Ns, Ns),
+    /// The zoom at a factor of 1.
+    px_per_s: f64,
+    marks: Marks,
+}
+
+impl<'a> Framing<'a> {
+    fn new(session: &'a dyn Session, plain: &'a Layout, focus: &'a InFocus) -> Framing<'a> {
+        let (trace, view) = (session.trace(), &plain.view);
+        let records =
+            || focus.messages.iter().filter_map(|&id| trace.message(id)).filter(|record| !record.is_held());
+        let mut flights: Vec<u64> = records().map(|record| record.natural.0.since(record.sent.0).0).collect();
+        flights.sort();
+        let natural = (USUAL / natural_zoom(session)) as u64;
+        let usual = match flights.get(flights.len() * 4 / 5) {
+            Some(&flight) => flight.clamp(natural / 8, natural.saturating_mul(64)),
+            None => natural.max(focus.span.1.since(focus.span.0).0 / 3),
+        };
+        // The frame holds the playhead, and where what is then under way will soon land.
+        let to =
+            view.focus.as_ref().and_then(|focus| focus.to).map_or(focus.span.1, |to| to.min(trace.reached()));
+        let soon =
+            if view.hide_future { to } else { (to + Ns(usual.saturating_mul(3))).min(trace.reached()) };
+        let end = records().map(|record| record.fate.at.0).filter(|&at| at <= soon).fold(to, Ns::max);
+        let span = (focus.span.0, end);
+        let slots = slots(trace, plain, focus, span);
+        let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
+        Framing {
+            session,
+            view,
+            space: plain.space,
+            focus,
+            span,
+            px_per_s: USUAL / usual.max(1) as f64,
+            marks,
+        }
+    }
+
+    fn zoom(&self, factor: f64) -> f64 {
+        (self.px_per_s * factor).min(longest(self.session.trace().reached()))
+    }
+
+    /// The axis and the events' places at a factor, and from where to where the focus then reaches.
+    fn place(&self, factor: f64) -> ((Axis, Vec<Vec<f64>>), (f64, f64)) {
+        let trace = self.session.trace();
+        let measures = scaled(self.session, self.view, factor);
+        let space = Space { px_per_s: self.zoom(factor), ..self.space };
+        let (axis, events) = axis(trace, self.view, &space, &self.marks, measures);
+        let x = |id: EventId| {
+            let own = *events[trace.nodes().index(id.node)?].get(id.index as usize - 1)?;
+            Some(if own.is_nan() { axis.x_of(trace.event(id)?.key.instant()) } else { own })
+        };
+        let mut reach = (axis.x_of((self.span.0, 0)), axis.x_of((self.span.1, u32::MAX)));
+        for x in self.focus.events.iter().filter_map(|&id| x(id)) {
+            reach = (reach.0.min(x), reach.1.max(x));
+        }
+        // What no event handles has a way all the same.
+        for &id in &self.focus.messages {
+            let way = match trace.message(id) {
+                Some(record) if record.is_held() => 2.0,
+                Some(record) if record.fate.event == 0 && ending(record).0.0 <= self.span.1 => {
+                    ending(record).1
+                }
+                _ => continue,
+            };
+            reach.1 = reach.1.max(trace.sender(id).and_then(x).unwrap_or(0.0) + way * measures.0.slant);
+        }
+        ((axis, events), reach)
+    }
+
+    /// The factor at which the focus fills the room between two margins, as far as that leaves it readable.
+    fn factor(&self, room: f64, margin: f64) -> f64 {
+        let wanted = room - 2.0 * margin;
+        match (self.view.scale, self.view.flow) {
+            (TimeScale::True, _) if self.span.0 < self.span.1 => self.solve(wanted, (1e-6, 1e4)),
+            (_, Flow::LeftToRight) => self.solve(wanted, (TIGHTEST, 12.0)),
+            // Where time runs down, labels need more room, and readers scroll: up to two screens.
+            (_, Flow::TopToBottom) => {
+                let fitting = self.solve(wanted, (TIGHTEST, 5.0));
+                if fitting >= 0.7 { fitting } else { self.solve(wanted + room, (TIGHTEST, 0.7)) }
+            }
+        }
+    }
+
+    /// The greatest factor in a range at which the focus is no longer than wanted. Its length is nearly linear in the factor.
+    fn solve(&self, wanted: f64, (least, most): (f64, f64)) -> f64 {
+        let excess = |factor: f64| {
+            let (_, (first, last)) = self.place(factor);
+            (factor, last - first - wanted)
+        };
+        let (mut low, mut high) = (excess(least), excess(most));
+        if low.1 >= 0.0 || high.1 <= 0.0 {
+            return if high.1 <= 0.0 { most } else { least };
+        }
+        for _ in 0..6 {
+            // It aims a little short, so that it ends on the side that fits.
+            let next = excess((low.0 + (high.0 - low.0) * (-2.0 - low.1) / (high.1 - low.1)).max(low.0));
+            *(if next.1 <= 0.0 { &mut low } else { &mut high }) = next;
+            if low.1 > -6.0 {
+                break;
+            }
+        }
+        low.0
+    }
+
+    /// Folds the dim traffic for which the frame has no room: in breaks of the axis, or all if it is too much.
+    fn leave_out(&self, axis: &Axis, folds: &mut Folds) {
+        let trace = self.session.trace();
+        let within = |at: Ns| (self.span.0..=self.span.1).contains(&at);
+        let in_break = |at| {
+            let x = axis.x_of(at);
+            axis.breaks.get(axis.breaks.partition_point(|gap| gap.to <= x)).is_some_and(|gap| gap.from < x)
+        };
+        let mut dim = Vec::new();
+        for (lane, (node, line)) in trace.lanes().enumerate() {
+            for ((record, seq), summary) in line.messages.iter().zip(1..).zip(&mut folds.messages[lane]) {
+                if within(record.sent.0)
+                    && !summary.folded
+                    && !self.focus.messages.contains(&MsgId::new(node, seq))
+                {
+                    summary.folded = in_break(record.sent) && in_break(ending(record).0);
+                    dim.extend((!summary.folded).then_some((lane, seq as usize - 1)));
+                }
+            }
+        }
+        let is_crowded = dim.len() > MOST_DIM;
+        for (lane, place) in dim.into_iter().filter(|_| is_crowded) {
+            folds.messages[lane][place].folded = true;
+        }
+        for (lane, (node, line)) in trace.lanes().enumerate() {
+            for ((event, index), quiet) in line.events.iter().zip(1..).zip(&mut folds.quiet[lane]) {
+                if within(event.at()) && !has_place(trace, self.focus, EventId { node, index }) {
+                    *quiet |= is_crowded || in_break(event.key.instant());
+                }
+            }
+        }
+    }
+}
+
+/// Whether an event has a place of its own within the frame.
+fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
+    focus.events.contains(&id) || trace.event(id).is_some_and(|event| !event.kind.is_activation())
+}
+
+/// What needs a place: outside the span all as ever, within it the focus and the faults.
+fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns)) -> Vec<Slot> {
+    let mut slots = collect_slots(trace, &plain.view, &plain.lanes, &plain.folds);
+    let is_logical = plain.view.scale == TimeScale::Logical;
+    let free = |at, cause| Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause };
+    slots.retain_mut(|slot| {
+        if !(span.0..=span.1).contains(&slot.at.0) {
+            return true;
+        }
+        let is_caused = slot.cause.is_some_and(|id| focus.messages.contains(&id));
+        let event = slot.owner.map(|(lane, index)| EventId { node: trace.nodes().at(lane), index });
+        let stays = is_caused || event.is_some_and(|id| has_place(trace, focus, id));
+        slot.drawn &= stays;
+        if !stays {
+            slot.room = 0.0;
+        }
+        if !is_caused && !is_logical {
+            slot.cause = None;
+        }
+        // In causal order no place follows from a time.
+        stays || is_logical
+    });
+    for &id in &focus.messages {
+        let lost = trace.message(id).filter(|record| record.fate.event == 0 && record.fate.at.0 <= span.1);
+        slots.extend(lost.map(|record| free(record.fate.at, Some(id))));
+    }
+    for at in [span.0, span.1, trace.reached()] {
+        if slots.iter().all(|slot| slot.at.0 != at) {
+            slots.push(free((at, 0), None));
+        }
+    }
+    slots.sort_by_key(|slot| slot.at);
+    slots
+}

@@ -1,0 +1,141 @@
+//! Finds what keeps a picture from being read, and leaves out words that the edge of a window would cut.
+
+use std::fmt;
+use std::rc::Rc;
+
+use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::session::Session;
+
+use crate::base::place::Words;
+use crate::base::scene::{Geometry, Layer, Shape, Target};
+use crate::base::view::{Flow, Frame, Labels};
+use crate::content::focus::{Marks, Phase};
+use crate::layout::Layout;
+use crate::layout::labels::Area;
+
+/// Something that keeps a picture from being read.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum Flaw {
+    /// The focus does not lie within what is seen.
+    OutOfFrame {
+        /// The length that a picture needs to show it, in px.
+        needs: f64,
+        /// The length that there is.
+        room: f64,
+    },
+    /// The edge of the picture cuts this label.
+    Cut(String),
+    /// These labels lie over one another.
+    Overlap(String, String),
+    /// A group of messages in focus has no room for this label.
+    Unlabelled(String),
+}
+
+impl fmt::Display for Flaw {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Flaw::OutOfFrame { needs, room } => {
+                write!(f, "the focus is out of its frame: it needs {needs:.0} px, and there are {room:.0}")
+            }
+            Flaw::Cut(label) => write!(f, "the edge of the picture cuts the label \"{label}\""),
+            Flaw::Overlap(one, other) => write!(f, "the labels \"{one}\" and \"{other}\" overlap"),
+            Flaw::Unlabelled(label) => {
+                write!(f, "the message \"{label}\" is in focus, but has no room for its label")
+            }
+        }
+    }
+}
+
+/// The layers whose words stand among the arrows.
+const WORDS: [&str; 4] = ["labels", "said", "ops", "op-words"];
+
+/// The flaws of a picture at a moment. What is seen is the frame's window, or else the layout's, or else all.
+pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw> {
+    let window = frame.window.or(layout.window()).unwrap_or((0.0, layout.length()));
+    let flow = layout.view.flow;
+    let scene = layout.scene(session, &Frame { window: Some(window), ..frame.clone() });
+    let layers = scene.layers.iter().filter(|layer| WORDS.contains(&layer.name));
+    let mut seen: Vec<(Words, Option<Target>)> = layers
+        .flat_map(|layer| layer.shapes.iter())
+        .filter_map(|shape| Some((words(shape)?, shape.target)))
+        .collect();
+    seen.retain(|(words, _)| reach(flow, words).1 > window.0 && reach(flow, words).0 < window.1);
+    let mut flaws = Vec::new();
+    for (place, (one, _)) in seen.iter().enumerate() {
+        let area = Area::of(one);
+        let (middle, half) = (flow.place(area.x, area.y), flow.place(area.reach().0, area.reach().1));
+        if middle.across < half.across || middle.across + half.across > layout.across() {
+            flaws.push(Flaw::Cut(one.content.clone()));
+        }
+        let over =
+            seen[..place].iter().filter(|(other, _)| Area::of(other).padded(-1.0, -1.0).overlaps(&area));
+        flaws.extend(over.map(|(other, _)| Flaw::Overlap(other.content.clone(), one.content.clone())));
+    }
+    let Some(focus) = &layout.folds.focus else { return flaws };
+    flaws.extend(out_of_frame(layout, focus, window));
+    for phase in focus.phases.iter().filter(|phase| needs_label(layout, session, frame, phase)) {
+        let says = |target: Option<Target>| matches!(target, Some(Target::Message(id)) if phase.messages.contains(&id));
+        if !seen.iter().any(|(_, target)| says(*target)) {
+            let mut placed = layout.chunks_in(window).map(|chunk| layout.captions(session, chunk));
+            let is_cut =
+                placed.any(|all| all.iter().any(|one| says(one.target) && is_cut(flow, &one.words, window)));
+            flaws.push(if is_cut {
+                Flaw::Cut(phase.label.clone())
+            } else {
+                Flaw::Unlabelled(phase.label.clone())
+            });
+        }
+    }
+    flaws
+}
+
+/// Whether a message of a group is drawn, and has been sent.
+fn needs_label(layout: &Layout, session: &dyn Session, frame: &Frame, phase: &Phase) -> bool {
+    let trace = session.trace();
+    let is_drawn = |&id: &MsgId| {
+        let sent = trace.sender(id).and_then(|event| trace.event(event));
+        layout.message_at(session, id).is_some() && sent.is_some_and(|event| event.key <= frame.now)
+    };
+    layout.view.labels != Labels::None && phase.messages.iter().any(is_drawn)
+}
+
+fn out_of_frame(layout: &Layout, focus: &Marks, window: (f64, f64)) -> Option<Flaw> {
+    let along = |&id: &EventId| layout.event_at(id).map(|(x, y)| layout.view.flow.place(x, y).along);
+    let reach = focus.events.iter().filter_map(along).fold(window, |(from, to), x| (from.min(x), to.max(x)));
+    // Where time runs down, readers scroll.
+    let screens = if layout.view.flow == Flow::TopToBottom { 2.0 } else { 1.0 };
+    let long = window.1 - window.0;
+    let room = if layout.window() == Some(window) { layout.room() * screens } else { long };
+    let needs = reach.1 - reach.0;
+    (needs > room.min(long) + 1.0).then_some(Flaw::OutOfFrame { needs, room })
+}
+
+fn words(shape: &Shape) -> Option<Words> {
+    let &Geometry::Text { x, y, anchor, rotate, size, ref content } = &shape.geometry else { return None };
+    Some(Words { x, y, anchor, rotate, size, bold: false, content: content.clone() })
+}
+
+/// From where to where a text reaches along the time axis.
+fn reach(flow: Flow, words: &Words) -> (f64, f64) {
+    let area = Area::of(words);
+    let (middle, half) = (flow.place(area.x, area.y).along, flow.place(area.reach().0, area.reach().1).along);
+    (middle - half, middle + half)
+}
+
+fn is_cut(flow: Flow, words: &Words, window: (f64, f64)) -> bool {
+    let (from, to) = reach(flow, words);
+    [window.0, window.1].into_iter().any(|edge| from + 0.5 < edge && edge < to - 0.5)
+}
+
+/// Leaves out the words that the edges of a window would cut. Layers without such words stay the same.
+pub(crate) fn drop_cut_words(layers: &mut [Layer], flow: Flow, window: (f64, f64)) {
+    let is_cut = |shape: &Shape| words(shape).is_some_and(|words| is_cut(flow, &words, window));
+    let has_words =
+        |layer: &&mut Layer| WORDS.contains(&layer.name) || matches!(layer.name, "axis" | "breaks");
+    for layer in layers.iter_mut().filter(has_words) {
+        if layer.shapes.iter().any(is_cut) {
+            layer.shapes = Rc::new(layer.shapes.iter().filter(|shape| !is_cut(shape)).cloned().collect());
+        }
+    }
+}
