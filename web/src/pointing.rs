@@ -80,12 +80,7 @@ fn lab(is_embedded: bool) -> Option<Window> {
 
 /// The sandbox's side, for the element that holds the diagram. `span` is where the phrases' subjects are sought first.
 #[hook]
-pub fn use_pointing(
-    node: &NodeRef,
-    (run, plan): (&Run, Option<Plan>),
-    span: Option<Focus>,
-    is_embedded: bool,
-) {
+pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<Focus>, is_embedded: bool) {
     let told = use_state_eq(String::new);
     let (pointed, phrases) = told.split_once('\n').unwrap_or_default();
     let marks = use_memo((run.clone(), phrases.to_owned(), span), |(run, phrases, span)| {

@@ -187,7 +187,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let playing = Playing { now: work.now, gone: work.gone, playing: work.playing, fits, opens, steady };
     let scroll = use_scroll(&node, plan.clone(), flow, playing, actions.look.clone());
     use_motion(&node, plan.clone(), work.scenario.seed);
-    use_pointing(&node, (&work.run, plan.clone()), staged.focus.clone(), steady || props.fixed);
+    use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
     use_shown(&props.look, plan.as_ref(), space, *natural * stretch, &actions);
     let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
