@@ -15,6 +15,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug)]
 pub struct Ping {
     params: Params,
+    /// Whether A is the only node, and has nobody to ask.
+    is_alone: bool,
 }
 
 /// How A asks.
@@ -129,10 +131,10 @@ impl Protocol for Ping {
         ("bytes", "how long a ping is, in bytes"),
     ];
 
-    fn new(params: Params, _: Nodes) -> Result<Ping, String> {
+    fn new(params: Params, nodes: Nodes) -> Result<Ping, String> {
         match params {
             Params { every: Ns(..1_000), .. } => Err("`every` must be at least 1 µs".to_owned()),
-            Params { burst: 1..=1_000, .. } => Ok(Ping { params }),
+            Params { burst: 1..=1_000, .. } => Ok(Ping { params, is_alone: nodes.servers == 1 }),
             _ => Err("`burst` must be from 1 to 1000".to_owned()),
         }
     }
@@ -198,9 +200,14 @@ impl Protocol for Ping {
 
     fn status(&self, measured: &Measured, (): &()) -> Status {
         match measured.is_empty() {
+            true if self.is_alone => Status { role: "alone", weight: Weight::Thin, epoch: None },
             true => Status { role: "echoes", weight: Weight::Thin, epoch: None },
             false => Status { role: "asks", weight: Weight::Thick, epoch: Some(1) },
         }
+    }
+
+    fn epoch_name(&self, _: u64) -> String {
+        String::new() // The epoch only gives A its colour.
     }
 
     fn view(&self, measured: &Measured, (): &()) -> View {
