@@ -12,9 +12,11 @@ const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("ligh
 test("the list leads to the first lab, back to where one was, and to what was answered wrongly", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK });
   await page.locator(".home-tools").waitFor();
-  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).press("Enter");
-  await heading(page, "One thing comes in");
+  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: How to read a space-time diagram" }).press("Enter");
+  await heading(page, "A line is a node");
   await page.locator(".text-scroll h1:focus").waitFor();
+  await page.evaluate(() => (location.hash = "#nodes/state-machine"));
+  await heading(page, "One thing comes in");
   await next(page);
   await page.getByRole("button", { name: "Both are told 5" }).click();
   const because = page.getByText("A has sent the first answer before it looks at the second message.");

@@ -366,12 +366,12 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
       if (place === "phone") {
         // This step selects an event.
-        await page.evaluate(() => (location.hash = "#nodes/state-machine"));
-        await heading(page, "One thing comes in");
+        await page.evaluate(() => (location.hash = "#clocks/vector"));
+        await heading(page, "One number for each node");
         const sandbox = await sandboxOf(page);
-        await at(sandbox, 120);
+        await at(sandbox, 175);
         assert.equal(await sandbox.locator(".side").isVisible(), false, "no panel covers the diagram");
-        const dot = await sandbox.locator("svg.body [data-target='event A:2']").first().boundingBox();
+        const dot = await sandbox.locator("svg.body [data-target='event B:3']").first().boundingBox();
         await page.touchscreen.tap(dot.x + dot.width / 2, dot.y + dot.height / 2);
         await sandbox.locator(".side").waitFor();
         for (const part of ["Text", "Run"]) {

@@ -291,3 +291,23 @@ fn replicas_come_to_agree_though_messages_are_lost() {
         assert!(last[0] == last[1] && last[1] == last[2] && last[0].len() == 1, "seed {seed}: {last:?}");
     }
 }
+
+#[test]
+fn a_commit_wait_is_drawn_as_a_span_until_the_client_is_answered() {
+    let mut scenario = with_script(quiet::<TrueTime>(), [op(100, C1, "commit T1", A)]);
+    scenario.clocks = TrueTime::scenario(None).clocks;
+    let story = play::<TrueTime>(scenario);
+    let waits = |ms| !story.drawn(A, Ns::ms(ms), "commit wait").is_empty();
+    assert_eq!([109, 110, 189, 191].map(waits), [false, true, true, false]);
+    assert_eq!(story.drawn(A, Ns::ms(150), "timestamp"), ["[T1 180 ms]"]);
+    assert_eq!(story.drawn(C1, Ns::ms(250), "timestamp"), ["T1 180 ms"]);
+}
+
+#[test]
+fn a_holder_counts_its_lease_down_by_the_clock_that_it_trusts() {
+    for (clock, deadline) in [("wall", "Countdown(Wall("), ("monotonic", "Countdown(Monotonic(")] {
+        let story = lease(clock, false, pause(false));
+        assert!(story.drawn(C1, Ns::s(1), "lease")[0].starts_with(deadline), "{clock}");
+        assert_eq!([C1, C2].map(|client| story.drawn(client, Ns::s(1), "token")), [["1"], ["2"]]);
+    }
+}

@@ -73,3 +73,14 @@ fn reordering_is_seen_and_does_not_matter_to_a_sum() {
     assert_eq!(last(&story, B, "count"), "20");
     assert_ne!(last(&story, B, "late"), "0");
 }
+
+#[test]
+fn the_pictures_show_the_queue_fill_and_the_counts_part() {
+    let story = play::<Metrics>(counting("count 20 in 100ms"));
+    let is_full = |ms| story.drawn(A, Ns::ms(ms), "queue") == ["5 of 5"];
+    assert!(!is_full(0) && (0..500).any(is_full));
+    let end = story.session().scenario().until;
+    assert_eq!(story.drawn(A, end, "queue"), ["0 of 5"]);
+    assert_eq!(story.drawn(CLIENT, end, "count"), ["20"]);
+    assert_eq!(story.drawn(B, end, "count"), [last(&story, B, "count")]);
+}

@@ -73,6 +73,7 @@ fn a_lost_message_is_sent_again_and_those_behind_it_wait_for_it() {
     let (message, record) = lost.expect("deposit 3 is sent");
     scenario.push(record.sent.0 + Ns(1), Action::Drop { message });
     let story = play::<Stream>(scenario);
+    assert!((0..500).any(|ms| story.drawn(A, Ns::ms(ms), "buffers").contains(&"[1 early]".to_owned())));
     assert!(story.noted(A, "A holds segment 4 until segment 3 arrives"));
     assert!(story.noted(CLIENT, "retransmits, and doubles its timeout to 300 ms"));
     assert_eq!(last(&story, A, "balance"), "200");

@@ -178,3 +178,18 @@ fn a_write_that_comes_once_more_after_a_restart_does_not_come_back() {
     ask(&mut scenario, Ns::ms(1_000), C2, "get x", B);
     assert_eq!(play::<Dynamo>(scenario).answers().pop(), Some(Some("2".to_owned())));
 }
+
+#[test]
+fn the_pictures_show_a_write_reach_its_quorum_by_hints_that_are_handed_over() {
+    let mut scenario = quorums(Scenario { until: Ns::s(2), ..quiet::<Dynamo>() }, (3, 2, 2), true);
+    let (at, split) = clients::cut(0, [&[A, B, C], &[D, E]], 800);
+    scenario.push(at, split);
+    ask(&mut scenario, Ns::ms(100), C1, "put x 1", D);
+    let story = play::<Dynamo>(scenario);
+    let quorum = |ms| story.drawn(D, Ns::ms(ms), "quorum");
+    assert_eq!([150, 215, 235].map(quorum), [["0 of 2"], ["1 of 2"], ["2 of 2"]]);
+    assert_eq!(story.drawn(D, Ns::ms(500), "hints"), ["[x=1 for A]"]);
+    assert_eq!(story.drawn(A, Ns::ms(500), "store"), [""; 0]);
+    assert_eq!(story.drawn(D, Ns::s(2), "hints"), [""; 0]);
+    assert_eq!(story.drawn(A, Ns::s(2), "store"), ["x=1 110 ms"]);
+}
