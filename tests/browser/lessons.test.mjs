@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { choose, playhead, press, ready, toNode, until } from "./hands.mjs";
+import { choose, openLesson, playhead, press, ready, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const caption = (page) => page.locator(".last-event").innerText();
 
-/** The lesson of this title, opened by one click: it stands still, with notes and a caption. */
+/** The lesson of this title, opened from the list: it stands still, with notes and a caption. */
 async function teach(page, title) {
-  await page.getByRole("button", { name: title, exact: true }).click();
+  await openLesson(page, title);
   await page.locator(`.lesson[aria-pressed="true"]:text-is("${title}")`).waitFor();
   await page.locator(".lesson-notes").waitFor();
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
@@ -29,8 +29,10 @@ test("a lecturer teaches four stories before a class with ten clicks, each up to
   ];
   const shown = page.locator(".stage-caption .caption");
   for (const [title, question, answer] of stories) {
+    const isFirst = clicks === 0;
+    if (isFirst) await click("Teach this");
     await click(title);
-    if (clicks === 1) {
+    if (isFirst) {
       await page.locator(".lesson-notes").waitFor();
       await click("Present");
     }
@@ -81,7 +83,7 @@ test("the list of protocols has a search, which finds what they teach", async (t
   await sheet.waitFor({ state: "detached" });
 });
 
-test("a lesson is a link, ends, and stays in the list of examples when the row is put away", async (t) => {
+test("a lesson is a link, ends, and is in the list of examples", async (t) => {
   const { page } = await open(t, { viewport: { width: 1280, height: 720 } });
   await ready(page);
   await teach(page, "Stale read");
@@ -91,7 +93,6 @@ test("a lesson is a link, ends, and stays in the list of examples when the row i
   await page.getByRole("button", { name: "End the lesson" }).click();
   await page.locator(".lesson-notes").waitFor({ state: "detached" });
   await until(async () => (await playhead(page)).place.includes(" of "), "nothing to be hidden any more");
-  await page.getByRole("button", { name: /^Put the lessons away/ }).click();
   await page.locator(".teach").waitFor({ state: "hidden" });
   await page.locator("select[name=examples]").selectOption("snapshot");
   await page.locator(".lesson-notes").getByText(/Three accounts/).waitFor();

@@ -173,7 +173,7 @@ fn set(document: &mut Document, seal: &mut SealParts, key: &str, value: String) 
         }
         "t" => document.playhead = Some(moment(key, &value)?),
         "quiz" if value.is_empty() => document.quiz = true,
-        "quiz" => return Err(bad(key, &value, "nothing at all: it has no value")),
+        "quiz" => return Err(bad(key, &value, "allowed: write `quiz` without a value")),
         // Read before all others.
         "v" | "nodes" => {}
         "h" => seal.hash = Some(value),

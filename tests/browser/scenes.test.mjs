@@ -1,0 +1,69 @@
+// Scenes in the sandbox: a link with a focus is framed, can be left, and plays to its answer.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { firstScreen, openLesson, painted, press, toNode, until } from "./hands.mjs";
+import { open } from "./harness.mjs";
+
+const SIZE = { width: 1280, height: 720 };
+const focus = { on: ["RequestVote"], from: 0, to: 450e6 };
+const election = (more) => `#raft?view.focus=${encodeURIComponent(JSON.stringify(focus))}&${more}`;
+
+/** How much of the pane's width lies between the first and the last mark in focus. */
+function filled(page) {
+  return page.evaluate(() => {
+    const boxes = [...document.querySelectorAll("svg.body .in-focus")].map((mark) => mark.getBoundingClientRect());
+    const pane = document.querySelector(".scroll").getBoundingClientRect();
+    const [left, right] = [Math.min(...boxes.map((box) => box.left)), Math.max(...boxes.map((box) => box.right))];
+    return left < pane.left || right > pane.right ? 0 : (right - left) / pane.width;
+  });
+}
+
+const isDimmed = async (page) => (await page.locator("svg.body .aside").count()) > 0;
+
+test("a lesson's election fills the width, the picture moves there, and an edit ends the scene", async (t) => {
+  const { page } = await open(t, { viewport: SIZE });
+  await firstScreen(page);
+  await openLesson(page, "Leader crash");
+  await page.locator(".lesson-notes").waitFor();
+  await page.evaluate(() => {
+    const animate = Element.prototype.animate;
+    Element.prototype.animate = function (...how) {
+      globalThis.moved = this.matches("svg.body");
+      return animate.apply(this, how);
+    };
+  });
+  await press(page, "d");
+  await until(async () => (await filled(page)) > 0.4, "the election to fill the pane");
+  assert.equal(await page.evaluate(() => globalThis.moved), true);
+  await toNode(page, "E", "Crash");
+  await until(async () => (await page.locator("svg.body .in-focus").count()) === 0, "the usual diagram");
+});
+
+test("a focus can be left and found again, and ends where the playhead leaves its span", async (t) => {
+  const { page } = await open(t, { url: election("t=450ms"), viewport: SIZE, context: { reducedMotion: "reduce" } });
+  await firstScreen(page);
+  await until(() => isDimmed(page), "the rest to be dim");
+  await page.getByRole("button", { name: "Show all" }).click();
+  await until(async () => !(await isDimmed(page)), "all to be shown");
+  await page.getByRole("button", { name: "Back to the scene" }).click();
+  await until(() => isDimmed(page), "the scene");
+  await page.evaluate(() => document.activeElement.blur());
+  await press(page, "ArrowRight");
+  await painted(page);
+  assert.equal(await isDimmed(page), false);
+  await press(page, "ArrowLeft", "ArrowLeft");
+  await until(() => isDimmed(page), "the scene again");
+});
+
+test("a link plays to a moment, stops there and marks the event, also without motion", async (t) => {
+  for (const reducedMotion of ["no-preference", "reduce"]) {
+    const url = election("t=100ms&quiz&view.plays=450ms&view.pick=C:2");
+    const { page } = await open(t, { url, viewport: SIZE, context: { reducedMotion } });
+    await firstScreen(page);
+    await page.locator("svg.body .selected").waitFor({ state: "attached" });
+    await page.getByRole("button", { name: "Play", exact: true }).waitFor();
+    assert.match(await page.locator("svg.body .layer-now").textContent(), /0\.450 s/);
+  }
+});
