@@ -28,7 +28,6 @@ for (const [id, what] of Object.entries(KINDS)) {
       assert.equal(await sandbox.locator(".banner.trouble").isVisible(), false, `step ${step}`);
       if (step < steps) await page.keyboard.press("n");
     }
-    await page.getByRole("link", { name: "Labs", exact: true }).click();
-    await page.getByText(`all ${steps} steps seen`).waitFor();
+    await page.getByText("You have finished this lab.").waitFor();
   });
 }

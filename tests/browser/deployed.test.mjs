@@ -6,7 +6,7 @@ import test from "node:test";
 import { playhead, ready, script, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
-import { DESK, heading, sandboxOf } from "./in-labs.mjs";
+import { DESK, heading, names, sandboxOf } from "./in-labs.mjs";
 
 const GONE = [/404/, /^console: Error \(\S+\.js\)$/];
 
@@ -54,7 +54,7 @@ test("a lab that is gone leads to a reload, which opens it", async (t) => {
   site.replace();
   await page.evaluate(() => (location.hash = "#txn/2pc"));
   await reload(page, page.locator(".waiting [role=alert]"));
-  await heading(page, "Two rounds");
+  await heading(page, names("txn/2pc").headings[0]);
   await sandboxOf(page);
 });
 

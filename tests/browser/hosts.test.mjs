@@ -8,6 +8,7 @@ import { Marp } from "@marp-team/marp-core";
 import { elsewhere, embedding, live } from "./elsewhere.mjs";
 import { assertSameDrawing, drawing, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
+import { names } from "./in-labs.mjs";
 
 /** What a diagram shows at a step. */
 async function shown(page, which, step) {
@@ -72,9 +73,9 @@ test("Marp: a slide for each step, forward, back, to the last and back, and a re
 
 test("a link to a lab tells what it leads to, and what to embed", async (t) => {
   const { page } = await open(t, { url: "lab/raft/election/" });
-  await page.getByRole("heading", { level: 1, name: "Electing a leader" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: names("raft/election").title }).waitFor();
   await live(page);
   await page.getByRole("link", { name: "Open the lab" }).click();
-  await page.getByRole("heading", { level: 2, name: "Everybody waits" }).waitFor();
+  await page.getByRole("heading", { level: 2, name: names("raft/election").headings[0] }).waitFor();
   assert.equal(page.url(), new URL("labs/#raft/election", await address()).href);
 });

@@ -1,19 +1,32 @@
 // What a reader of the labs does, and what they see there.
 
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./browser.mjs";
 import { ready, showPanels, until } from "./hands.mjs";
-import { open } from "./harness.mjs";
+import { address, open } from "./harness.mjs";
 
 export const DESK = { width: 1440, height: 900 };
+export const LAPTOP = { width: 1280, height: 720 };
 export const PHONE = { width: 390, height: 844 };
 
 /** The labs of the course, each by the path of its file. */
 export const COURSE = readdirSync(join(root, "crates", "labs", "labs"), { recursive: true })
   .filter((path) => path.endsWith(".md"))
   .map((path) => path.replaceAll("\\", "/").replace(/\.md$/, ""));
+
+/**
+ * What a lab of the course is called today, and its steps.
+ * @type {(id: string) => { title: string, headings: string[] }}
+ */
+export function names(id) {
+  const text = readFileSync(join(root, "crates", "labs", "labs", `${id}.md`), "utf8");
+  return { title: JSON.parse(/^title = (.*)$/m.exec(text)[1]), headings: [...text.matchAll(/^## (.*)$/gm)].map(([, words]) => words) };
+}
+
+/** The tests' own lab, whose wording stays as it is. */
+export const OWN = readFileSync(join(root, "tests", "browser", "own-lab.txt"), "utf8");
 
 /** A lab of each kind, and what its kind has. */
 export const KINDS = {
@@ -31,6 +44,14 @@ export async function lab(t, place, options = {}) {
   return { ...opened, sandbox: await sandboxOf(opened.page) };
 }
 
+/** The same for a step of the tests' own lab, which the host serves in the place of `raft/election`. */
+export async function own(t, step = 1, options = {}) {
+  const opened = await open(t, { url: "about:blank", viewport: DESK, routed: true, ...options });
+  await opened.context.route("**/raft/election.txt", (route) => route.fulfill({ contentType: "text/plain", body: OWN }));
+  await opened.page.goto(new URL(`labs/#raft/election/${step}`, await address()).href);
+  return { ...opened, sandbox: await sandboxOf(opened.page) };
+}
+
 /** The sandbox beside a lab, once it shows a run. */
 export async function sandboxOf(page) {
   const element = await page.locator("iframe").elementHandle();
@@ -42,6 +63,8 @@ export async function sandboxOf(page) {
 
 export const next = (page) => page.getByRole("button", { name: "Next" }).click();
 export const heading = (page, name) => page.getByRole("heading", { level: 2, name }).waitFor();
+/** The step of this number is shown, from 1. @type {(page: import("playwright-core").Page, step: number) => Promise<void>} */
+export const atStep = (page, step) => page.locator(".step-count", { hasText: `Step ${step} of` }).waitFor();
 export const verdict = (page, sort) => page.locator(`[data-verdict="${sort}"]`).waitFor();
 
 /** The sandbox is at this time, in ms. */
@@ -49,12 +72,11 @@ export async function at(sandbox, ms) {
   await sandbox.waitForFunction((now) => document.querySelector("[data-now]")?.dataset.now === now, String(Math.round(ms * 1e6)));
 }
 
-/** The list has so many labs, and the first ones have their pictures once they have come into sight. */
-export async function pictures(page, count, first = 6) {
+/** The list's first labs have their pictures once they have come into sight. */
+export async function pictures(page, first = 6) {
   // Before the program has come, the list stands there as text, and is replaced.
   await page.locator(".home-tools").waitFor();
   const all = page.locator(".thumbnail");
-  await until(async () => (await all.count()) === count, `${count} labs`);
   for (let place = 0; place < first; place += 1) {
     await all.nth(place).scrollIntoViewIfNeeded();
     await all.nth(place).locator('img[src*="lightcone"]').waitFor();

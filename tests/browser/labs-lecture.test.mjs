@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { at, DESK, heading, lab, PHONE, sandboxOf } from "./in-labs.mjs";
+import { at, DESK, heading, lab, names, own, PHONE, sandboxOf } from "./in-labs.mjs";
 import { escapeFrom, painted, toNode, until } from "./hands.mjs";
 import { screenshot } from "./harness.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
-/** A lab before an audience. */
+/** A lab of the course before an audience, or the step of this number of the tests' own lab. */
 async function lecture(t, place, options = {}) {
-  const opened = await lab(t, place, options);
+  const opened = await (typeof place === "number" ? own : lab)(t, place, options);
   await opened.page.keyboard.press("v");
   await opened.page.locator("[data-beat]").waitFor();
   return opened;
@@ -21,7 +21,7 @@ const shows = (page, name, beat) =>
   page.locator(`[data-beat="${beat}"]`).getByRole("heading", { level: 1, name, exact: true }).waitFor();
 
 test("a clicker goes through a lab step by step, asks, answers, and goes the same way back", async (t) => {
-  const { page, sandbox, shot } = await lecture(t, "raft/election");
+  const { page, sandbox, shot } = await lecture(t, 1);
   for (const gone of [".bar", ".side", ".transport", ".toolbar"]) {
     await sandbox.locator(gone).first().waitFor({ state: "hidden" });
   }
@@ -73,7 +73,7 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
 });
 
 test("a key means what it means in a lecture as soon as the lecture is shown", async (t) => {
-  const { page } = await lab(t, "raft/election");
+  const { page } = await own(t);
   await page.evaluate(() => {
     // Each render seems slow, so Yew puts its effects off.
     const now = Date.now;
@@ -93,24 +93,25 @@ test("a key means what it means in a lecture as soon as the lecture is shown", a
 
 test("what a right answer speaks of, and a solution, are shown as runs", async (t) => {
   const { page, sandbox } = await lecture(t, "net/two-generals");
-  await shows(page, "Three messengers", "tell");
+  const [first, second] = names("net/two-generals").headings;
+  await shows(page, first, "tell");
   await page.keyboard.press("PageDown");
   await page.keyboard.press("PageDown");
-  await shows(page, "Three messengers", "answer");
+  await shows(page, first, "answer");
   await at(sandbox, 1100);
   await sandbox.locator("svg.body .violation").first().waitFor({ state: "attached" });
   // This step has no words but its challenge.
   await page.keyboard.press("PageDown");
-  await shows(page, "Catch one", "goal");
+  await shows(page, second, "goal");
   await sandbox.locator("svg.body .violation").first().waitFor({ state: "detached" });
   await page.keyboard.press("PageDown");
-  await shows(page, "Catch one", "solution");
+  await shows(page, second, "solution");
   assert.match(await page.locator(".caption-deeds").innerText(), /0\.050 s: .*lost/);
   await sandbox.locator("svg.body .violation").first().waitFor({ state: "attached" });
 });
 
 test("keys are heard with the focus in the diagram; b darkens, o points, Escape brings the lab back", async (t) => {
-  const { page, sandbox } = await lecture(t, "raft/election");
+  const { page, sandbox } = await lecture(t, 1);
   await sandbox.locator(".scroll").click({ position: { x: 600, y: 20 } });
   await page.keyboard.press("PageDown");
   await shows(page, "Everybody waits", "ask");
@@ -139,7 +140,7 @@ test("keys are heard with the focus in the diagram; b darkens, o points, Escape 
 });
 
 test("an audience has not rehearsed: a question is asked again; and nothing shown counts as done", async (t) => {
-  const { page, sandbox } = await lab(t, "raft/election/6");
+  const { page, sandbox } = await own(t, 6);
   // The reader's own run is there again after the lecture.
   await page.locator('[data-verdict="not-yet"]').waitFor();
   await toNode(sandbox, "A", "Crash");
@@ -167,7 +168,7 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
 });
 
 test("the second window has all that a step says, what is right, what comes next and a clock, and drives the first", async (t) => {
-  const { page, context } = await lecture(t, "raft/election");
+  const { page, context } = await lecture(t, 1);
   const [notes] = await Promise.all([context.waitForEvent("page"), page.keyboard.press("n")]);
   const now = notes.getByRole("region", { name: "Now" });
   const next = notes.getByRole("region", { name: "Next" });
@@ -200,7 +201,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
     test(`a lab before an audience, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await lecture(t, "raft/safety/5", { viewport, colorScheme });
       for (const beat of ["tell", "ask", "answer"]) {
-        await shows(page, "With the rule", beat);
+        await shows(page, names("raft/safety").headings[4], beat);
         await sandboxOf(page);
         await shot(`lab-lecture-${place}-${colorScheme}-${beat}`);
         assert.deepEqual(await sideways(page), [], `${beat}: wider than the window`);

@@ -5,38 +5,39 @@ import test from "node:test";
 
 import { painted, renderSlowly, telling, toNode, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
-import { at, DESK, heading, lab, next, sandboxOf, verdict } from "./in-labs.mjs";
+import { at, atStep, DESK, heading, lab, LAPTOP, names, own, sandboxOf, verdict } from "./in-labs.mjs";
 
 const kept = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("lightcone.labs")));
 
 test("the list leads to the first lab, back to where one was, and to what was answered wrongly", async (t) => {
-  const { page } = await open(t, { url: "labs/", viewport: DESK });
-  await page.locator(".home-tools").waitFor();
-  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: A node is a state machine" }).press("Enter");
-  await heading(page, "One thing comes in");
-  await page.locator(".text-scroll h1:focus").waitFor();
-  await next(page);
-  await page.getByRole("button", { name: "Both are told 5" }).click();
-  const because = page.getByText("A has sent the first answer before it looks at the second message.");
+  const { page } = await own(t);
+  await page.getByRole("link", { name: "Labs", exact: true }).click();
+  await page.getByRole("button", { name: "Forget everything" }).click();
+  const first = await page.getByRole("region", { name: "Start here" }).getByRole("heading").innerText();
+  await page.getByRole("region", { name: "Start here" }).getByRole("link", { name: "Start: " }).press("Enter");
+  await page.locator(".text-scroll h1:focus", { hasText: first }).waitFor();
+  await page.evaluate(() => (location.hash = "#raft/election"));
+  await page.getByRole("button", { name: "Server A" }).click();
+  const because = page.getByText("Names and places mean nothing to Raft.");
   await because.first().waitFor();
   await page.reload();
   await because.first().waitFor();
   assert.equal(await page.locator(".text-scroll :focus").count(), 0, "loading the page moves no focus");
 
   await page.getByRole("link", { name: "Labs", exact: true }).click();
-  await page.getByRole("link", { name: "Continue: A node is a state machine" }).waitFor();
+  await page.getByRole("link", { name: `Continue: ${names("raft/election").title}` }).waitFor();
   assert.equal(await page.getByRole("region", { name: "Review" }).count(), 0, "not on the same day");
   // Some days later.
   await page.evaluate(() => {
     const kept = JSON.parse(localStorage.getItem("lightcone.labs"));
-    kept.labs["nodes/state-machine"].again[1] -= 3;
+    kept.labs["raft/election"].again[0] -= 3;
     localStorage.setItem("lightcone.labs", JSON.stringify(kept));
   });
   await page.reload();
-  await page.getByRole("region", { name: "Review" }).getByRole("link", { name: "A node is a state machine: Two at once" }).click();
+  await page.getByRole("region", { name: "Review" }).getByRole("link", { name: names("raft/election").headings[0] }).click();
   await page.getByText("The rest of the run is hidden until you answer or step forward.").waitFor();
   assert.equal(await because.count(), 0, "it is asked as if for the first time");
-  await page.getByRole("button", { name: "One is told the result" }).click();
+  await page.getByRole("button", { name: "Server C" }).click();
   await page.getByRole("link", { name: "The review is done: back to the labs" }).click();
   await page.getByRole("heading", { level: 1, name: "Labs" }).waitFor();
   assert.equal(await page.getByRole("region", { name: "Review" }).count(), 0);
@@ -46,21 +47,22 @@ test("the list leads to the first lab, back to where one was, and to what was an
   await page.getByRole("region", { name: "Start here" }).waitFor();
   assert.equal(await kept(page), null);
   await page.getByRole("button", { name: "Undo" }).click();
-  await page.getByRole("link", { name: "Continue: A node is a state machine" }).waitFor();
+  await page.getByRole("link", { name: `Continue: ${names("raft/election").title}` }).waitFor();
   assert.deepEqual(await kept(page), before);
 });
 
 test("the last step leads to the next lab, by its button and by a key", async (t) => {
-  const { page } = await open(t, { url: "labs/#nodes/state-machine/5", viewport: DESK });
-  await heading(page, "Standing still");
+  const [first, second] = [names("nodes/state-machine"), names("nodes/crash-models")];
+  const { page } = await lab(t, `nodes/state-machine/${first.headings.length}`);
   await page.getByRole("button", { name: "Next lab" }).click();
-  await heading(page, "Crash-stop");
-  await page.locator(".text-scroll h1:focus").waitFor();
-  assert.equal(await page.locator(".needs a").innerText(), "A node is a state machine");
-  await page.evaluate(() => (location.hash = "#nodes/crash-models/4"));
-  await heading(page, "The narrow window");
+  await page.locator(".text-scroll h1:focus", { hasText: second.title }).waitFor();
+  await page.locator(".needs").getByRole("link", { name: first.title }).waitFor();
+  await page.evaluate(() => (location.hash = "#nodes/crash-models/99"));
+  await atStep(page, second.headings.length);
+  const onward = await page.locator(".dots ~ button").getAttribute("title");
   await page.keyboard.press("n");
-  await heading(page, "A follower");
+  await atStep(page, 1);
+  assert.equal(onward, `The next lab: ${await page.locator(".text-scroll h1").innerText()} (N)`);
 });
 
 test("a key right after a slow jump to another step goes on from that step", async (t) => {
@@ -76,7 +78,7 @@ test("a key right after a slow jump to another step goes on from that step", asy
     for (let microtasks = 0; microtasks < 10; microtasks += 1) await null;
     document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "n", bubbles: true }));
   });
-  await heading(page, "The narrow window");
+  await atStep(page, 4);
 });
 
 test("on a phone, a violation and a look at it leave the diagram room", async (t) => {
@@ -92,11 +94,17 @@ test("on a phone, a violation and a look at it leave the diagram room", async (t
   assert.ok(await sandbox.locator(".health.violated span").evaluate(isWhole));
 });
 
-test("a challenge says what is missing once the run was changed, and a solved one plays", async (t) => {
-  const { page, sandbox } = await lab(t, "raft/election/6");
+test("a challenge says why an attempt failed and is tried again with one click, and a solved one plays", async (t) => {
+  const { page, sandbox } = await own(t, 6);
   await verdict(page, "not-yet");
   await toNode(sandbox, "A", "Crash");
-  await page.locator(".missing li", { hasText: "D is leader 2" }).waitFor();
+  const tryAgain = page.getByRole("button", { name: "Try again" });
+  await tryAgain.waitFor();
+  assert.match(await page.locator(".feedback").innerText(), /Not yet\.\s+Without A, D gets too few votes\./);
+  await telling(sandbox, () => page.keyboard.press("End"));
+  await tryAgain.click();
+  await at(sandbox, 2150);
+  await page.getByText("Not yet. Change the run in the diagram.").waitFor();
   const now = () => sandbox.evaluate(() => Number(document.querySelector("[data-now]").dataset.now));
   await page.getByRole("button", { name: "Show a solution" }).click();
   await verdict(page, "done");
@@ -105,7 +113,7 @@ test("a challenge says what is missing once the run was changed, and a solved on
 });
 
 test("on a laptop, the sentence below the diagram and the name of a violation are whole", async (t) => {
-  const { page } = await lab(t, "paxos/single/3", { viewport: { width: 1280, height: 720 } });
+  const { page } = await lab(t, "paxos/single/3", { viewport: LAPTOP });
   let sandbox = await sandboxOf(page);
   const isWhole = (selector) =>
     sandbox.locator(selector).evaluate((text) => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight + 2);
@@ -113,7 +121,7 @@ test("on a laptop, the sentence below the diagram and the name of a violation ar
   assert.ok(await isWhole(".last-event"));
   const before = await height();
   await page.evaluate(() => (location.hash = "#raft/election/8"));
-  await heading(page, "Forget the vote");
+  await page.getByRole("heading", { level: 1, name: names("raft/election").title }).waitFor();
   sandbox = await sandboxOf(page);
   await at(sandbox, 130);
   await telling(sandbox, () => page.keyboard.press("End"));
@@ -140,12 +148,13 @@ test("a lab can be read before its program has come", async (t) => {
     await route.continue();
   });
   await page.goto(new URL("labs/#raft/election", await address()).href);
-  await heading(page, "Everybody waits");
+  const [first, second] = names("raft/election").headings;
+  await heading(page, first);
   await page.locator(".stage-figure").waitFor();
   await page.getByRole("link", { name: "Next" }).click();
-  await heading(page, "One asks");
+  await heading(page, second);
   goOn();
   await sandboxOf(page);
-  await heading(page, "One asks");
+  await heading(page, second);
   await page.locator(".stage-figure").waitFor({ state: "detached" });
 });

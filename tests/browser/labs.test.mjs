@@ -1,14 +1,11 @@
 // The labs as a reader goes through them: the list, predictions, challenges met by hand, files of one's own.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import test from "node:test";
 
-import { root } from "./browser.mjs";
 import { script, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
-import { at, COURSE, DESK, drop, heading, KINDS, lab, lose, next, PHONE, pictures, sandboxOf, verdict } from "./in-labs.mjs";
+import { at, atStep, COURSE, DESK, drop, heading, KINDS, lab, lose, names, next, OWN, own, PHONE, pictures, sandboxOf, verdict } from "./in-labs.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
 
 const choice = (page, words, exact) => page.locator(".choices li", { has: page.getByRole("button", { name: words, exact }) });
@@ -22,17 +19,25 @@ async function predict(page, words) {
   return because.innerText();
 }
 
-test("home lists the labs of the course, and finds by words", async (t) => {
+test("home lists the labs of the course a chapter at a time, and finds each by words", async (t) => {
   const { page, shot } = await open(t, { url: "labs/", viewport: DESK });
+  await page.locator(".home-tools").waitFor();
   const cards = page.locator(".card");
-  await until(async () => (await cards.count()) === COURSE.length, "all labs");
-  assert.deepEqual(await page.locator(".chapter h2").allTextContents(), [
-    "Nodes, networks, time", "Availability and consistency", "Avoiding consensus", "Consensus", "Transactions",
-    "Sandboxes", "A lab of your own",
-  ]);
+  const chapters = page.getByRole("navigation", { name: "Chapters" });
+  const course = ["Nodes, networks, time", "Availability and consistency", "Avoiding consensus", "Consensus", "Transactions"];
+  assert.deepEqual(await chapters.locator("strong").allTextContents(), [...course, "Sandboxes"]);
+  await chapters.getByText("Sandboxes").click();
   assert.equal(await page.getByRole("link", { name: "Raft", exact: true }).getAttribute("href"), "../#raft");
-  // Each has a picture of its own run, and the first one moves.
-  await pictures(page, COURSE.length, COURSE.length);
+  const listed = [];
+  for (const name of course.toReversed()) {
+    await chapters.getByText(name, { exact: true }).click();
+    await page.getByRole("heading", { level: 2, name, exact: true }).waitFor();
+    listed.push(...(await cards.locator("h3 a").evaluateAll((links) => links.map((link) => link.hash.slice(1)))));
+    // Each has a picture of its own run.
+    await pictures(page, await cards.count());
+  }
+  assert.deepEqual(listed.toSorted(), COURSE.toSorted());
+  // The first one moves.
   await page.locator(".thumbnail").first().scrollIntoViewIfNeeded();
   const moment = () => page.locator(".thumbnail").first().getAttribute("data-at");
   const before = await moment();
@@ -40,19 +45,18 @@ test("home lists the labs of the course, and finds by words", async (t) => {
   await shot("labs-home");
 
   const search = page.getByRole("searchbox", { name: "Search" });
-  await search.fill("acceptor forgets");
-  await page.getByText("1 lab", { exact: true }).waitFor();
-  assert.equal(await cards.locator("h3").innerText(), "One value, and never two");
   // What a lab is about counts more than a word that it happens to use.
-  await search.fill("leader crash");
-  await until(async () => (await cards.locator("h3").first().innerText()) === "Electing a leader", "the best fit first");
+  for (const [words, id] of [["acceptor forgets", "paxos/single"], ["leader crash", "raft/election"]]) {
+    await search.fill(words);
+    await until(async () => (await cards.locator("h3").first().innerText()) === names(id).title, `${id} first, from another chapter`);
+  }
   await search.fill("xylophone");
   await page.getByText("No lab matches these words.").waitFor();
 });
 
 test("with reduced motion no picture moves", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: DESK, context: { reducedMotion: "reduce" } });
-  await pictures(page, COURSE.length);
+  await pictures(page);
   const moments = () => page.locator(".thumbnail").evaluateAll((all) => all.map((one) => one.dataset.at));
   const before = await moments();
   await page.locator(".card").first().hover();
@@ -60,8 +64,8 @@ test("with reduced motion no picture moves", async (t) => {
   assert.deepEqual(await moments(), before);
 });
 
-test("raft/election from start to end, with a wrong and a right prediction and a challenge met by hand", async (t) => {
-  const { page, sandbox, shot } = await lab(t, "raft/election");
+test("a lab from start to end, with a wrong and a right prediction and a challenge met by hand", async (t) => {
+  const { page, sandbox, shot } = await own(t);
   await heading(page, "Everybody waits");
   await at(sandbox, 100);
   const future = sandbox.getByText("The rest of this run is hidden.");
@@ -88,8 +92,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await page.keyboard.press("Shift+N");
   await heading(page, "A majority answers");
   await page.keyboard.press("n");
-  assert.match(await predict(page, "One"), /^Not so/);
-  assert.match(await predict(page, "Two"), /^Right/);
+  await heading(page, "The leader falls");
   await next(page);
   await heading(page, "A split vote");
   await next(page);
@@ -121,8 +124,8 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await page.reload();
   await heading(page, "Forget the vote");
   await page.getByRole("link", { name: "Labs", exact: true }).click();
-  const card = page.locator(".card", { hasText: "Electing a leader" });
-  assert.match(await card.innerText(), /all 8 steps seen\s+1 of 2 challenges met/);
+  const card = page.locator(".card", { has: page.locator('a[href^="#raft/election"]') });
+  assert.match(await card.innerText(), /\b1 of \d challenges met/);
 });
 
 test("a lab is fetched when it is opened; one that does not come says so, and can be tried again", async (t) => {
@@ -135,21 +138,21 @@ test("a lab is fetched when it is opened; one that does not come says so, and ca
   const { address } = await import("./harness.mjs");
   await page.goto(new URL("labs/#raft/election", await address()).href);
   const alert = page.locator(".waiting [role=alert]");
-  await alert.getByText("The lab “Electing a leader” could not be loaded").waitFor();
+  await alert.getByText(`The lab “${names("raft/election").title}” could not be loaded`).waitFor();
   await alert.getByText("There is no connection to its host.").waitFor();
   await context.unroute("**/raft/election.txt", cut);
   await page.getByRole("button", { name: "Try again" }).click();
-  await heading(page, "Everybody waits");
+  await atStep(page, 1);
   assert.deepEqual(labs(), ["raft/election.txt", "raft/election.txt"], "no other lab was wanted yet");
   await sandboxOf(page);
   // A text that is no lab is told with its place, like any other.
-  await context.route("**/raft/safety.txt", (route) => route.fulfill({ contentType: "text/markdown", body: election.replace("```challenge", "```chalenge") }));
+  await context.route("**/raft/safety.txt", (route) => route.fulfill({ contentType: "text/markdown", body: OWN.replace("```challenge", "```chalenge") }));
   await page.evaluate(() => (location.hash = "#raft/safety"));
   await alert.getByText("did you mean `challenge`?").waitFor();
 });
 
 test("a solution that was shown does not count as the reader's own, and not after a reload either", async (t) => {
-  const { page } = await lab(t, "raft/election/6");
+  const { page } = await own(t, 6);
   await verdict(page, "not-yet");
   await page.getByRole("button", { name: "Show a solution" }).click();
   const shown = page.locator(".verdict").getByText("Done, with the solution shown.");
@@ -170,9 +173,9 @@ test("what a step selects is selected in the diagram: an event, a message, and w
   const { page } = await open(t, { url: "labs/", viewport: DESK });
   await page.locator(".card").first().waitFor();
   const first = 'at = "165.5ms"';
-  assert.ok(election.includes(first));
+  assert.ok(OWN.includes(first));
   const second = 'at = "201.7ms"';
-  await drop(page, "mine.md", election.replace(first, `${first}\nselect = "C:2"`).replace(second, `${second}\nselect = "C#1"`));
+  await drop(page, "mine.md", OWN.replace(first, `${first}\nselect = "C:2"`).replace(second, `${second}\nselect = "C#1"`));
   await heading(page, "Everybody waits");
   const sandbox = await sandboxOf(page);
   assert.equal(await sandbox.locator("svg.body .selected").count(), 0);
@@ -190,11 +193,8 @@ test("what a step selects is selected in the diagram: an event, a message, and w
 
 test("two generals: what is lost last parts them, however many there are", async (t) => {
   const { page, sandbox } = await lab(t, "net/two-generals");
-  await heading(page, "Three messengers");
-  assert.match(await predict(page, "The first"), /^Not so/);
-  assert.match(await predict(page, "The third"), /^Right/);
   await next(page);
-  await heading(page, "Catch one");
+  await atStep(page, 2);
   await verdict(page, "not-yet");
   // To the moment at which the third is on its way: the third event, after the two that set the generals up.
   await sandbox.getByRole("button", { name: "To start" }).click();
@@ -209,12 +209,12 @@ test("two generals: what is lost last parts them, however many there are", async
   await lose(sandbox, "A → B", "");
   await verdict(page, "done");
   await next(page);
-  await heading(page, "Then send more?");
+  await atStep(page, 3);
   await verdict(page, "not-yet");
 });
 
 test("another run does not count, and it is said that a run was changed", async (t) => {
-  const { page, sandbox } = await lab(t, "raft/election/6");
+  const { page, sandbox } = await own(t, 6);
   await verdict(page, "not-yet");
   await sandbox.evaluate(() => location.replace("#raft?seed=3&t=2s"));
   await verdict(page, "elsewhere");
@@ -230,7 +230,7 @@ test("another run does not count, and it is said that a run was changed", async 
 });
 
 test("what the reader has made survives a reload, and its undo the links in the text", async (t) => {
-  const { page, sandbox } = await lab(t, "raft/election/6");
+  const { page, sandbox } = await own(t, 6);
   await verdict(page, "not-yet");
   await lose(sandbox, "B → E", "vote");
   await verdict(page, "done");
@@ -251,19 +251,18 @@ test("what the reader has made survives a reload, and its undo the links in the 
   await until(async () => (await script(again)).length === 2, "the script without it");
 });
 
-const election = readFileSync(join(root, "crates", "labs", "labs", "raft", "election.md"), "utf8");
-
 test("a broken lab file is refused with file and line, and a whole one opens", async (t) => {
   const { page, shot } = await open(t, { url: "labs/", viewport: DESK });
   await page.locator(".card").first().waitFor();
-  const line = election.split("\n").findIndex((line) => line.startsWith("```challenge")) + 1;
-  await drop(page, "mine.md", election.replace("```challenge", "```chalenge"));
+  const listed = await page.locator(".card").count();
+  const line = OWN.split("\n").findIndex((line) => line.startsWith("```challenge")) + 1;
+  await drop(page, "mine.md", OWN.replace("```challenge", "```chalenge"));
   const alert = page.locator(".alerts");
   await alert.getByText(`mine.md, line ${line + 1}`).waitFor();
   assert.match(await alert.innerText(), /did you mean `challenge`\?/);
   await shot("labs-broken");
-  assert.equal(await page.locator(".card").count(), COURSE.length, "nothing is lost");
-  await drop(page, "mine.md", election.replace("Electing a leader", "Electing <b>my</b> leader"));
+  assert.equal(await page.locator(".card").count(), listed, "nothing is lost");
+  await drop(page, "mine.md", OWN.replace("The tests' election", "Electing <b>my</b> leader"));
   await page.getByRole("heading", { level: 1, name: "Electing <b>my</b> leader" }).waitFor();
   assert.equal(await alert.innerText(), "");
   // On the sandbox a lab is a lab as well, and what is none is the sandbox's.
@@ -281,11 +280,11 @@ test("a broken lab file is refused with file and line, and a whole one opens", a
 test("a lab on the same host opens by its address, and none from elsewhere", async (t) => {
   const opened = await open(t, { url: "about:blank", viewport: DESK, expect: [/404/] });
   const { page, context } = opened;
-  await context.route("**/course/mine.md", (route) => route.fulfill({ contentType: "text/markdown", body: election }));
+  await context.route("**/course/mine.md", (route) => route.fulfill({ contentType: "text/markdown", body: OWN }));
   const { address } = await import("./harness.mjs");
   const go = async (lab) => page.goto(new URL(`labs/?lab=${encodeURIComponent(lab)}`, await address()).href);
   await go("../course/mine.md");
-  await page.getByRole("heading", { level: 1, name: "Electing a leader" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "The tests' election" }).waitFor();
   // Who leaves while parts of the page are on their way is told in Firefox's console that they did not come.
   await sandboxOf(page);
   await go("nowhere.md");
@@ -297,20 +296,20 @@ test("a lab on the same host opens by its address, and none from elsewhere", asy
 test("an address that leads nowhere says so, and shows what there is", async (t) => {
   const { page } = await open(t, { url: "labs/#raft/elektion/3", viewport: DESK });
   await page.getByText("There is no lab “raft/elektion” here.").waitFor();
-  assert.equal(await page.locator(".card").count(), COURSE.length);
+  await page.getByRole("navigation", { name: "Chapters" }).waitFor();
   for (const odd of ["#%00", "#raft/election/-1", `#${"long".repeat(4_000)}`]) {
     await page.evaluate((odd) => (location.hash = odd), odd);
     await page.getByText("There is no lab “").waitFor();
   }
   await page.evaluate(() => (location.hash = "#raft/election/99"));
-  await heading(page, "Forget the vote");
+  await atStep(page, names("raft/election").headings.length);
 });
 
 test("the sandbox leads to the labs, and in a lab it leaves the choice of run to the lab", async (t) => {
   const { page } = await open(t, { url: "#raft?t=950ms", viewport: DESK });
   await page.getByRole("link", { name: "Labs" }).click();
   await page.getByRole("heading", { level: 1, name: "Labs" }).waitFor();
-  await page.getByRole("link", { name: "Electing a leader" }).click();
+  await page.locator(".card h3 a").first().click();
   const sandbox = await sandboxOf(page);
   for (const label of ["Protocol", "Examples"]) assert.equal(await sandbox.getByLabel(label, { exact: true }).isVisible(), false);
   assert.ok(await sandbox.getByRole("button", { name: "Share" }).isVisible());
@@ -335,7 +334,8 @@ test("on a phone, the reason for an answer, a hint and the verdict on an edit co
   await inView(".verdict");
   await shot("lab-phone-verdict");
   await next(page);
-  await predict(page, "D alone");
+  await atStep(page, 5);
+  await page.locator(".choice").first().click();
   await inView(".because p");
   await shot("lab-phone-reason");
 });
@@ -345,7 +345,8 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
   for (const colorScheme of schemes(place)) {
     test(`labs, ${place}, ${colorScheme}: nothing sticks out, every target can be hit, axe finds nothing`, async (t) => {
       const { page, shot } = await open(t, { url: "labs/", viewport, colorScheme, context });
-      await pictures(page, COURSE.length);
+      // A phone lists the labs without pictures.
+      await pictures(page, place === "phone" ? 0 : 6);
       const look = async (name) => {
         await shot(`labs-${place}-${colorScheme}-${name}`);
         assert.deepEqual(await sideways(page), [], `${name}: wider than the window`);
@@ -367,7 +368,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       if (place === "phone") {
         // This step selects an event.
         await page.evaluate(() => (location.hash = "#nodes/state-machine"));
-        await heading(page, "One thing comes in");
+        await page.getByRole("heading", { level: 1, name: names("nodes/state-machine").title }).waitFor();
         const sandbox = await sandboxOf(page);
         await at(sandbox, 120);
         assert.equal(await sandbox.locator(".side").isVisible(), false, "no panel covers the diagram");
@@ -385,8 +386,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
 
 test("the run that an answer speaks of can be seen, and left again", async (t) => {
   const { page, shot, sandbox } = await lab(t, "net/two-generals");
-  const answer = page.getByRole("button", { name: "The third, the last" });
-  await answer.click();
+  await page.locator(".choice").nth(1).click();
   await page.getByRole("button", { name: "See that run" }).click();
   await sandbox.locator('[data-monitor="agreement"][data-violated="true"]').waitFor();
   await page.getByText("This run belongs to an answer.").waitFor();

@@ -6,6 +6,7 @@ import test from "node:test";
 import { pause, playing, ready, stepUntil, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
+import { names } from "./in-labs.mjs";
 
 /** Here service workers are at work. */
 const WORKERS = { serviceWorkers: "allow" };
@@ -26,11 +27,11 @@ async function cut(context, site) {
 }
 
 const build = (page) => page.evaluate(() => document.documentElement.dataset.build);
-const title = (page) => page.getByRole("heading", { name: "Electing a leader" });
+const title = (page) => page.locator(".card h3");
 
 /** The labs' first lab opens, with a run in its sandbox. */
 async function labOpens(page) {
-  await page.getByRole("heading", { level: 2, name: "Everybody waits" }).waitFor();
+  await page.getByRole("heading", { level: 2, name: names("raft/election").headings[0] }).waitFor();
   return runs(page);
 }
 
@@ -95,7 +96,7 @@ test("after one visit of the labs' home every lab opens without a network", asyn
   // One whose text and whose protocol nobody has asked for yet.
   await page.goto("about:blank");
   await page.goto(`${site.url}labs/#txn/2pc`);
-  await page.getByRole("heading", { level: 2, name: "Two rounds" }).waitFor();
+  await page.getByRole("heading", { level: 2, name: names("txn/2pc").headings[0] }).waitFor();
   await runs(page);
 });
 

@@ -6,7 +6,7 @@ import test from "node:test";
 import { download } from "./browser.mjs";
 import { ready, until } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
-import { DESK, drop, heading, next } from "./in-labs.mjs";
+import { atStep, DESK, drop, next } from "./in-labs.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -32,7 +32,8 @@ test("two tabs of labs keep each other's progress, and both forget it", async (t
   const second = await another(first, "labs/#raft/election");
   await seen(second, { "nodes/state-machine": [0], "raft/election": [0] });
   await next(first);
-  await first.getByRole("button", { name: "Both are told 5" }).click();
+  await atStep(first, 2);
+  await first.locator("button.choice").first().click();
   await next(second);
   await seen(first, { "nodes/state-machine": [0, 1], "raft/election": [0, 1] });
   await until(async () => (await stored(second)).labs["nodes/state-machine"].answers?.[1].length === 1, "the answer");
@@ -105,5 +106,5 @@ test("exported progress is added to that of another browser, and other files are
   const { labs } = await stored(page);
   assert.deepEqual(labs, { ...before.labs, "raft/election": { seen: [0, 1, 2], solved: [5], ...answers } });
   await page.getByRole("region", { name: "Review" }).getByRole("link").click();
-  await heading(page, "Everybody waits");
+  await atStep(page, 1);
 });
