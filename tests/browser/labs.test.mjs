@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { script, toNode, until } from "./hands.mjs";
+import { fromMore, script, showPanels, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { at, atStep, COURSE, DESK, drop, heading, KINDS, lab, lose, names, next, OWN, own, PHONE, pictures, sandboxOf, verdict } from "./in-labs.mjs";
 import { schemes, sideways, smallTargets, violations } from "./sight.mjs";
@@ -197,7 +197,7 @@ test("two generals: what is lost last parts them, however many there are", async
   await atStep(page, 2);
   await verdict(page, "not-yet");
   // To the moment at which the third is on its way: the third event, after the two that set the generals up.
-  await sandbox.getByRole("button", { name: "To start" }).click();
+  await fromMore(sandbox, "To start");
   const way = sandbox.getByRole("list", { name: "What may happen next" }).getByText("A → B", { exact: true });
   const place = () => sandbox.evaluate(() => Number(document.querySelector("[data-place]").dataset.place));
   await until(async () => (await place()) === 0, "the beginning");
@@ -312,7 +312,8 @@ test("the sandbox leads to the labs, and in a lab it leaves the choice of run to
   await page.locator(".card h3 a").first().click();
   const sandbox = await sandboxOf(page);
   for (const label of ["Protocol", "Examples"]) assert.equal(await sandbox.getByLabel(label, { exact: true }).isVisible(), false);
-  assert.ok(await sandbox.getByRole("button", { name: "Share" }).isVisible());
+  await fromMore(sandbox, "Share");
+  await sandbox.locator('[data-sheet="share"]').waitFor();
 });
 
 test("on a phone, the reason for an answer, a hint and the verdict on an edit come into view", async (t) => {
@@ -367,12 +368,12 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
       if (place === "phone") {
         // This step selects an event.
-        await page.evaluate(() => (location.hash = "#nodes/state-machine"));
-        await page.getByRole("heading", { level: 1, name: names("nodes/state-machine").title }).waitFor();
+        await page.evaluate(() => (location.hash = "#clocks/vector"));
+        await page.getByRole("heading", { level: 1, name: names("clocks/vector").title }).waitFor();
         const sandbox = await sandboxOf(page);
-        await at(sandbox, 120);
+        await at(sandbox, 175);
         assert.equal(await sandbox.locator(".side").isVisible(), false, "no panel covers the diagram");
-        const dot = await sandbox.locator("svg.body [data-target='event A:2']").first().boundingBox();
+        const dot = await sandbox.locator("svg.body [data-target='event B:3']").first().boundingBox();
         await page.touchscreen.tap(dot.x + dot.width / 2, dot.y + dot.height / 2);
         await sandbox.locator(".side").waitFor();
         for (const part of ["Text", "Run"]) {
@@ -388,6 +389,7 @@ test("the run that an answer speaks of can be seen, and left again", async (t) =
   const { page, shot, sandbox } = await lab(t, "net/two-generals");
   await page.locator(".choice").nth(1).click();
   await page.getByRole("button", { name: "See that run" }).click();
+  await showPanels(sandbox);
   await sandbox.locator('[data-monitor="agreement"][data-violated="true"]').waitFor();
   await page.getByText("This run belongs to an answer.").waitFor();
   await shot("lab-what-if");
