@@ -147,7 +147,7 @@ test("hostile and damaged files", async (t) => {
 
 test("hostile and damaged labs", async (t) => {
   const { page } = await open(t, { url: "labs/", viewport: SIZE });
-  await page.getByRole("heading", { name: "Electing a leader" }).first().waitFor();
+  await page.getByRole("heading", { name: "Raft: electing a leader" }).first().waitFor();
   const lab = readFileSync(join(root, "crates", "labs", "labs", "raft", "election.md"), "utf8");
   const chance = chances(13);
   const lines = lab.split("\n");

@@ -72,7 +72,7 @@ test("Marp: a slide for each step, forward, back, to the last and back, and a re
 
 test("a link to a lab tells what it leads to, and what to embed", async (t) => {
   const { page } = await open(t, { url: "lab/raft/election/" });
-  await page.getByRole("heading", { level: 1, name: "Electing a leader" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "Raft: electing a leader" }).waitFor();
   await live(page);
   await page.getByRole("link", { name: "Open the lab" }).click();
   await page.getByRole("heading", { level: 2, name: "Everybody waits" }).waitFor();

@@ -42,10 +42,10 @@ test("home lists the labs of the course, and finds by words", async (t) => {
   const search = page.getByRole("searchbox", { name: "Search" });
   await search.fill("acceptor forgets");
   await page.getByText("1 lab", { exact: true }).waitFor();
-  assert.equal(await cards.locator("h3").innerText(), "One value, and never two");
+  assert.equal(await cards.locator("h3").innerText(), "Paxos: one value, and never two");
   // What a lab is about counts more than a word that it happens to use.
   await search.fill("leader crash");
-  await until(async () => (await cards.locator("h3").first().innerText()) === "Electing a leader", "the best fit first");
+  await until(async () => (await cards.locator("h3").first().innerText()) === "Raft: electing a leader", "the best fit first");
   await search.fill("xylophone");
   await page.getByText("No lab matches these words.").waitFor();
 });
@@ -121,7 +121,7 @@ test("raft/election from start to end, with a wrong and a right prediction and a
   await page.reload();
   await heading(page, "Forget the vote");
   await page.getByRole("link", { name: "Labs", exact: true }).click();
-  const card = page.locator(".card", { hasText: "Electing a leader" });
+  const card = page.locator(".card", { hasText: "Raft: electing a leader" });
   assert.match(await card.innerText(), /all 8 steps seen\s+1 of 2 challenges met/);
 });
 
@@ -135,7 +135,7 @@ test("a lab is fetched when it is opened; one that does not come says so, and ca
   const { address } = await import("./harness.mjs");
   await page.goto(new URL("labs/#raft/election", await address()).href);
   const alert = page.locator(".waiting [role=alert]");
-  await alert.getByText("The lab “Electing a leader” could not be loaded").waitFor();
+  await alert.getByText("The lab “Raft: electing a leader” could not be loaded").waitFor();
   await alert.getByText("There is no connection to its host.").waitFor();
   await context.unroute("**/raft/election.txt", cut);
   await page.getByRole("button", { name: "Try again" }).click();
@@ -263,7 +263,7 @@ test("a broken lab file is refused with file and line, and a whole one opens", a
   assert.match(await alert.innerText(), /did you mean `challenge`\?/);
   await shot("labs-broken");
   assert.equal(await page.locator(".card").count(), COURSE.length, "nothing is lost");
-  await drop(page, "mine.md", election.replace("Electing a leader", "Electing <b>my</b> leader"));
+  await drop(page, "mine.md", election.replace("Raft: electing a leader", "Electing <b>my</b> leader"));
   await page.getByRole("heading", { level: 1, name: "Electing <b>my</b> leader" }).waitFor();
   assert.equal(await alert.innerText(), "");
   // On the sandbox a lab is a lab as well, and what is none is the sandbox's.
@@ -285,7 +285,7 @@ test("a lab on the same host opens by its address, and none from elsewhere", asy
   const { address } = await import("./harness.mjs");
   const go = async (lab) => page.goto(new URL(`labs/?lab=${encodeURIComponent(lab)}`, await address()).href);
   await go("../course/mine.md");
-  await page.getByRole("heading", { level: 1, name: "Electing a leader" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: "Raft: electing a leader" }).waitFor();
   // Who leaves while parts of the page are on their way is told in Firefox's console that they did not come.
   await sandboxOf(page);
   await go("nowhere.md");
@@ -310,7 +310,7 @@ test("the sandbox leads to the labs, and in a lab it leaves the choice of run to
   const { page } = await open(t, { url: "#raft?t=950ms", viewport: DESK });
   await page.getByRole("link", { name: "Labs" }).click();
   await page.getByRole("heading", { level: 1, name: "Labs" }).waitFor();
-  await page.getByRole("link", { name: "Electing a leader" }).click();
+  await page.getByRole("link", { name: "Raft: electing a leader" }).click();
   const sandbox = await sandboxOf(page);
   for (const label of ["Protocol", "Examples"]) assert.equal(await sandbox.getByLabel(label, { exact: true }).isVisible(), false);
   assert.ok(await sandbox.getByRole("button", { name: "Share" }).isVisible());

@@ -26,7 +26,7 @@ async function cut(context, site) {
 }
 
 const build = (page) => page.evaluate(() => document.documentElement.dataset.build);
-const title = (page) => page.getByRole("heading", { name: "Electing a leader" });
+const title = (page) => page.getByRole("heading", { name: "Raft: electing a leader" });
 
 /** The labs' first lab opens, with a run in its sandbox. */
 async function labOpens(page) {

@@ -64,7 +64,7 @@ fn a_card_tells_other_sites_what_a_link_to_a_lab_leads_to() {
     let folder = Folder::new("cards");
     printed(&["lab", "cards", folder.path()]);
     let alone = folder.read("lab/raft/election/index.html");
-    assert!(alone.contains("<title>Electing a leader · Lightcone</title>"), "{alone}");
+    assert!(alone.contains("<title>Raft: electing a leader · Lightcone</title>"), "{alone}");
     assert!(alone.contains("href=\"../../../labs/#raft/election/2\">One asks<"), "{alone}");
     assert!(!alone.contains("oembed"), "without an address there is nothing to embed from");
 
