@@ -24,6 +24,7 @@ pub use base::{palette, text};
 pub use compat::*;
 pub use content::logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
 pub use content::stamps::{ClockFormatter, can_format, format_logical_clock, with_ghosts};
+pub use content::state::{StateNames, state_names};
 pub use content::status::clock_words;
 pub use content::{critical, differences, groups, search, slower, table};
 pub use layout::Layout;

@@ -248,4 +248,7 @@ pub(crate) struct Picture {
     /// A logical clock to show at each event.
     #[arg(long, value_parser = choice(STAMPS), value_name = "CLOCK")]
     pub(crate) stamps: Option<Stamps>,
+    /// Pictures of state to draw at the lanes' ends, such as `log,election timer`. A field of a node's state can be named, too.
+    #[arg(long, value_delimiter = ',', value_name = "NAME,…")]
+    pub(crate) state: Option<Vec<String>>,
 }

@@ -149,7 +149,27 @@ fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Fa
     view.labels = picture.labels.unwrap_or(view.labels);
     view.stamps = picture.stamps.unwrap_or(view.stamps);
     view.overview = picture.overview;
+    if let Some(names) = &picture.state {
+        view.state = Some(offered(simulation.session.as_ref(), names)?);
+    }
     Ok(drawing)
+}
+
+/// The names of `--state`, if the run has all of them.
+fn offered(session: &dyn Session, names: &[String]) -> Result<Vec<String>, Failure> {
+    let names: Vec<String> =
+        names.iter().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty()).collect();
+    let offered: Vec<&str> = lightcone_diagram::state_names(session).all().collect();
+    match names.iter().find(|name| !offered.contains(&name.as_str())) {
+        None => Ok(names),
+        Some(name) if offered.is_empty() => {
+            Failure::bad(format!("--state {name}: the nodes of this run show no state"))
+        }
+        Some(name) => Failure::bad(format!(
+            "--state {name}: this run has no such picture. It has: {}",
+            offered.join(", ")
+        )),
+    }
 }
 
 fn write_one(path: &Path, kind: Kind, svg: &str, density: f32) -> Result<(), Failure> {

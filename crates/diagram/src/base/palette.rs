@@ -53,6 +53,8 @@ const PROPERTIES: &[Property] = &[
     ("lc-plain", "#7b8794", "#8492a2"),
     ("lc-gold", "#f5c518", "#ffd54a"),
     ("lc-gold-ink", "#14202e", "#10161f"),
+    ("lc-changed", "#fff0b3", "#3d3410"),
+    ("lc-changed-edge", "#a67c00", "#ffd54a"),
     ("lc-alarm", "#c93c00", "#ff7a3d"),
     ("lc-alarm-text", "#a83200", "#ff9a6b"),
     ("lc-alarm-wash", "#fbe6dc", "#3b2218"),

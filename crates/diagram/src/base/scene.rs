@@ -29,10 +29,28 @@ pub struct Scene {
     pub title: String,
     /// What the picture shows, in a few sentences, for those who cannot see it.
     pub desc: String,
-    /// The lanes' heads, in coordinates of their own.
+    /// The lanes' heads, in coordinates of their own. The last layer may be the [tail](Scene::tail).
     pub heads: Vec<Layer>,
     /// The body, in painter's order.
     pub layers: Vec<Layer>,
+}
+
+/// The name of the layer with the pictures of state.
+pub(crate) const TAIL: &str = "tail";
+
+impl Scene {
+    /// The heads without the tail.
+    pub fn names(&self) -> &[Layer] {
+        &self.heads[..self.heads.len() - usize::from(self.tail().is_some())]
+    }
+
+    /// The pictures of state at the lanes' ends, and their length along the time axis in px. They stay in sight as the heads
+    /// do, and share their coordinates: they begin where the gutter ends. Move them on by the length of the body in sight.
+    pub fn tail(&self) -> Option<(&Layer, f64)> {
+        let layer = self.heads.last().filter(|layer| layer.name == TAIL)?;
+        let Geometry::Rect { width, height, .. } = layer.shapes.first()?.geometry else { return None };
+        Some((layer, self.flow.place(width, height).along))
+    }
 }
 
 /// Shapes that belong together. Layers that did not change since the last scene of the same layout hold the same

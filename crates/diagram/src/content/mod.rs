@@ -14,6 +14,7 @@ pub mod search;
 pub mod slower;
 pub(crate) mod stale;
 pub(crate) mod stamps;
+pub(crate) mod state;
 pub(crate) mod status;
 pub mod table;
 pub(crate) mod titles;

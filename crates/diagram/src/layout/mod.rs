@@ -21,6 +21,7 @@ pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stills;
 pub(crate) mod strips;
+pub(crate) mod tail;
 pub(crate) mod through;
 pub(crate) mod ticks;
 pub(crate) mod walk;
@@ -56,6 +57,7 @@ use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::shaft::Shaft;
 use crate::layout::stills::{Still, stills};
 use crate::layout::strips::{Strip, strips};
+use crate::layout::tail::Tail;
 use crate::layout::through::{Through, throughs};
 use crate::layout::weave::Weave;
 
@@ -80,6 +82,7 @@ pub struct Layout {
     pub(crate) throughs: Vec<Through>,
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
+    pub(crate) tail: Tail,
     /// Whether `folds` are this run's: an overview does without.
     pub(crate) is_folded: bool,
     /// What an overview needs to know of the whole run, once there was one.
@@ -90,14 +93,14 @@ pub struct Layout {
 impl Layout {
     /// Gives everything in a run its place.
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::reusing(None, session, view, space)
+        Layout::reusing(None, session, view, space).with_tail(None, session)
     }
 
     /// The same run, as far as it was computed for this layout, in another room or view. What follows from the run alone
     /// is not worked out again: to ask what each message says costs more than to place it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::reusing(Some(self), session, view, space)
+        Layout::reusing(Some(self), session, view, space).with_tail(Some(self), session)
     }
 
     fn reusing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
@@ -151,6 +154,7 @@ impl Layout {
             throughs,
             numbers,
             gutter,
+            tail: Tail::default(),
             is_folded: true,
             index: None,
             cache: RefCell::default(),
@@ -190,6 +194,7 @@ impl Layout {
             throughs: Vec::new(),
             numbers,
             gutter,
+            tail: Tail::default(),
             index: Some(index),
             cache: RefCell::default(),
             view,
@@ -230,7 +235,7 @@ impl Layout {
         let fits = |px_per_s: f64| {
             let layout = known.again(session, view, Space { px_per_s, ..space });
             let gutter = if view.flow == Flow::LeftToRight { layout.gutter } else { 0.0 };
-            layout.length() + gutter <= space.along_px
+            layout.length() + gutter + layout.tail() <= space.along_px
         };
         if fits(natural) {
             return natural;
@@ -251,7 +256,7 @@ impl Layout {
         let fits = |stretch: f64| {
             let layout = known.again(session, &View { stretch, ..view.clone() }, space);
             let gutter = if view.flow == Flow::LeftToRight { layout.gutter } else { 0.0 };
-            layout.length() + gutter <= space.along_px
+            layout.length() + gutter + layout.tail() <= space.along_px
         };
         let (mut low, mut high) = (1.0, STRETCH);
         if !fits(low) || fits(high) {
@@ -281,7 +286,7 @@ impl Layout {
 
     /// How much room the pictures of state take at the lanes' ends, in px along the time axis.
     pub fn tail(&self) -> f64 {
-        0.0
+        self.tail.size
     }
 
     /// The view that it was made for, with sizes made sane.

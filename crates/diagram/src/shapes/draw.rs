@@ -19,7 +19,7 @@ use crate::shapes::annotations::{Depth, Present};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, describe, heads, intervals, lengths, marks, ops, through, worldlines,
+    arrows, axis, bands, cones, describe, heads, intervals, lengths, marks, ops, state, through, worldlines,
 };
 
 impl Layout {
@@ -39,7 +39,8 @@ impl Layout {
         let layers = painter.layers;
         let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
-        let heads = painter.layers;
+        let mut heads = painter.layers;
+        heads.extend(self.state_of(session, frame));
         let (width, height) = self.view.flow.xy(at(self.weave.length, self.lanes.size));
         Scene {
             width: width.ceil(),
@@ -91,6 +92,8 @@ impl Painter<'_> {
             });
         }
         self.glow();
+        let window = self.window;
+        self.now("spans", &|pen| state::spans::draw(pen, layout, moment, window));
         for chunk in weave.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
             let arrows = &weave.chunks[chunk];

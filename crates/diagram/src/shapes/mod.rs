@@ -19,6 +19,7 @@ mod ops;
 pub mod overlay;
 pub(crate) mod overview;
 mod pen;
+mod state;
 mod through;
 pub mod witness;
 mod worldlines;

@@ -88,7 +88,7 @@ impl Sheet {
         } else {
             ([0.0, from, scene.width, length], (0.0, scene.gutter))
         };
-        let size = (part[2] + dx, part[3] + dy);
+        let size = extent(scene, part);
         let (width, height) = sheet.unwrap_or(size);
         // How much of the scene a px of the sheet shows.
         let scale = sheet.map_or(1.0, |_| (size.0 / width).max(size.1 / height));
@@ -96,6 +96,12 @@ impl Sheet {
         let ground = [(size.0 - wide) / 2.0, (size.1 - high) / 2.0, wide, high];
         Sheet { size: (width, height), ground, part, at: (dx, dy) }
     }
+}
+
+/// The width and height of a part of the body with the heads and the tail.
+fn extent(scene: &Scene, [_, _, width, height]: [f64; 4]) -> (f64, f64) {
+    let more = scene.gutter + scene.tail().map_or(0.0, |(_, size)| size);
+    if heads_are_beside(scene) { (width + more, height) } else { (width, height + more) }
 }
 
 fn written(
@@ -106,7 +112,7 @@ fn written(
     caption: Option<Caption<'_>>,
 ) -> String {
     let Sheet { size: (width, height), ground, part, at: (dx, dy) } = Sheet::of(scene, (from, to), sheet);
-    let size = (part[2] + dx, part[3] + dy);
+    let size = extent(scene, part);
     let [left, top, wide, high] = ground.map(px);
     let mut out = String::with_capacity(4096 + 160 * shapes(scene).count());
     let _ = write!(
@@ -140,7 +146,12 @@ fn written(
     }
     scene.layers.iter().for_each(|layer| write_layer(&mut out, layer));
     out.push_str("</svg>\n<g class=\"heads\">\n");
-    scene.heads.iter().for_each(|layer| write_layer(&mut out, layer));
+    scene.names().iter().for_each(|layer| write_layer(&mut out, layer));
+    if let Some((tail, _)) = scene.tail() {
+        let (x, y) = if heads_are_beside(scene) { (part[2], 0.0) } else { (0.0, part[3]) };
+        let _ = writeln!(out, "</g>\n<g transform=\"translate({} {})\">", px(x), px(y));
+        write_layer(&mut out, tail);
+    }
     out.push_str("</g>\n</svg>\n");
     out
 }

@@ -100,7 +100,7 @@ pub(super) fn part(layout: &Layout, (from, to): Span) -> (f64, f64) {
 
 /// Width and height of a picture with this part of the body, in px.
 pub(super) fn extent(layout: &Layout, (from, to): (f64, f64)) -> (f64, f64) {
-    let (along, across) = (to - from + layout.gutter(), layout.across());
+    let (along, across) = (to - from + layout.gutter() + layout.tail(), layout.across());
     if is_down(layout.view()) { (across, along) } else { (along, across) }
 }
 

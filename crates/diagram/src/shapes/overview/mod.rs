@@ -93,7 +93,8 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         describe::desc(&moment, layout),
         counted.scale
     );
-    Overview { ground: counted.ground, marks, heads: vec![heads], scale: counted.scale, desc }
+    let heads = [heads].into_iter().chain(layout.state_of(session, frame)).collect();
+    Overview { ground: counted.ground, marks, heads, scale: counted.scale, desc }
 }
 
 /// The edges of partitions, which can be dragged: the bands themselves are ground.

@@ -66,11 +66,17 @@ pub fn tikz(scene: &Scene, theme: Theme) -> String {
     // Writing to a string cannot fail.
     let _ = writeln!(out, "\\begin{{tikzpicture}}[x=1pt,y=1pt,xscale={PT},yscale=-{PT}]");
     let ground = look::colour(sheet.ground());
-    let _ =
-        writeln!(out, "\\fill[fill={ground}] (0,0) rectangle ({},{});", scene.width + dx, scene.height + dy);
-    for (layers, (x, y)) in [(&scene.layers, (dx, dy)), (&scene.heads, (0.0, 0.0))] {
+    let tail = scene.tail().map_or(0.0, |(_, size)| size);
+    let (size, end) = match scene.flow {
+        Flow::LeftToRight => ((scene.width + dx + tail, scene.height), (scene.width, 0.0)),
+        Flow::TopToBottom => ((scene.width, scene.height + dy + tail), (0.0, scene.height)),
+    };
+    let _ = writeln!(out, "\\fill[fill={ground}] (0,0) rectangle ({},{});", size.0, size.1);
+    let tail = scene.tail().map(|(layer, _)| (std::slice::from_ref(layer), end, false));
+    let parts = [(&scene.layers[..], (dx, dy), true), (scene.names(), (0.0, 0.0), false)];
+    for (layers, (x, y), is_body) in parts.into_iter().chain(tail) {
         let _ = writeln!(out, "\\begin{{scope}}[shift={{({x},{y})}}]");
-        if (x, y) != (0.0, 0.0) {
+        if is_body {
             let _ = writeln!(out, "\\clip (0,0) rectangle ({},{});", scene.width, scene.height);
         }
         layers.iter().for_each(|layer| write_layer(&mut out, &sheet, layer));

@@ -1,0 +1,109 @@
+//! The nodes' state as pictures: which ones a run offers, and what a node holds after an event.
+
+pub(crate) mod cells;
+pub(crate) mod survey;
+
+use lightcone_sim::ids::{EventId, NodeId, TimerId};
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+
+use crate::content::state::survey::{THOROUGH, samples};
+
+/// The picture that a protocol with a log has without describing it.
+pub(crate) const LOG: &str = "log";
+
+/// How many of a log's last entries are read. No picture has room for more.
+const LOG_END: u64 = 12;
+
+/// How many of a node's last timers are searched for a countdown's.
+const TIMERS: u32 = 512;
+
+/// The names that [`View::state`](crate::View::state) can list for a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StateNames {
+    /// The protocol's pictures, the most telling first.
+    pub pictures: Vec<&'static str>,
+    /// The other fields of the nodes' views. They are drawn as values.
+    pub fields: Vec<&'static str>,
+}
+
+impl StateNames {
+    /// All names: the pictures, then the fields.
+    pub fn all(&self) -> impl Iterator<Item = &'static str> + '_ {
+        self.pictures.iter().chain(&self.fields).copied()
+    }
+}
+
+/// The pictures of state that a run offers. A short run is read after every event, a long one at some thousand of them.
+pub fn state_names(session: &dyn Session) -> StateNames {
+    let mut names = StateNames::default();
+    for (node, count, _) in samples(session.trace(), (Ns::ZERO, Ns::NEVER), THOROUGH) {
+        merge(&mut names.pictures, described(session, node, count, true).iter().map(|picture| picture.name));
+        merge(&mut names.fields, fields(session, node, count).iter().map(|picture| picture.name));
+    }
+    names.fields.retain(|name| !names.pictures.contains(name));
+    names
+}
+
+/// Adds one node's names to those of all, and keeps the order of both.
+pub(crate) fn merge(all: &mut Vec<&'static str>, own: impl DoubleEndedIterator<Item = &'static str>) {
+    let mut next = all.len();
+    for name in own.rev() {
+        match all.iter().position(|known| *known == name) {
+            Some(place) => next = place,
+            None => all.insert(next, name),
+        }
+    }
+}
+
+/// The moment at which a node has had so many events.
+pub(crate) fn after(trace: &Trace, node: NodeId, count: u32) -> Key {
+    trace.event(EventId { node, index: count }).map_or(Key::START, |event| event.key)
+}
+
+/// The protocol's pictures of a node after so many of its events. A countdown to a timer has that timer's deadline.
+pub(crate) fn described(session: &dyn Session, node: NodeId, count: u32, with_log: bool) -> Vec<Picture> {
+    let now = after(session.trace(), node, count);
+    let mut pictures = session.pictures(node, now);
+    pictures.retain_mut(|picture| {
+        let Form::Countdown(Deadline::Timer(timer)) = &picture.form else { return true };
+        let deadline = deadline_of(session, EventId { node, index: count }, timer);
+        deadline.map(|deadline| picture.form = Form::Countdown(deadline)).is_some()
+    });
+    if with_log && !pictures.iter().any(|picture| picture.name == LOG) {
+        let end = session.log(node, now, 0, LOG_END).and_then(|log| match log.length {
+            ..=LOG_END => Some(log),
+            length => session.log(node, now, length - LOG_END, LOG_END),
+        });
+        if let Some(log) = end {
+            let before = log.length.saturating_sub(log.items.len() as u64);
+            pictures.insert(0, Picture::new(LOG, Form::Log { items: log.items, before }));
+        }
+    }
+    pictures
+}
+
+/// The fields of a node's view after so many of its events, as values.
+pub(crate) fn fields(session: &dyn Session, node: NodeId, count: u32) -> Vec<Picture> {
+    let view = session.node(node, after(session.trace(), node, count)).and_then(|node| node.view);
+    let fields = view.into_iter().flat_map(|view| view.fields);
+    fields.map(|field| Picture::value(field.name, Item::new(field.value))).collect()
+}
+
+/// When the timer with this description is due on its node's own clock, if it is set after an event.
+fn deadline_of(session: &dyn Session, event: EventId, timer: &str) -> Option<Deadline> {
+    let (trace, node) = (session.trace(), event.node);
+    let wanted = session.scenario().named(timer.to_owned());
+    let last = trace.event(event)?.timers;
+    (last.saturating_sub(TIMERS) + 1..=last).rev().find_map(|seq| {
+        let id = TimerId { node, seq };
+        let record = trace.timer(id).filter(|record| !(1..=event.index).contains(&record.over))?;
+        session.timer(id).filter(|text| *text == wanted)?;
+        let set = trace.lane(node)?.clock.monotonic(after(trace, node, record.event).at);
+        Some(Deadline::Monotonic(Ns(record.deadline), Ns(record.deadline.saturating_sub(set))))
+    })
+}

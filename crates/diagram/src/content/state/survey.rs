@@ -1,0 +1,143 @@
+//! Reads a run at some of its events, to learn which pictures a view has and how large they get.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+
+use crate::content::state::cells::{Cell, call, cell};
+use crate::content::state::{LOG, after, described, fields, merge};
+
+/// How many states are read for a layout. Each is a replay from a checkpoint.
+const QUICK: usize = 240;
+
+/// How many are read to find a picture that nodes have only for a moment.
+pub(crate) const THOROUGH: usize = 3_000;
+
+/// How many servers are read, and how many clients.
+const NODES: usize = 12;
+
+/// How many pictures a view has if it names none.
+const USUAL: usize = 2;
+
+/// The pictures of a view.
+#[derive(Debug, Default)]
+pub(crate) struct Survey {
+    /// Those that stand at the lanes' ends, in order.
+    pub subjects: Vec<Subject>,
+    /// Those that lie on the lanes.
+    pub spans: Vec<&'static str>,
+    /// The nodes that were read and had none of the subjects.
+    pub blank: Set<NodeId>,
+    /// How the clients' calls stood.
+    pub calls: Vec<Cell>,
+    /// Whether each server's log is its own, so that an index means nothing to another.
+    pub own_logs: bool,
+}
+
+/// The pictures of one name.
+#[derive(Debug)]
+pub(crate) struct Subject {
+    pub name: &'static str,
+    /// Whether it is a field of the nodes' views.
+    pub is_field: bool,
+    /// How it looked within the span.
+    pub within: Vec<Cell>,
+    /// How it looked at other times.
+    pub beyond: Vec<Cell>,
+}
+
+/// About so many states to read: a node, how many events it has had, and whether that is within the span.
+pub(crate) fn samples(trace: &Trace, (from, to): (Ns, Ns), budget: usize) -> Vec<(NodeId, u32, bool)> {
+    let some = |clients: bool| trace.lanes().filter(move |(node, _)| node.is_client() == clients).take(NODES);
+    let each = (budget / (some(false).count() + some(true).count()).max(1)) as u64;
+    let mut all = Vec::new();
+    for (node, lane) in some(false).chain(some(true)) {
+        let first = lane.events.partition_point(|event| event.at() < from) as u64;
+        let last = (lane.events.partition_point(|event| event.at() <= to) as u64).max(first);
+        let spread =
+            |low: u64, high: u64, steps: u64| (0..=steps).map(move |step| low + (high - low) * step / steps);
+        let within = spread(first, last, each.min(last - first).max(1));
+        let beyond = spread(0, lane.events.len() as u64, each / 4 + 1);
+        // Some pictures belong to a role that a node has only for a moment.
+        let roles = lane.statuses.iter().take(each as usize / 4).map(|&(index, _)| u64::from(index));
+        let counts: Set<u64> = within.chain(beyond).chain(roles).collect();
+        all.extend(counts.iter().map(|&count| (node, count as u32, (first..=last).contains(&count))));
+    }
+    all
+}
+
+impl Survey {
+    /// Finds the pictures of these names, or the usual ones. A name that the run does not offer is left out.
+    pub fn new(session: &dyn Session, names: Option<&[String]>, span: (Ns, Ns)) -> Survey {
+        let quick = Survey::of(session, names, span, QUICK);
+        let found = quick.subjects.len() + quick.spans.len();
+        if names.is_some_and(|names| found < names.len()) {
+            return Survey::of(session, names, span, THOROUGH);
+        }
+        quick
+    }
+
+    fn of(session: &dyn Session, names: Option<&[String]>, span: (Ns, Ns), budget: usize) -> Survey {
+        let trace = session.trace();
+        let with_log = names.is_none_or(|names| names.iter().any(|name| name == LOG));
+        let samples = samples(trace, span, budget);
+        let mut read: Vec<Vec<Picture>> =
+            samples.iter().map(|&(node, count, _)| described(session, node, count, with_log)).collect();
+        let mut offered = Vec::new();
+        read.iter().for_each(|own| merge(&mut offered, own.iter().map(|picture| picture.name)));
+        let wanted: Vec<&str> = match names {
+            Some(names) => names.iter().map(String::as_str).collect(),
+            None => offered.iter().copied().take(USUAL).collect(),
+        };
+        if wanted.iter().any(|name| !offered.contains(name)) {
+            for (own, &(node, count, _)) in read.iter_mut().zip(&samples) {
+                own.extend(
+                    fields(session, node, count).into_iter().filter(|field| !offered.contains(&field.name)),
+                );
+            }
+        }
+        let mut survey =
+            Survey { blank: samples.iter().map(|&(node, ..)| node).collect(), ..Survey::default() };
+        for name in wanted.iter().enumerate().filter(|&(place, name)| !wanted[..place].contains(name)) {
+            let Some(first) = read.iter().flatten().find(|picture| picture.name == *name.1) else { continue };
+            let name = first.name;
+            if matches!(first.form, Form::Span(_)) {
+                survey.spans.push(name);
+                continue;
+            }
+            let is_field = !offered.contains(&name);
+            let mut subject = Subject { name, is_field, within: Vec::new(), beyond: Vec::new() };
+            for (own, &(node, count, is_within)) in read.iter().zip(&samples) {
+                let Some(picture) = own.iter().find(|picture| picture.name == name) else { continue };
+                let cells = if is_within { &mut subject.within } else { &mut subject.beyond };
+                cells.push(cell(session, (node, after(trace, node, count)), picture, Some(picture)));
+                survey.blank.remove(&node);
+            }
+            subject.within.dedup();
+            subject.beyond.dedup();
+            survey.subjects.push(subject);
+        }
+        let within = samples.iter().filter(|&&(.., is_within)| is_within);
+        survey.calls = within.filter_map(|&(node, count, _)| call(session, node, (count, count))).collect();
+        let log =
+            |&(node, count, _): &(NodeId, u32, bool)| session.log(node, after(trace, node, count), 0, 0);
+        survey.own_logs = samples.iter().take(1).filter_map(log).any(|log| log.shared.is_none());
+        survey
+    }
+
+    /// A node's picture of each subject, after so many of its events.
+    pub fn read(&self, session: &dyn Session, node: NodeId, count: u32) -> Vec<Option<Picture>> {
+        let mut all =
+            described(session, node, count, self.subjects.iter().any(|subject| subject.name == LOG));
+        if self.subjects.iter().any(|subject| subject.is_field) {
+            let is_asked =
+                |name| self.subjects.iter().any(|subject| subject.is_field && subject.name == name);
+            all.extend(fields(session, node, count).into_iter().filter(|field| is_asked(field.name)));
+        }
+        let find = |subject: &Subject| all.iter().find(|picture| picture.name == subject.name).cloned();
+        self.subjects.iter().map(find).collect()
+    }
+}

@@ -1,0 +1,159 @@
+//! Draws the pieces of a picture of state. They are upright, whichever way time runs.
+
+use std::f64::consts::TAU;
+
+use lightcone_sim::pictures::{Item, Standing};
+
+use crate::base::place::{Words, at, px};
+use crate::base::scene::{Anchor, Shape};
+use crate::base::view::Flow;
+use crate::content::state::cells::{ASIDE, Piece, Sign};
+use crate::layout::tail::cells::{BOX, DOT, Placed, box_width, wide};
+use crate::shapes::pen::Pen;
+
+/// Draws on the screen, in heights of the text from an origin.
+pub(crate) struct Signs {
+    pen: Pen,
+    /// In px.
+    origin: (f64, f64),
+    text: f64,
+    /// What the keys of the next shapes begin with, and how many have it.
+    key: (String, usize),
+}
+
+impl Signs {
+    pub fn new(origin: (f64, f64), text: f64) -> Signs {
+        Signs { pen: Pen::new(Flow::LeftToRight), origin, text, key: (String::new(), 0) }
+    }
+
+    pub fn shapes(self) -> Vec<Shape> {
+        self.pen.shapes
+    }
+
+    /// Begins a group of shapes whose keys do not depend on other groups.
+    pub fn begin(&mut self, key: String) {
+        self.key = (key, 0);
+    }
+
+    fn key(&mut self) -> String {
+        self.key.1 += 1;
+        format!("{}-{}", self.key.0, self.key.1)
+    }
+
+    fn xy(&self, x: f64, y: f64) -> (f64, f64) {
+        (self.origin.0 + x * self.text, self.origin.1 + y * self.text)
+    }
+
+    /// A rectangle from `x` on, around `y`.
+    pub fn rect(
+        &mut self,
+        class: &str,
+        (x, y): (f64, f64),
+        (wide, high): (f64, f64),
+        round: f64,
+    ) -> &mut Shape {
+        let (key, one, other) = (self.key(), self.xy(x, y - high / 2.0), self.xy(x + wide, y + high / 2.0));
+        self.pen.rect(key, class, at(one.0, one.1), at(other.0, other.1), px(round * self.text))
+    }
+
+    pub fn line(&mut self, class: &str, from: (f64, f64), to: (f64, f64)) -> &mut Shape {
+        let (key, from, to) = (self.key(), self.xy(from.0, from.1), self.xy(to.0, to.1));
+        self.pen.line(key, class, at(from.0, from.1), at(to.0, to.1))
+    }
+
+    fn circle(&mut self, class: &str, (x, y): (f64, f64), r: f64) -> &mut Shape {
+        let (key, (x, y)) = (self.key(), self.xy(x, y));
+        self.pen.circle(key, class, at(x, y), px(r * self.text))
+    }
+
+    /// A line of text whose middle is at `y`.
+    pub fn text(&mut self, class: &str, (x, y): (f64, f64), anchor: Anchor, content: &str) -> &mut Shape {
+        let (key, (x, y)) = (self.key(), self.xy(x, y + 0.36));
+        self.pen.words(key, class, &Words { x, y, anchor, ..Words::unplaced(content, self.text, false) })
+    }
+
+    /// Draws a cell whose left edge and middle are here. One shape over all of it has its title.
+    pub fn cell(&mut self, (x, y): (f64, f64), placed: &[Placed], title: &str) {
+        for one in placed.iter().filter(|one| one.piece.changed) {
+            let high = if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.4 };
+            self.rect("state-changed", (x + one.x - 0.2, y + one.y), (wide(&one.piece) + 0.4, high), 0.45);
+        }
+        for one in placed {
+            self.piece((x + one.x, y + one.y), &one.piece);
+        }
+        let (wide, half) = extent(placed);
+        self.rect("state-cell", (x, y), (wide, 2.0 * half), 0.0).title(title);
+    }
+
+    fn piece(&mut self, (x, y): (f64, f64), piece: &Piece) {
+        let (hue, centre) = (Some(piece.hue.unwrap_or(0)), (x + BOX / 2.0, y));
+        match piece.sign {
+            Sign::Chip(ref item) => self.chip((x, y), item, hue),
+            Sign::Text(ref text, _) if text.is_empty() => {}
+            Sign::Text(ref text, class) => {
+                self.text(class, (x, y), Anchor::Start, text).hue(piece.hue.filter(|_| class != ASIDE));
+            }
+            Sign::Ring(left) => self.ring(centre, left, hue),
+            Sign::Face(seconds) => {
+                self.circle("state-face", centre, BOX / 2.0).hue(hue);
+                // The long hand goes round once a second.
+                for (turns, long) in [(seconds, 0.62), (seconds / 12.0, 0.38)] {
+                    let (sin, cos) = (turns * TAU).sin_cos();
+                    self.line("state-hand", centre, (centre.0 + sin * long, y - cos * long));
+                }
+            }
+            Sign::Dots { have, need, of } => {
+                for dot in 0..of {
+                    let along = (f64::from(dot) + 0.5) * DOT + if dot < need { 0.0 } else { 0.3 };
+                    self.circle(if dot < have { "state-dot has" } else { "state-dot" }, (x + along, y), 0.36)
+                        .hue(hue);
+                }
+                let bar = x + f64::from(need) * DOT + 0.15;
+                self.line("state-quorum", (bar, y - BOX / 2.0), (bar, y + BOX / 2.0));
+            }
+        }
+    }
+
+    fn chip(&mut self, (x, y): (f64, f64), item: &Item, hue: Option<u8>) {
+        let wide = box_width(item);
+        let (standing, ink) = match item.standing {
+            Standing::Tentative => ("tentative", hue),
+            Standing::Gone => ("gone", None),
+            _ => ("firm", None),
+        };
+        self.rect(&format!("state-box {standing}"), (x, y), (wide, BOX), 0.35).hue(hue);
+        self.text(&format!("state-value {standing}"), (x + wide / 2.0, y), Anchor::Middle, &item.text)
+            .hue(ink);
+        if item.standing == Standing::Gone {
+            self.line("state-strike", (x + 0.2, y), (x + wide - 0.2, y));
+        }
+        if !item.version.is_empty() {
+            self.text(ASIDE, (x + wide + 0.25, y), Anchor::Start, &item.version);
+        }
+    }
+
+    /// What is left runs clockwise from the top.
+    fn ring(&mut self, centre: (f64, f64), left: f64, hue: Option<u8>) {
+        const RADIUS: f64 = BOX / 2.0 - 0.12;
+        self.circle("state-track", centre, RADIUS);
+        if left <= 0.0 {
+            return;
+        }
+        // Short lines, since not every export knows arcs.
+        let steps = (left * 24.0).ceil();
+        let corner = |step: u32| {
+            let (sin, cos) = (left * TAU * f64::from(step) / steps).sin_cos();
+            let (x, y) = self.xy(centre.0 + sin * RADIUS, centre.1 - cos * RADIUS);
+            at(x, y)
+        };
+        let way = (1..=steps as u32).fold(self.pen.way().to(corner(0)), |way, step| way.line(corner(step)));
+        let key = self.key();
+        self.pen.path(key, "state-ring", way).hue(hue);
+    }
+}
+
+/// The width of a cell and half its height.
+pub(crate) fn extent(placed: &[Placed]) -> (f64, f64) {
+    let wide = placed.iter().map(|one| one.x + wide(&one.piece)).fold(0.0, f64::max);
+    (wide, placed.iter().map(|one| one.y).fold(0.0, f64::max) + BOX / 2.0)
+}
