@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use lightcone_formats::export::{Format, export};
+use lightcone_formats::export::{Format, export_with_state};
 
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
@@ -17,7 +17,9 @@ pub(super) fn run(
 ) -> Result<Code, Failure> {
     let (per_event, per_message) = bytes(format, simulation.session.trace().nodes().len() as u64);
     simulation.needs(per_event, per_message, "export it")?;
-    let text = export(simulation.session.as_ref(), format, simulation.until());
+    let state =
+        simulation.document.view.get("state").and_then(|names| serde_json::from_value(names.clone()).ok());
+    let text = export_with_state(simulation.session.as_ref(), format, simulation.until(), state);
     if let Some(warning) = format.warning(&text) {
         writeln!(streams.err, "lightcone: {warning} with --until")?;
     }

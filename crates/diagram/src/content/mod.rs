@@ -12,6 +12,7 @@ pub(crate) mod logs;
 pub(crate) mod names;
 pub(crate) mod related;
 pub mod search;
+pub(crate) mod sides;
 pub mod slower;
 pub(crate) mod stale;
 pub(crate) mod stamps;

@@ -1,12 +1,12 @@
-//! Places partitions as bands between the lanes that they part, and single cuts as small ones at the receiver.
+//! Places partitions as walls between tinted islands, and single cuts as small bands at the receiver.
 
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
 use crate::content::names::name_of_cut;
+use crate::content::sides::{Sides, cut_spans, lie_together, sides_of, talks};
 use crate::layout::lanes::Lanes;
 use crate::layout::weave::Weave;
 
@@ -21,6 +21,8 @@ pub(crate) struct Band {
     pub name: String,
     pub is_partition: bool,
     pub strips: Vec<Strip>,
+    /// The lanes of its sides, each with the side's number.
+    pub islands: Vec<(usize, Strip)>,
 }
 
 /// Where a band runs across.
@@ -34,46 +36,86 @@ pub(crate) struct Strip {
 
 /// All bands of a run.
 pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, text: f64) -> Vec<Band> {
-    let mut spans: Map<EntryId, (Instant, Instant)> = Map::new();
-    for cut in trace.cuts() {
-        let span = spans.get_or_insert(cut.entry, (cut.from, cut.to));
-        *span = (span.0.min(cut.from), span.1.max(cut.to));
-    }
+    let spans = cut_spans(trace);
     scenario
         .script
         .iter()
         .filter_map(|entry| {
             let &(from, to) = spans.get(&entry.id)?;
             let name = name_of_cut(scenario, &entry.action)?;
-            let strips = match &entry.action {
-                Action::Partition { groups, .. } => strips_between(trace, lanes, groups),
+            let (strips, islands) = match &entry.action {
+                Action::Partition { groups, .. } => parted(trace, lanes, &sides_of(groups), (from, to)),
                 Action::Cut { from, to, .. } => {
-                    strip_at(trace, lanes, *from, *to, text).into_iter().collect()
+                    (strip_at(trace, lanes, *from, *to, text).into_iter().collect(), Vec::new())
                 }
                 _ => return None,
             };
             let is_partition = matches!(entry.action, Action::Partition { .. });
-            Some(Band { entry: entry.id, from, to, name, is_partition, strips })
+            Some(Band { entry: entry.id, from, to, name, is_partition, strips, islands })
         })
         .collect()
 }
 
-fn strips_between(trace: &Trace, lanes: &Lanes, groups: &[Vec<NodeId>]) -> Vec<Strip> {
-    let group_of = |node: NodeId| groups.iter().position(|group| group.contains(&node));
+/// Neighbouring lanes on one side: that side, and the places of the first and the last among the shown lanes.
+type Run = (usize, usize, usize);
+
+/// A partition's walls and its islands. Where a wall would part one side, or a delivered message would cross it, there is
+/// none: the band then runs before the first lane, and only the tints tell the sides.
+fn parted(
+    trace: &Trace,
+    lanes: &Lanes,
+    sides: &Sides,
+    span: (Instant, Instant),
+) -> (Vec<Strip>, Vec<(usize, Strip)>) {
     let shown = lanes.shown();
-    let grouped: Vec<(usize, usize)> =
-        shown.iter().enumerate().filter_map(|(place, &node)| Some((place, group_of(node)?))).collect();
-    grouped
-        .windows(2)
-        .filter(|pair| pair[0].1 != pair[1].1)
-        .filter_map(|pair| {
-            let (one, other) = (shown[pair[0].0], *shown.get(pair[0].0 + 1)?);
-            let middle = (lanes.across(one)? + lanes.across(other)?) / 2.0;
-            let half = (lanes.gap * 0.19).min(14.0);
-            let index = |node| trace.nodes().index(node);
-            Some(Strip { lanes: (index(one)?, index(other)?), near: middle - half, far: middle + half })
-        })
-        .collect()
+    let lane = |place: usize| trace.nodes().index(shown[place]).unwrap_or(0);
+    let across = |place: usize| lanes.across_at(lane(place)).unwrap_or(0.0);
+    // Between a lane and the one before it.
+    let border = |place: usize| match place {
+        0 => lanes.from,
+        _ if place == shown.len() => (across(place - 1) + lanes.gap / 2.0).max(lanes.to),
+        _ => (across(place - 1) + across(place)) / 2.0,
+    };
+    let mut runs: Vec<Run> = Vec::new();
+    for (place, &side) in shown.iter().enumerate().filter_map(|(place, node)| Some((place, sides.get(node)?)))
+    {
+        match runs.last_mut() {
+            Some(run) if run.0 == side && run.2 + 1 == place => run.2 = place,
+            _ => runs.push((side, place, place)),
+        }
+    }
+    if runs.iter().all(|run| run.0 == runs[0].0) {
+        return (Vec::new(), Vec::new());
+    }
+    let half = (lanes.gap * 0.19).min(14.0);
+    let wall = |place: usize| Strip {
+        lanes: (lane(place - 1), lane(place)),
+        near: border(place) - half,
+        far: border(place) + half,
+    };
+    let strips = match walls(trace, lanes, &runs, span) {
+        Some(walls) => walls.into_iter().map(wall).collect(),
+        None => vec![Strip { lanes: (lane(0), lane(0)), near: lanes.from, far: lanes.from + half * 1.8 }],
+    };
+    let island = |&(side, first, last): &Run| {
+        (side, Strip { lanes: (lane(first), lane(last)), near: border(first), far: border(last + 1) })
+    };
+    (strips, runs.iter().map(island).collect())
+}
+
+/// The places of the lanes that have a wall before them; `None` if walls would mislead.
+fn walls(trace: &Trace, lanes: &Lanes, runs: &[Run], span: (Instant, Instant)) -> Option<Vec<usize>> {
+    if !lie_together(runs.iter().map(|run| run.0)) {
+        return None;
+    }
+    let ways = talks(trace, span).filter_map(|(from, to)| lanes.across(from).zip(lanes.across(to)));
+    let ways: Vec<(f64, f64)> = ways.map(|(one, other)| (one.min(other), one.max(other))).collect();
+    let is_free = |&place: &usize| {
+        let across = lanes.across(lanes.shown()[place]).unwrap_or(0.0);
+        !ways.iter().any(|&(near, far)| near < across && across <= far)
+    };
+    let borders = runs.windows(2).filter(|pair| pair[0].0 != pair[1].0);
+    borders.map(|pair| (pair[0].2 + 1..=pair[1].1).find(is_free)).collect()
 }
 
 fn strip_at(trace: &Trace, lanes: &Lanes, from: NodeId, to: NodeId, text: f64) -> Option<Strip> {

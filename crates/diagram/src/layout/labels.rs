@@ -255,7 +255,7 @@ impl Ground {
     }
 
     /// Whether an area is free, and how many lines cross it.
-    fn crossings(&self, area: &Area) -> Option<usize> {
+    pub fn crossings(&self, area: &Area) -> Option<usize> {
         if !self.holds(area) {
             return None;
         }

@@ -47,6 +47,7 @@ use crate::content::fold::{Folds, fold};
 use crate::content::groups::named_alike;
 use crate::content::index::Index;
 use crate::content::related::Related;
+use crate::content::sides::lane_order;
 use crate::content::stale::{Stale, stales};
 use crate::layout::bands::{Band, bands, stop_at_bands};
 use crate::layout::bars::{Bars, Extent, bars};
@@ -108,7 +109,8 @@ impl Layout {
     fn reusing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
         let trace = session.trace();
         let (view, space) = sane(view, space, trace.reached());
-        let lanes = lanes_of(trace.nodes(), session.scenario(), &view, &space);
+        let ordered = View { order: lane_order(session, &view), ..view.clone() };
+        let lanes = lanes_of(trace.nodes(), session.scenario(), &ordered, &space);
         if view.overview {
             return Layout::far(known, session, (view, space), lanes);
         }

@@ -1,20 +1,23 @@
-//! Partitions as hatched bands between the lanes that they part, and single cuts as small ones at the receiver.
+//! Partitions as hatched walls between tinted islands, and single cuts as small bands at the receiver.
 
 use lightcone_sim::time::Ns;
 
 use crate::base::place::at;
 use crate::base::scene::Target;
-use crate::layout::bands::Band;
+use crate::layout::bands::{Band, Strip};
 use crate::layout::measures::CHUNK;
 use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
-use crate::shapes::pen::Pen;
+use crate::shapes::pen::{PathBuilder, Pen};
+
+/// How many tints sides have before they repeat.
+const TINTS: usize = 4;
 
 /// Draws what of the bands lies in a chunk.
 pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &Weave, chunk: usize) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
     for band in bands.iter().filter(|band| moment.shows(band.from)) {
-        for (place, strip) in band.strips.iter().enumerate() {
+        let in_sight = |strip: &Strip| {
             let mut spans = band.span(strip, weave);
             if moment.hides_future {
                 for (span, lane) in spans.iter_mut().zip([strip.lanes.0, strip.lanes.1]) {
@@ -22,12 +25,31 @@ pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &W
                 }
             }
             let [near, far] = spans;
-            if near.0.min(far.0) >= to || near.1.max(far.1) <= from {
-                continue;
+            (near.0.min(far.0) < to && near.1.max(far.1) > from).then_some(spans)
+        };
+        for (place, (side, island)) in band.islands.iter().enumerate() {
+            if let Some(spans) = in_sight(island) {
+                let way = outline(pen, island, spans, (from, to));
+                pen.path(
+                    format!("{}-island-{place}", band.entry),
+                    format!("island side-{}", side % TINTS),
+                    way,
+                );
             }
-            strip_in(pen, moment, (band, place), [near, far], (from, to));
+        }
+        for (place, strip) in band.strips.iter().enumerate() {
+            if let Some(spans) = in_sight(strip) {
+                strip_in(pen, moment, (band, place), spans, (from, to));
+            }
         }
     }
+}
+
+/// The outline of what lies in a chunk of a strip.
+fn outline(pen: &Pen, strip: &Strip, [near, far]: [(f64, f64); 2], chunk: (f64, f64)) -> PathBuilder {
+    let corner = |along: f64, across: f64| at(along.clamp(chunk.0, chunk.1), across);
+    let way = pen.way().to(corner(near.0, strip.near)).line(corner(near.1, strip.near));
+    way.line(corner(far.1, strip.far)).line(corner(far.0, strip.far)).close()
 }
 
 fn strip_in(
@@ -41,13 +63,7 @@ fn strip_in(
     let key = format!("{}-{place}", band.entry);
     let cut = |along: f64| along.clamp(chunk.0, chunk.1);
     let kind = if band.is_partition { "partition" } else { "single-cut" };
-    let way = pen
-        .way()
-        .to(at(cut(near.0), strip.near))
-        .line(at(cut(near.1), strip.near))
-        .line(at(cut(far.1), strip.far))
-        .line(at(cut(far.0), strip.far))
-        .close();
+    let way = outline(pen, strip, [near, far], chunk);
     pen.path(format!("{key}-fill"), format!("band {kind}"), way)
         .target(Target::Entry(band.entry))
         .title(caption(moment, band));

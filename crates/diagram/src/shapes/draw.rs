@@ -98,7 +98,7 @@ impl Painter<'_> {
         }
         self.glow();
         let window = self.window;
-        self.now("spans", &|pen| state::spans::draw(pen, layout, moment, window));
+        self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
         for chunk in weave.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
             let arrows = &weave.chunks[chunk];
@@ -121,6 +121,7 @@ impl Painter<'_> {
         self.now("current", &|pen| current(pen, layout, moment));
         self.now("selection", &|pen| selection(pen, layout, moment));
         self.now("now", &|pen| axis::now(pen, layout, moment));
+        self.now("reasons", &|pen| state::lanes::reasons(pen, layout, moment));
         self.now("said", &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {
                 present.faults(pen, chunk, Depth::Above);

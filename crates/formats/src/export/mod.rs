@@ -144,10 +144,20 @@ impl Format {
 
 /// A run up to a time, as text in a format.
 pub fn export(session: &dyn Session, format: Format, until: Ns) -> String {
+    export_with_state(session, format, until, None)
+}
+
+/// The same with these [pictures of state](lightcone_diagram::View::state), in the format that draws them: [`Format::Tikz`].
+pub fn export_with_state(
+    session: &dyn Session,
+    format: Format,
+    until: Ns,
+    state: Option<Vec<String>>,
+) -> String {
     match format {
         Format::Mermaid => mermaid::write(session, until),
         Format::PlantUml => plantuml::write(session, until),
-        Format::Tikz => tikz::write(session, until),
+        Format::Tikz => tikz::write(session, until, state),
         Format::ShiViz => shiviz::write(session, until),
         Format::Otlp => otlp::write(session, until),
         Format::Chrome => chrome::write(session, until),

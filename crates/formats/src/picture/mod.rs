@@ -189,6 +189,11 @@ impl Laid {
         } else {
             self.layout.scene(session, &frame)
         };
+        // A file has the state of all lanes, however many they are.
+        if let Some(tail) = self.layout.state(session, now, (0.0, f64::INFINITY)) {
+            scene.heads.pop();
+            scene.heads.push(tail);
+        }
         let request = self.layout.view().request;
         scene.layers.extend(request.and_then(|request| lit::layer(&self.layout, session, request)));
         scene

@@ -1,6 +1,7 @@
 //! The nodes' state as pictures: which ones a run offers, and what a node holds after an event.
 
 pub(crate) mod cells;
+pub(crate) mod decisions;
 pub(crate) mod survey;
 
 use lightcone_sim::ids::{EventId, NodeId, TimerId};
@@ -14,6 +15,9 @@ use crate::content::state::survey::{THOROUGH, samples};
 
 /// The picture that a protocol with a log has without describing it.
 pub(crate) const LOG: &str = "log";
+
+/// How many pictures a view with a focus has if it names none.
+pub(crate) const USUAL: usize = 2;
 
 /// How many of a log's last entries are read. No picture has room for more.
 const LOG_END: u64 = 12;
@@ -32,6 +36,11 @@ pub struct StateNames {
 }
 
 impl StateNames {
+    /// The pictures of a view that has a focus and names none, if all of them find room.
+    pub fn usual(&self) -> impl Iterator<Item = &'static str> + '_ {
+        self.pictures.iter().copied().take(USUAL)
+    }
+
     /// All names: the pictures, then the fields.
     pub fn all(&self) -> impl Iterator<Item = &'static str> + '_ {
         self.pictures.iter().chain(&self.fields).copied()
@@ -92,6 +101,20 @@ pub(crate) fn fields(session: &dyn Session, node: NodeId, count: u32) -> Vec<Pic
     let view = session.node(node, after(session.trace(), node, count)).and_then(|node| node.view);
     let fields = view.into_iter().flat_map(|view| view.fields);
     fields.map(|field| Picture::value(field.name, Item::new(field.value))).collect()
+}
+
+/// A node's pictures of these names, or its first ones, after so many of its events.
+pub(crate) fn chosen(
+    session: &dyn Session,
+    (node, count): (NodeId, u32),
+    names: Option<&[String]>,
+) -> Vec<Picture> {
+    let mut all = described(session, node, count, true);
+    let Some(names) = names else { return all.into_iter().take(USUAL).collect() };
+    if names.iter().any(|name| all.iter().all(|picture| picture.name != name)) {
+        all.extend(fields(session, node, count));
+    }
+    names.iter().filter_map(|name| all.iter().find(|picture| picture.name == name).cloned()).collect()
 }
 
 /// When the timer with this description is due on its node's own clock, if it is set after an event.

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::content::state::cells::{Cell, call, cell};
-use crate::content::state::{LOG, after, described, fields, merge};
+use crate::content::state::{LOG, USUAL, after, described, fields, merge};
 
 /// How many states are read for a layout. Each is a replay from a checkpoint.
 const QUICK: usize = 240;
@@ -18,9 +18,6 @@ pub(crate) const THOROUGH: usize = 3_000;
 
 /// How many servers are read, and how many clients.
 const NODES: usize = 12;
-
-/// How many pictures a view has if it names none.
-const USUAL: usize = 2;
 
 /// The pictures of a view.
 #[derive(Debug, Default)]

@@ -7,6 +7,7 @@ mod arrows;
 mod changes;
 mod spans;
 mod stamps;
+mod state;
 mod writer;
 
 use std::rc::Rc;
@@ -71,6 +72,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     let begin = || {
         let mut writer = Writer::between(layout, session, span);
         writer.take_obstacles();
+        writer.take_spans();
         writer.violations();
         writer
     };
@@ -95,6 +97,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
         writer.arrows();
         about_events(&mut writer);
     }
+    writer.reasons();
     writer.clocks();
     writer.captions
 }

@@ -153,7 +153,7 @@ pub(crate) fn distance(one: Place, other: Place) -> f64 {
 }
 
 /// Sine and cosine of a part of a whole turn.
-fn around(part: f64) -> (f64, f64) {
+pub(crate) fn around(part: f64) -> (f64, f64) {
     let quarters = (part - part.floor()) * 4.0;
     let (sin, cos) = turn((quarters - quarters.floor()) * 90.0);
     match quarters as u8 {

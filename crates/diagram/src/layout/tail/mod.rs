@@ -3,11 +3,12 @@
 //! Its size follows from a survey of the run, and so does not depend on the playhead.
 
 pub(crate) mod cells;
+mod spans;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lightcone_sim::ids::NodeId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::session::Session;
@@ -18,9 +19,10 @@ use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, View};
 use crate::content::names::name_of;
 use crate::content::state::cells::{Cell, Order, call, cell};
+use crate::content::state::decisions::decisions;
 use crate::content::state::survey::{Subject, Survey};
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, height_of, needs, wanted};
+use crate::layout::tail::cells::{LINE, Placed, height_of, needs, wanted};
 
 /// Before the first column and after the last, in heights of the text.
 pub(crate) const EDGE: f64 = 0.8;
@@ -56,6 +58,19 @@ pub(crate) struct Tail {
     read: RefCell<Map<NodeId, [Read; 2]>>,
     /// The spans that last after an event, by node and index.
     pub spans: RefCell<Map<(NodeId, u32), Rc<Vec<Picture>>>>,
+    /// The counts that explain events in focus.
+    pub decisions: Rc<Vec<(EventId, Picture)>>,
+    /// Those of them that have found room among the captions, by event and name.
+    pub reasons: RefCell<Map<(EventId, &'static str), Reason>>,
+}
+
+/// A count at an event.
+#[derive(Debug)]
+pub(crate) struct Reason {
+    /// Its left edge and its middle, in px of the body.
+    pub at: (f64, f64),
+    pub placed: Vec<Placed>,
+    pub title: String,
 }
 
 /// After how many events a node was read, and its picture of each subject.
@@ -76,17 +91,21 @@ impl Layout {
         if view.state.as_ref().map_or(view.focus.is_none(), Vec::is_empty) {
             return self;
         }
-        let span =
-            view.focus.as_ref().map(|focus| (focus.from.unwrap_or(Ns::ZERO), focus.to.unwrap_or(Ns::NEVER)));
-        let survey = match known
-            .filter(|known| known.view.state == view.state && known.view.focus == view.focus)
-        {
-            Some(known) => known.tail.survey.clone(),
-            None => {
-                Rc::new(Survey::new(session, view.state.as_deref(), span.unwrap_or((Ns::ZERO, Ns::NEVER))))
-            }
+        // The playhead of a scene stands at the end of the focus's search, which may be after its last mark.
+        let marks = self.folds.focus.as_ref().zip(view.focus.as_ref());
+        let span = marks.map(|(marks, focus)| (marks.span.0, focus.to.unwrap_or(marks.span.1)));
+        let is_alike = |known: &&Layout| {
+            let own = &known.view;
+            own.state == view.state && own.focus == view.focus && own.overview == view.overview
         };
-        let mut tail = Tail { survey, since: span.map(|span| span.0), ..Tail::default() };
+        let (survey, decisions) = match known.filter(is_alike) {
+            Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
+            None => (
+                Rc::new(Survey::new(session, view.state.as_deref(), span.unwrap_or((Ns::ZERO, Ns::NEVER)))),
+                Rc::new(marks.map_or(Vec::new(), |(marks, _)| decisions(session, marks))),
+            ),
+        };
+        let mut tail = Tail { survey, decisions, since: span.map(|span| span.0), ..Tail::default() };
         match view.flow {
             _ if tail.survey.subjects.is_empty() => {}
             Flow::LeftToRight => tail.beside(&self),

@@ -1,6 +1,7 @@
 //! The cluster at a moment: servers in a ring, clients below, messages on their way between them, and network cuts.
 
 mod nodes;
+mod state;
 
 use std::rc::Rc;
 
@@ -46,7 +47,7 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     // Where there is room, words are larger than they must be.
     let larger = (room.0.min(room.1) / (view.text_px * LARGER.0)).clamp(1.0, LARGER.1);
     let view = &View { text_px: view.text_px * larger, ..view.clone() };
-    let places = Places::new(&shown, room, view.text_px);
+    let places = Places::new(&shown, (room.0, room.1 - state::margin(view)), view.text_px);
     let mut flights = flights(session, view, frame.now);
     flights.retain(|flight| {
         let content = session.message(flight.id);
@@ -65,6 +66,7 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
     painter.layer("cuts", |painter, pen| painter.cuts(pen, &cuts));
     painter.layer("flights", |painter, pen| painter.flights(pen, &flights));
     painter.layer("nodes", |painter, pen| painter.nodes(pen));
+    painter.layer("state", |painter, pen| painter.state(pen));
     painter.layer("labels", |painter, pen| painter.words(pen, &cuts, &flights));
     Cluster { title: describe::title(session), desc: painter.desc(&flights, &cuts), layers: painter.layers }
 }

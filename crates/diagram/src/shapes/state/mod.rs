@@ -1,7 +1,7 @@
 //! The pictures of state: in the tail at the lanes' ends, and on the lanes.
 
+pub(crate) mod lanes;
 pub(crate) mod signs;
-pub(crate) mod spans;
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 
 use crate::base::place::at;
-use crate::base::scene::{Anchor, Layer, TAIL, Target};
+use crate::base::scene::{Anchor, Layer, TAIL};
 use crate::base::text::width;
 use crate::base::view::{Flow, Frame};
 use crate::content::names::name_of;
@@ -97,9 +97,7 @@ impl Layout {
         signs.begin(row.node.to_string());
         if tail.name > 0.0 {
             let name = name_of(session.scenario(), row.node);
-            signs
-                .text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name)
-                .target(Target::Lane(row.node));
+            signs.text("state-name", (row.x - tail.name, row.y), Anchor::Start, &name);
         }
         let Some(call) = call else { return };
         let is_one_line = |(cell, &(_, room)): (&Option<Cell>, &(f64, f64))| {

@@ -1,13 +1,12 @@
 //! Draws the pieces of a picture of state. They are upright, whichever way time runs.
 
-use std::f64::consts::TAU;
-
 use lightcone_sim::pictures::{Item, Standing};
 
 use crate::base::place::{Words, at, px};
 use crate::base::scene::{Anchor, Shape};
 use crate::base::view::Flow;
 use crate::content::state::cells::{ASIDE, Piece, Sign};
+use crate::layout::cluster::places::around;
 use crate::layout::tail::cells::{BOX, DOT, Placed, box_width, wide};
 use crate::shapes::pen::Pen;
 
@@ -98,7 +97,7 @@ impl Signs {
                 self.circle("state-face", centre, BOX / 2.0).hue(hue);
                 // The long hand goes round once a second.
                 for (turns, long) in [(seconds, 0.62), (seconds / 12.0, 0.38)] {
-                    let (sin, cos) = (turns * TAU).sin_cos();
+                    let (sin, cos) = around(turns);
                     self.line("state-hand", centre, (centre.0 + sin * long, y - cos * long));
                 }
             }
@@ -142,7 +141,7 @@ impl Signs {
         // Short lines, since not every export knows arcs.
         let steps = (left * 24.0).ceil();
         let corner = |step: u32| {
-            let (sin, cos) = (left * TAU * f64::from(step) / steps).sin_cos();
+            let (sin, cos) = around(left * f64::from(step) / steps);
             let (x, y) = self.xy(centre.0 + sin * RADIUS, centre.1 - cos * RADIUS);
             at(x, y)
         };

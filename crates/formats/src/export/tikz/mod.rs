@@ -32,9 +32,9 @@ const LONGEST_PX: f64 = 20_000.0;
 /// A px in pt.
 const PT: f64 = 0.75;
 
-/// A run up to a time, as it is drawn if nobody says how.
-pub(super) fn write(session: &dyn Session, until: Ns) -> String {
-    let view = View { lane_gap_px: LANE_GAP_PX, ..View::default() };
+/// A run up to a time, as it is drawn if nobody says how, with these pictures of state.
+pub(super) fn write(session: &dyn Session, until: Ns, state: Option<Vec<String>>) -> String {
+    let view = View { lane_gap_px: LANE_GAP_PX, state, ..View::default() };
     let natural = Layout::natural_zoom(session);
     let space = Space { across_px: ACROSS_PX, along_px: ALONG_PX, px_per_s: natural };
     let px_per_s = Layout::fitted_zoom(session, &view, space).max(natural / NEARER);
@@ -58,7 +58,10 @@ pub fn tikz(scene: &Scene, theme: Theme) -> String {
     };
     let mut out = String::from("% ");
     out.push_str(&super::plain(&scene.title));
-    out.push_str("\n% A still picture: it shows neither the nodes' states nor the contents of messages beyond their labels.");
+    out.push_str(match scene.tail() {
+        Some(_) => "\n% A still picture: it shows the nodes' states at one moment, and of messages only their labels.",
+        None => "\n% A still picture: it shows neither the nodes' states nor the contents of messages beyond their labels.",
+    });
     out.push_str(
         "\n\\documentclass[tikz,border=2pt]{standalone}\n\\usepackage[T1]{fontenc}\n\\usetikzlibrary{svg.path}\n\
          \\renewcommand{\\familydefault}{\\sfdefault}\n\\begin{document}\n",

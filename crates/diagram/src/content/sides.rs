@@ -1,0 +1,150 @@
+//! The sides of partitions, and an order of the lanes in which each side lies together.
+
+use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::scenario::Action;
+use lightcone_sim::session::Session;
+use lightcone_sim::sorted::{Map, Set};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::{FateKind, Instant, Trace};
+
+use crate::base::view::View;
+
+/// How many messages are read to learn who talks during a partition.
+const MESSAGES: usize = 20_000;
+
+/// The search for an order gives up after so many steps.
+const STEPS: usize = 5_000;
+
+/// The side of each node that a partition names.
+pub(crate) type Sides = Map<NodeId, usize>;
+
+pub(crate) fn sides_of(groups: &[Vec<NodeId>]) -> Sides {
+    groups.iter().enumerate().flat_map(|(side, group)| group.iter().map(move |&node| (node, side))).collect()
+}
+
+/// From when to when each script entry cuts links.
+pub(crate) fn cut_spans(trace: &Trace) -> Map<EntryId, (Instant, Instant)> {
+    let mut spans: Map<EntryId, (Instant, Instant)> = Map::new();
+    for cut in trace.cuts() {
+        let span = spans.get_or_insert(cut.entry, (cut.from, cut.to));
+        *span = (span.0.min(cut.from), span.1.max(cut.to));
+    }
+    spans
+}
+
+/// The sender and the receiver of messages that are sent and delivered within a span.
+pub(crate) fn talks(
+    trace: &Trace,
+    (from, to): (Instant, Instant),
+) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
+    let each = MESSAGES / trace.nodes().len().max(1);
+    trace.lanes().flat_map(move |(node, lane)| {
+        let later = &lane.messages[lane.messages.partition_point(|message| message.sent < from)..];
+        let within = later.iter().take(each).take_while(move |message| message.sent < to);
+        let delivered =
+            within.filter(move |message| message.fate.kind == FateKind::Delivered && message.fate.at < to);
+        delivered.map(move |message| (node, message.to))
+    })
+}
+
+/// All nodes in the order of their lanes. Unless the view orders or groups them, the sides of partitions lie together, if
+/// one order serves all partitions: with a focus, those of its span.
+pub fn lane_order(session: &dyn Session, view: &View) -> Vec<NodeId> {
+    let nodes = session.trace().nodes();
+    let by_side = (view.order.is_empty() && view.groups.is_empty()).then(|| by_side(session, view)).flatten();
+    let first = by_side.unwrap_or_else(|| view.order.clone());
+    let mut placed = Set::new();
+    first
+        .into_iter()
+        .chain(nodes.iter())
+        .filter(|&node| nodes.index(node).is_some() && placed.insert(node))
+        .collect()
+}
+
+/// The partitions that a view shows.
+fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
+    let (scenario, trace) = (session.scenario(), session.trace());
+    let all = scenario.script.iter().filter_map(|entry| match &entry.action {
+        Action::Partition { groups, .. } if entry.at <= scenario.until => Some((entry.id, sides_of(groups))),
+        _ => None,
+    });
+    let Some(focus) = &view.focus else { return all.map(|(_, sides)| sides).collect() };
+    let (spans, from, to) = (cut_spans(trace), focus.from.unwrap_or(Ns::ZERO), focus.to.unwrap_or(Ns::NEVER));
+    let within = |(entry, mut sides): (EntryId, Sides)| {
+        let &span = spans.get(&entry).filter(|(begin, end)| begin.0 <= to && from <= end.0)?;
+        // A node in no group joins the side with which alone it talks. Without a focus, each edit could move its lane.
+        let mut joins: Map<NodeId, Option<usize>> = Map::new();
+        for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {
+            if let (None, Some(&side)) = (sides.get(&node), sides.get(&other)) {
+                let known = joins.get_or_insert(node, Some(side));
+                *known = known.filter(|&known| known == side);
+            }
+        }
+        for (&node, side) in joins.iter().filter_map(|(node, side)| Some((node, (*side)?))) {
+            sides.insert(node, side);
+        }
+        Some(sides)
+    };
+    all.filter_map(within).collect()
+}
+
+/// Nodes that are on the same side of each partition.
+struct Class {
+    sides: Vec<Option<usize>>,
+    nodes: Vec<NodeId>,
+}
+
+/// `None` if the usual order serves, or none does.
+fn by_side(session: &dyn Session, view: &View) -> Option<Vec<NodeId>> {
+    let partitions = partitions(session, view);
+    let nodes = || session.trace().nodes().iter().filter(|node| !view.hidden_nodes.contains(node));
+    if partitions.iter().all(|sides| lie_together(nodes().filter_map(|node| sides.get(&node).copied()))) {
+        return None;
+    }
+    let mut classes: Vec<Class> = Vec::new();
+    for node in nodes() {
+        let sides: Vec<Option<usize>> = partitions.iter().map(|sides| sides.get(&node).copied()).collect();
+        match classes.iter_mut().find(|class| class.sides == sides) {
+            Some(class) => class.nodes.push(node),
+            None => classes.push(Class { sides, nodes: vec![node] }),
+        }
+    }
+    let mut steps = STEPS;
+    if !sort(&mut classes, 0, &mut steps) {
+        return None;
+    }
+    // Clients stand at the outer edges, so that the servers face each other across the wall.
+    classes.first_mut()?.nodes.sort_by_key(|node| !node.is_client());
+    Some(classes.into_iter().flat_map(|class| class.nodes).collect())
+}
+
+/// Whether no side comes again after another one.
+pub(crate) fn lie_together(sides: impl Iterator<Item = usize>) -> bool {
+    let mut runs: Vec<usize> = sides.collect();
+    runs.dedup();
+    runs.iter().copied().collect::<Set<usize>>().len() == runs.len()
+}
+
+/// Orders the classes after the first `done` by backtracking, as near to their own order as can be.
+fn sort(classes: &mut [Class], done: usize, steps: &mut usize) -> bool {
+    for next in done..classes.len() {
+        if *steps == 0 {
+            return false;
+        }
+        *steps -= 1;
+        classes[done..=next].rotate_right(1);
+        let (placed, rest) = classes.split_at(done + 1);
+        // To leave a side is to leave it for good.
+        let serves = |partition: usize| {
+            let side = |class: &Class| class.sides[partition];
+            let left = placed[..done].iter().rev().find_map(side);
+            let leaves = left.is_some() && side(&placed[done]).is_some_and(|own| Some(own) != left);
+            !leaves || rest.iter().all(|class| side(class) != left)
+        };
+        if (0..placed[done].sides.len()).all(serves) && sort(classes, done + 1, steps) {
+            return true;
+        }
+        classes[done..=next].rotate_left(1);
+    }
+    done == classes.len()
+}

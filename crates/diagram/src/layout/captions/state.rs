@@ -1,0 +1,73 @@
+//! Finds room for the pictures of state that stand among the arrows: spans on lanes, and counts at the events in focus.
+
+use lightcone_sim::order::Key;
+
+use crate::base::place::at;
+use crate::content::state::after;
+use crate::content::state::cells::{Sign, cell};
+use crate::layout::captions::writer::{CROSSINGS, Writer};
+use crate::layout::labels::Area;
+use crate::layout::tail::Reason;
+use crate::layout::tail::cells::{BOX, flow, length};
+
+/// Where a count may stand, best first: to which side of its event, and how far below it, in heights of the text.
+const AROUND: [(f64, f64); 10] = [
+    (1.0, 1.5),
+    (1.0, -1.5),
+    (-1.0, 1.5),
+    (-1.0, -1.5),
+    (0.0, 1.6),
+    (0.0, -1.6),
+    (1.0, 0.0),
+    (-1.0, 0.0),
+    (1.0, 2.9),
+    (1.0, -2.9),
+];
+
+impl Writer<'_> {
+    /// Keeps words off the spans.
+    pub fn take_spans(&mut self) {
+        let until = self.layout.hidden_after().map(Key::end_of);
+        for span in self.layout.spans(self.session, self.span, until) {
+            let (x, y) = self.flow().xy(at((span.from + span.reach) / 2.0, span.middle));
+            let (wide, high) = self.flow().xy(at((span.reach - span.from) / 2.0, self.text * 0.7));
+            self.ground.take(Area::upright(x, y, wide, high));
+        }
+    }
+
+    /// Places each count with its words, or where room is short without them.
+    pub fn reasons(&mut self) {
+        let (layout, text) = (self.layout, self.text);
+        for (event, picture) in layout.tail.decisions.iter() {
+            let now = after(self.session.trace(), event.node, event.index);
+            let Some((x, y)) = layout.event_at(*event).filter(|_| self.is_known(now.instant())) else {
+                continue;
+            };
+            if !(self.span.0..self.span.1).contains(&self.flow().place(x, y).along) {
+                continue;
+            }
+            let mut count = cell(self.session, (event.node, now), picture, Some(picture));
+            if let Some(Sign::Text(verdict, _)) = count.pieces.last_mut().map(|piece| &mut piece.sign) {
+                *verdict = format!("{}: {verdict}", picture.name);
+            }
+            let around = |wide: f64| {
+                let half = (wide * text / 2.0, BOX * text / 2.0);
+                AROUND.map(|(side, down)| {
+                    Area::upright(x + side * (half.0 + text * 0.7), y + down * text, half.0, half.1)
+                })
+            };
+            let whole = length(&count.pieces);
+            let figure = length(&count.pieces[..1]);
+            let tries = [(whole, 0), (whole, 1), (figure, 0), (figure, CROSSINGS)];
+            let is_free = |area: &Area, most| self.ground.crossings(area).is_some_and(|lines| lines <= most);
+            let found = tries.into_iter().find_map(|(wide, most)| {
+                Some((wide, around(wide).into_iter().find(|area| is_free(area, most))?))
+            });
+            let Some((wide, area)) = found else { continue };
+            self.ground.take(area);
+            let placed = flow(&count, (wide, BOX));
+            let reason = Reason { at: (area.x - area.half.0, area.y), placed, title: count.title };
+            layout.tail.reasons.borrow_mut().insert((*event, picture.name), reason);
+        }
+    }
+}

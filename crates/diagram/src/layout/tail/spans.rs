@@ -1,0 +1,140 @@
+//! Places the spans of time that a protocol describes, such as a commit wait, as bars beside the lanes.
+
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::session::Session;
+
+use crate::base::text::bold_width;
+use crate::content::state::after;
+use crate::layout::Layout;
+
+/// A window with more events has no spans: each event is a replay, and the bars would be too short to see.
+const EVENTS: usize = 6_000;
+
+/// The beginning of a span is looked for among so many events before a window.
+const EARLIER: u32 = 200;
+
+/// A span of time beside a lane.
+#[derive(Debug)]
+pub(crate) struct Span {
+    pub picture: Picture,
+    /// The event that begins it.
+    pub begin: EventId,
+    /// The index of the event that ends it, if that is known.
+    pub end: Option<u32>,
+    /// How many bars lie between it and the lane.
+    pub level: usize,
+    /// Where it begins and ends along time, and its middle across.
+    pub from: f64,
+    pub to: f64,
+    pub middle: f64,
+    /// Its text and where that begins, if it has room.
+    pub text: Option<(String, f64)>,
+    /// Where bar and text have both ended.
+    pub reach: f64,
+}
+
+impl Layout {
+    /// The spans that touch a window, as far as they are known `until` a moment.
+    pub(crate) fn spans(&self, session: &dyn Session, window: (f64, f64), until: Option<Key>) -> Vec<Span> {
+        if self.tail.survey.spans.is_empty() {
+            return Vec::new();
+        }
+        let in_sight = |&node: &NodeId| {
+            let xs = &self.weave.events[self.nodes.index(node)?];
+            let known = until.map_or(u32::MAX, |until| session.trace().node_count_until(node, until));
+            let [first, last] = [window.0, window.1].map(|edge| xs.partition_point(|&x| x <= edge) as u32);
+            // The first event after the window may end a span.
+            Some((node, first.max(1)..=(last + 1).min(xs.len() as u32).min(known)))
+        };
+        let lanes: Vec<_> = self.lanes.shown().iter().filter_map(in_sight).collect();
+        if lanes.iter().map(|(_, events)| events.clone().count()).sum::<usize>() > EVENTS {
+            return Vec::new();
+        }
+        let mut all = Vec::new();
+        for (node, events) in lanes {
+            let lane = self.nodes.index(node).unwrap_or(0);
+            let known = until.map_or(self.weave.end, |until| self.frontier(lane, until));
+            let mut spans = self.spans_of(session, node, events);
+            for place in 0..spans.len() {
+                let next = spans[place + 1..].iter().find(|next| next.level == spans[place].level);
+                let limit = next.map_or(window.1, |next| next.from.min(window.1));
+                let span = &mut spans[place];
+                span.to = span
+                    .end
+                    .and_then(|end| self.weave.event(lane, end))
+                    .unwrap_or(known)
+                    .max(span.from + 2.0);
+                self.label(session, span, (window.0, limit));
+            }
+            all.extend(spans.into_iter().filter(|span| span.to > window.0));
+        }
+        all
+    }
+
+    /// The spans that last after any of these events of a node.
+    fn spans_of(&self, session: &dyn Session, node: NodeId, events: RangeInclusive<u32>) -> Vec<Span> {
+        let (lane, across) = (self.nodes.index(node).unwrap_or(0), self.lanes.across(node).unwrap_or(0.0));
+        let mut spans: Vec<Span> = Vec::new();
+        for index in events {
+            let lasting = self.lasting(session, node, index);
+            for span in spans.iter_mut().filter(|span| span.end.is_none() && !lasting.contains(&span.picture))
+            {
+                span.end = Some(index);
+            }
+            for picture in lasting.iter() {
+                let open = || spans.iter().filter(|span| span.end.is_none());
+                if open().any(|span| span.picture == *picture) {
+                    continue;
+                }
+                let level = (0..spans.len()).find(|&level| open().all(|span| span.level != level));
+                let level = level.unwrap_or(spans.len());
+                let earlier = (index.saturating_sub(EARLIER).max(1)..index).rev();
+                let first =
+                    earlier.take_while(|&index| self.lasting(session, node, index).contains(picture)).last();
+                let begin = EventId { node, index: first.unwrap_or(index) };
+                let from = self.weave.event(lane, begin.index).unwrap_or(0.0);
+                // Beside the lane, so that its events stay in sight.
+                let middle = across - self.view.text_px * (1.05 + 1.5 * level as f64);
+                let picture = picture.clone();
+                spans.push(Span {
+                    picture,
+                    begin,
+                    end: None,
+                    level,
+                    from,
+                    to: from,
+                    middle,
+                    text: None,
+                    reach: from,
+                });
+            }
+        }
+        spans
+    }
+
+    /// The spans that last after an event.
+    fn lasting(&self, session: &dyn Session, node: NodeId, index: u32) -> Rc<Vec<Picture>> {
+        let mut known = self.tail.spans.borrow_mut();
+        if let Some(pictures) = known.get(&(node, index)) {
+            return pictures.clone();
+        }
+        let mut pictures = session.pictures(node, after(session.trace(), node, index));
+        pictures.retain(|picture| self.tail.survey.spans.contains(&picture.name));
+        known.get_or_insert((node, index), Rc::new(pictures)).clone()
+    }
+
+    /// Puts a span's text into its bar, or else behind it, between two places along time.
+    fn label(&self, session: &dyn Session, span: &mut Span, (first, last): (f64, f64)) {
+        let Form::Span(words) = &span.picture.form else { return };
+        let (words, text) = (session.scenario().named_of_all(words.clone()), self.view.text_px);
+        let (start, wide) = (span.from.max(first) + text * 0.4, bold_width(&words, text));
+        let start = if start + wide <= span.to { start } else { span.to + text * 0.4 };
+        span.text = (start + wide <= last).then_some((words, start));
+        span.reach = if span.text.is_some() { span.to.max(start + wide) } else { span.to };
+    }
+}

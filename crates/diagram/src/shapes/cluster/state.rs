@@ -1,0 +1,110 @@
+//! The pictures of state beside the nodes of a cluster.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::pictures::Form;
+use lightcone_sim::session::Session;
+
+use crate::base::place::Place;
+use crate::base::scene::Anchor;
+use crate::base::text::width;
+use crate::base::view::View;
+use crate::content::state::cells::{Cell, call, cell};
+use crate::content::state::chosen;
+use crate::layout::labels::Area;
+use crate::layout::tail::cells::{GAP, LINE, Placed, arrange};
+use crate::shapes::cluster::Painter;
+use crate::shapes::pen::Pen;
+use crate::shapes::state::signs::{Signs, extent};
+
+/// The forms that are tried in turn: a picture's width in heights of the text, whether it has its name, and how many
+/// pictures there are at most.
+const FORMS: [(f64, bool, usize); 4] =
+    [(13.0, true, usize::MAX), (8.0, true, usize::MAX), (8.0, false, 2), (6.0, false, 1)];
+
+/// A picture in a block: its name, its pieces, their left edge and their middle.
+struct Line<'a> {
+    name: &'a str,
+    title: &'a str,
+    placed: Vec<Placed>,
+    at: (f64, f64),
+}
+
+/// The room that a ring leaves below itself for pictures, in px.
+pub(super) fn margin(view: &View) -> f64 {
+    let count = view.state.as_ref().map_or(usize::from(view.focus.is_some()), Vec::len);
+    count.min(2) as f64 * LINE.0 * view.text_px
+}
+
+/// A node's pictures with their names, and how its last call stands.
+fn cells(session: &dyn Session, view: &View, node: NodeId, now: Key) -> Vec<(&'static str, Cell)> {
+    let count = session.trace().node_count_until(node, now);
+    let base = count.saturating_sub(1).max(1).min(count);
+    let [own, before] = [count, base].map(|count| chosen(session, (node, count), view.state.as_deref()));
+    let pictures = own.iter().filter(|picture| !matches!(picture.form, Form::Span(_))).map(|picture| {
+        let before = before.iter().find(|before| before.name == picture.name);
+        (picture.name, cell(session, (node, now), picture, before))
+    });
+    pictures.chain(call(session, node, (base, count)).map(|call| ("", call))).collect()
+}
+
+impl Painter<'_> {
+    /// Each node's pictures, in the largest form that finds free ground beside it.
+    pub(super) fn state(&mut self, pen: &mut Pen) {
+        if margin(self.view) == 0.0 || self.places.are_dots {
+            return;
+        }
+        for (node, place) in self.places.nodes.clone() {
+            let cells = cells(self.session, self.view, node, self.frame.now);
+            let found = FORMS.iter().filter(|_| !cells.is_empty()).find_map(|&form| {
+                let (lines, size) = block(&cells, form);
+                Some((lines, self.ground_for((node, place), size)?))
+            });
+            let Some((lines, area)) = found else { continue };
+            self.ground.take(area);
+            let mut signs = Signs::new((area.x - area.half.0, area.y - area.half.1), self.view.text_px);
+            signs.begin(format!("{node}-state"));
+            for line in lines {
+                if !line.name.is_empty() {
+                    signs.text("state-heading", (0.0, line.at.1), Anchor::Start, line.name);
+                }
+                signs.cell(line.at, &line.placed, line.title);
+            }
+            pen.shapes.extend(signs.shapes());
+        }
+    }
+
+    /// Free ground of this size at a node: outside the ring if it can be.
+    fn ground_for(&self, (node, place): (NodeId, Place), (wide, high): (f64, f64)) -> Option<Area> {
+        let (text, radius) = (self.view.text_px, self.places.radius);
+        let half = (wide * text / 2.0, high * text / 2.0);
+        let own = if node.is_client() { self.places.client } else { (radius, radius) };
+        let (x, y) = (own.0 + half.0 + text * 0.9, own.1 + half.1 + text * 0.6);
+        let out = if place.along < self.places.centre.along - 1.0 { -x } else { x };
+        // Below a node may stand a line or two about it.
+        let around =
+            [(out, 0.0), (0.0, y), (0.0, y + text * 1.2), (0.0, y + text * 2.4), (0.0, -y), (-out, 0.0)];
+        let area = |(dx, dy): (f64, f64)| {
+            let x = (place.along + dx).min(self.room.0 - half.0 - 4.0).max(half.0 + 4.0);
+            Area::upright(x, place.across + dy, half.0, half.1)
+        };
+        around.into_iter().map(area).find(|area| self.ground.crossings(area).is_some())
+    }
+}
+
+/// Pictures one below the other, and their width and height.
+fn block<'a>(
+    cells: &'a [(&'static str, Cell)],
+    (room, named, most): (f64, bool, usize),
+) -> (Vec<Line<'a>>, (f64, f64)) {
+    let (mut lines, mut size) = (Vec::new(), (0.0, 0.0));
+    for (name, cell) in cells.iter().take(most) {
+        let name = if named { *name } else { "" };
+        let placed = arrange(&[cell], (room, 2.0 * LINE.0), false).cells.remove(0);
+        let (wide, half) = extent(&placed);
+        let (x, half) = (if name.is_empty() { 0.0 } else { width(name, 1.0) + GAP }, half + 0.2);
+        lines.push(Line { name, title: &cell.title, placed, at: (x, size.1 + half) });
+        size = (f64::max(size.0, x + wide), size.1 + 2.0 * half);
+    }
+    (lines, size)
+}
