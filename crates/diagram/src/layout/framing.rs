@@ -53,7 +53,8 @@ impl Layout {
         weave.cut_into_chunks();
         let sized = (view.clone(), Space { px_per_s: framing.zoom(factor), ..plain.space });
         let folding = (Rc::new(folds), plain.stales.clone());
-        Layout { is_folded: false, ..Layout::assemble(session, sized, plain.lanes.clone(), folding, weave) }
+        let framed = Layout::assemble(session, sized, plain.lanes.clone(), folding, weave);
+        Layout { is_folded: false, tail: plain.tail, ..framed }
     }
 
     /// The part of the body that holds the focus, in px along the time axis; `None` unless the layout is [`Layout::framed`].
