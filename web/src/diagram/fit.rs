@@ -59,7 +59,7 @@ pub fn use_fit(
             let from_afar = || {
                 let view = View { overview: true, ..view.clone() };
                 let layout = Layout::new(&*run.session(), &view, space(size, view.flow, natural));
-                let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.gutter();
+                let room = if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - layout.pinned();
                 (room * FITS / goal.as_secs_f64().max(1e-9) / natural).min(1.0)
             };
             let long = count >= FAR.1 && view.scale != TimeScale::Logical;
@@ -71,7 +71,7 @@ pub fn use_fit(
             let known = Layout::new(&*run.session(), view, space(size, view.flow, natural));
             let at = |factor: f64| {
                 let layout = known.again(&*run.session(), view, space(size, view.flow, natural * factor));
-                let (x, gutter) = (layout.x_of((goal, u32::MAX)), layout.gutter());
+                let (x, gutter) = (layout.x_of((goal, u32::MAX)), layout.pinned());
                 (x, if view.flow == Flow::LeftToRight { size.0 } else { size.1 } - gutter)
             };
             let (zoom, fits) = fitting(at);
@@ -85,7 +85,7 @@ pub fn use_fit(
 /// Comes so near that a stretch of time is in sight which was asked for. Where time is not true, marks have room at any zoom.
 #[hook]
 pub fn use_shown(look: &Look, plan: Option<&Plan>, space: Option<Space>, natural: f64, actions: &Actions) {
-    let gutter = plan.map(|plan| plan.0.gutter());
+    let gutter = plan.map(|plan| plan.0.pinned());
     let span = look.opens.from.zip(look.opens.to).zip(gutter).zip(space);
     let (is_true, zoom) = (look.view.scale == TimeScale::True, look.zoom);
     use_effect_with((look.replaced, span), {

@@ -84,7 +84,7 @@ fn Minimap(props: &MinimapProps) -> Html {
             if let (Some(ms), Some(element)) = (value, scroll.cast::<Element>()) {
                 let flow = plan.0.view().flow;
                 let middle = plan.0.x_of((Ns::ms(ms), 0));
-                scroll_to(&element, flow, middle - room(&element, flow, plan.0.gutter()) / 2.0);
+                scroll_to(&element, flow, middle - room(&element, flow, plan.0.pinned()) / 2.0);
             }
         })
     };

@@ -86,7 +86,7 @@ pub fn use_motion(node: &NodeRef, plan: Option<Plan>, seed: u64) {
         };
         let is_other_scene = old.view().focus != layout.view().focus && layout.view().focus.is_some();
         if is_other_scene && old_seed == seed && old.view().flow == flow && !matches(STILL) {
-            let sight = (scrolled, room(&element, flow, layout.gutter()));
+            let sight = (scrolled, room(&element, flow, layout.pinned()));
             animate(&element, flow, first_place((&old, old_scrolled), layout, sight));
         }
     });

@@ -82,12 +82,12 @@ pub fn use_scroll(
         known.as_ref().is_none_or(|known| known != plan).then_some(())?;
         let (element, pointed) = (node.cast::<Element>()?, anchor.borrow().pointed.is_some());
         let whole = room(&element, flow, 0.0);
-        let to = kept_at(*anchor.borrow(), plan, playing, (true, first), whole - plan.0.gutter())?;
-        let last = (plan.0.length() + plan.0.gutter() - whole).max(0.0);
+        let to = kept_at(*anchor.borrow(), plan, playing, (true, first), whole - plan.0.pinned())?;
+        let last = (plan.0.length() + plan.0.pinned() - whole).max(0.0);
         let to = to.clamp(0.0, last);
         // Report the final viewport, after following the playhead.
         let x = plan.0.x_of(playing.now.instant());
-        let room = room(&element, flow, plan.0.gutter());
+        let room = room(&element, flow, plan.0.pinned());
         let to = followed(x, (to, room), reach(plan, playing.playing)).filter(|_| !pointed).unwrap_or(to);
         Some(about(to.clamp(0.0, last), whole))
     });
@@ -134,7 +134,7 @@ fn scroll_for(
     // A zoom beyond its limit brings no new layout, so what it pointed at is still there.
     anchor.pointed = anchor.pointed.filter(|_| is_new || anchor.held);
     let x = plan.0.x_of(playing.now.instant());
-    let whole = room(element, flow, plan.0.gutter());
+    let whole = room(element, flow, plan.0.pinned());
     if let Some(to) = kept_at(*anchor, plan, playing, (is_new, before.is_none()), whole) {
         scroll_to(element, flow, to);
     }
@@ -233,7 +233,7 @@ pub fn room(element: &Element, flow: Flow, gutter: f64) -> f64 {
 /// From when to when the run is in sight.
 pub fn span_in_sight(element: &Element, layout: &Layout) -> (Ns, Ns) {
     let from = offset(element, layout.view().flow);
-    let to = from + room(element, layout.view().flow, layout.gutter());
+    let to = from + room(element, layout.view().flow, layout.pinned());
     (layout.time_at(from), layout.time_at(to.min(layout.length())))
 }
 
@@ -248,7 +248,7 @@ fn about(from: f64, room: f64) -> (f64, f64) {
 
 /// Keeps the playhead in sight.
 fn follow(element: &Element, flow: Flow, plan: &Plan, x: f64, playing: bool) {
-    let sight = (offset(element, flow), room(element, flow, plan.0.gutter()));
+    let sight = (offset(element, flow), room(element, flow, plan.0.pinned()));
     if let Some(to) = followed(x, sight, reach(plan, playing)) {
         scroll_to(element, flow, to);
     }

@@ -51,7 +51,7 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     }
     let layout = Layout::new(&*session, &view, space);
 
-    let length = (space.along_px - layout.gutter()).max(1.0);
+    let length = (space.along_px - layout.pinned()).max(1.0);
     let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
     let start = layout.clear_edge(start.max(0.0)).max(0.0);
     let window = (start, start + length);

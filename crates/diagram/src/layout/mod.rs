@@ -294,6 +294,11 @@ impl Layout {
         self.tail.size
     }
 
+    /// The room that heads and pictures of state take together, in px along the time axis. Neither scrolls.
+    pub fn pinned(&self) -> f64 {
+        self.gutter() + self.tail()
+    }
+
     /// The view that it was made for, with sizes made sane.
     pub fn view(&self) -> &View {
         &self.view
