@@ -382,7 +382,6 @@ impl Lease {
         event: Event<'_, Lease>,
         ctx: &mut Ctx<'_, Lease>,
     ) {
-        let me = ctx.me();
         match event {
             Event::Message { from, msg: &Msg::Acquire(op, _) } if holder.is_some() => {
                 ctx.send(from, Msg::Held(op));
@@ -399,7 +398,7 @@ impl Lease {
                 ctx.cancel(Timer::End);
             }
             Event::Timer(Timer::End) => {
-                ctx.note(|| format!("The lease expires: {me} frees the lock, whatever its holder believes."));
+                ctx.note(|| "The lease expires: the lock is free, whatever its holder believes.".to_owned());
                 *holder = None;
             }
             _ => {}

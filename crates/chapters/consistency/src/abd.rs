@@ -34,7 +34,6 @@ const TRIES: u32 = (register::PATIENCE.0 / AGAIN.0) as u32;
 #[derive(Debug)]
 pub struct Abd {
     params: Params,
-    servers: usize,
 }
 
 /// Parameters.
@@ -140,7 +139,7 @@ impl Protocol for Abd {
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {
         match nodes.servers {
             0 => Err("there is no majority of no servers".to_owned()),
-            servers => Ok(Abd { params, servers: usize::from(servers) }),
+            _ => Ok(Abd { params }),
         }
     }
 
@@ -234,7 +233,7 @@ impl Protocol for Abd {
         if let Some(State::Server(running)) = state
             && let Some(one) = running.values().last()
         {
-            pictures.push(Picture::count("quorum", one.answered.len(), self.servers / 2 + 1, self.servers));
+            pictures.push(Picture::set("answered", one.answered.iter().map(Item::new)));
         }
         pictures
     }

@@ -4,7 +4,7 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::register::{Answer, Op, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::pictures::Picture;
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
@@ -50,7 +50,12 @@ impl Request {
     /// The answers that have come, against R or W of N.
     pub(super) fn picture(&self, params: &Params) -> Picture {
         let n = usize::from(params.n);
-        Picture::count("quorum", self.answers.len().min(n), self.quorum(params), n)
+        let (have, need) = (self.answers.len().min(n), self.quorum(params));
+        if need == n {
+            // The last answer ends the request, so a count would never be seen to reach its quorum.
+            return Picture::value("quorum", Item::new(format!("{have} of {n}")));
+        }
+        Picture::count("quorum", have, need, n)
     }
 
     /// The newest version that it knows of.

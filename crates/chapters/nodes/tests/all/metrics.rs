@@ -36,7 +36,7 @@ fn a_burst_overflows_the_queue_and_nobody_slows_down() {
     assert!(dropped >= 5, "{dropped}");
     assert_eq!(last(&story, B, "count"), (20 - dropped).to_string());
     assert_eq!(last(&story, CLIENT, "counted"), "20");
-    assert!(story.noted(A, "A drops the packet without notice"));
+    assert!(story.noted(A, "switch drops the packet without notice"));
 }
 
 #[test]

@@ -91,7 +91,7 @@ fn a_checksum_detects_an_accident_and_no_intent() {
     accident.push(Ns::ms(105), rewrite(1, "amount", 11));
     let story = play::<Transfer>(accident.clone());
     assert_eq!((paid(&story), story.broken()), (vec!["10".to_owned()], vec![]));
-    assert!(story.noted(A, "A refuses the order"));
+    assert!(story.noted(A, "refuses the order: its checksum"));
     accident.push(Ns::ms(106), rewrite(4, "checksum", 19));
     let story = play::<Transfer>(accident);
     assert_eq!((paid(&story), story.broken()), (vec!["11".to_owned()], vec!["integrity"]));
