@@ -160,7 +160,7 @@ test("the status tells of a violation that the diagram shows ahead, and of none 
   assert.match(await health.innerText(), /^violation ahead, at \d/);
   await press(page, "q");
   assert.match(await health.innerText(), /^\d+ invariants hold so far$/);
-  await press(page, "q");
-  await health.click();
+  await page.keyboard.press("q");
+  await page.locator(".health.ahead").click();
   await page.locator(".health.violated").waitFor();
 });

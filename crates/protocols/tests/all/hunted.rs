@@ -102,6 +102,16 @@ fn each_rule_is_needed() {
     }
 }
 
+#[test]
+fn the_clients_history_shows_a_broken_model_but_not_servers_that_differ() {
+    let is_of_clients = |protocol, variant, guarantee| {
+        let outcome = hunt(protocol, variant).only(guarantee).search(20_000, 1, &mut |_| true);
+        outcome.finding.unwrap().failure.is_of_clients()
+    };
+    assert!(is_of_clients("ramp", "late-answer-counts", Model("read-atomic")));
+    assert!(!is_of_clients("plumtree", "no-announcements", Model("convergence of message")));
+}
+
 /// The table of promises in the docs is the declarations, in words. `RENEW_GOLDEN=1` writes it.
 #[test]
 fn the_docs_list_what_each_protocol_promises() {
