@@ -91,7 +91,7 @@ test("an audience chooses the next message, by mouse and by keys, in large type"
   await button(page, "Present").click();
   await button(page, "What if…").click();
   await telling(page, () => chooser(page).click());
-  const [choices, caption] = [page.locator(".choice"), page.locator(".caption")];
+  const [choices, caption] = [page.locator(".next-choice"), page.locator(".caption")];
   assert.ok((await choices.first().evaluate((choice) => parseFloat(getComputedStyle(choice).fontSize))) >= 18);
   await shot("calm-choices");
   await telling(page, () => button(page, "C → E append x=2").click());

@@ -127,7 +127,7 @@ test("a run with a lost disk has left the promises, and only a hunt beyond them 
 
 test("the panel begins folded for a reader whose stored preferences do not name it", async (t) => {
   const { page, context } = await open(t, { url: "#raft?t=0s" });
-  await context.addInitScript(() => localStorage.setItem("lightcone.habits", JSON.stringify({ folded: ["nodes"] })));
+  await context.addInitScript(() => localStorage.setItem("lightcone.habits", JSON.stringify({ folded: ["nodes"], aside: false })));
   await page.reload();
   await page.locator('[data-panel="nodes"] .fold[aria-expanded="false"]').waitFor();
   assert.equal(await page.locator('[data-panel="hunt"] .fold').getAttribute("aria-expanded"), "false");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { openFile, painted, until } from "./hands.mjs";
+import { firstScreen, openFile, painted, showPanels, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const field = (page) => page.getByLabel("Search the events");
@@ -29,7 +29,7 @@ function trace(jobs = 0) {
 
 test("a search rings what it finds, counts it, and goes from one to the next", async (t) => {
   const { page } = await open(t, { url: "#raft?t=950ms" });
-  await field(page).waitFor();
+  await firstScreen(page);
   await page.keyboard.press("/");
   await page.keyboard.type("kind:message append");
   await page.locator(".hit").first().waitFor({ state: "attached" });
@@ -112,6 +112,7 @@ test("a clock that was behind is named beside its host", async (t) => {
   Object.assign(shop.scopeSpans[0].spans[0], { startTimeUnixNano: String(11_000e6), endTimeUnixNano: String(11_020e6) });
   Object.assign(store.scopeSpans[0].spans[0], late);
   await openFile(page, JSON.stringify({ resourceSpans: [shop, store] }));
+  await showPanels(page);
   await page.locator(".card", { hasText: "store" }).getByText("clock −4.995 s").waitFor();
   await page.locator("svg text", { hasText: "clock −4.995 s" }).first().waitFor();
   await page.getByRole("alert").getByText("store by 4.995s").waitFor();

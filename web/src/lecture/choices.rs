@@ -39,7 +39,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
         };
         html! {
             <li {key} class={classes!(epoch::class(pending.epoch), matches!(pending.what, PendingWhat::Timer(_)).then_some("timer"))}>
-                <button type="button" class="choice" disabled={is_cut} onclick={actions.acting(happen)}>
+                <button type="button" class="next-choice" disabled={is_cut} onclick={actions.acting(happen)}>
                     <b>{ &way }</b>{ " " }{ &pending.label }
                 </button>
                 { Button::new(Sign::Cross, format!("{word} {way} {}", pending.label), actions.now(lose)).class("quiet").html() }
@@ -48,7 +48,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
     };
     let pending = gesture::pending(&*session, work.now);
     html! {
-        <section key="choices" class="choices" aria-label="Choose the next message">
+        <section key="choices" class="next-choices" aria-label="Choose the next message">
             <h2>{ if pending.is_empty() { "Nothing is under way." } else { "What happens next?" } }</h2>
             <ul>{ for pending.iter().take(SHOWN).map(row) }</ul>
         </section>
@@ -58,7 +58,7 @@ pub fn choices(actions: &Actions, work: &Work) -> Html {
 /// Moves the focus to the next choice or to the one before, here or in the panel *Next*.
 pub fn focus_choice(is_down: bool) {
     // Before an audience the panel is hidden.
-    let selector = ".choice:enabled, .page:not(.presenting) .waits .next-acts > :first-child:enabled";
+    let selector = ".next-choice:enabled, .page:not(.presenting) .waits .next-acts > :first-child:enabled";
     let Ok(all) = document().query_selector_all(selector) else { return };
     let (count, focused) = (all.length(), document().active_element());
     let is_focused = |&place: &u32| all.get(place).as_ref() == focused.as_deref();
