@@ -232,6 +232,37 @@ pub(crate) enum Command {
     },
 }
 
+/// The arguments of `lab figures`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct FiguresArgs {
+    /// The folder to write them into.
+    #[arg(value_name = "FOLDER")]
+    pub folder: PathBuf,
+    /// Files, or ids of labs of the course. Without any, all labs of the course.
+    #[arg(value_name = "LAB")]
+    pub labs: Vec<String>,
+    /// The room to draw for.
+    #[arg(long, value_enum, default_value = "slide")]
+    pub size: FigureSize,
+    /// Leave the step's heading and text out of the file.
+    #[arg(long)]
+    pub no_caption: bool,
+    /// Also draw where each answer and solution stops: 2-answer.svg, 3-solution.svg.
+    #[arg(long)]
+    pub answers: bool,
+}
+
+/// The room of a lab's figure.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+pub(crate) enum FigureSize {
+    /// 960 px wide, for pages and slides.
+    Slide,
+    /// As in a lab on a screen of 1280×720.
+    Desk,
+    /// As in a lab on a screen of 390×844.
+    Phone,
+}
+
 /// The commands for labs.
 #[derive(Debug, Subcommand)]
 pub(crate) enum LabCommand {
@@ -247,13 +278,12 @@ pub(crate) enum LabCommand {
         /// Print only claims that fail.
         #[arg(long)]
         quiet: bool,
+        /// Also fail if a picture is crowded or hard to read, an answer is visible too soon, or a challenge opens too late.
+        #[arg(long)]
+        strict: bool,
     },
-    /// Draw every step of the course's labs: FOLDER/raft/election/1.svg, ….
-    Figures {
-        /// The folder to write them into.
-        #[arg(value_name = "FOLDER")]
-        folder: PathBuf,
-    },
+    /// Draw every step of some labs, or of the course's: FOLDER/raft/election/1.svg, ….
+    Figures(FiguresArgs),
     /// Draw a preview of each of the course's labs, for sites that show one: FOLDER/raft/election/cover.png, ….
     Covers {
         /// The folder to write them into.

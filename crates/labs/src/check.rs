@@ -1,13 +1,14 @@
 //! Checks every claim of a lab against its runs.
 
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 
 use crate::judge::{Judge, end};
 use crate::lab::{Lab, Prediction, Step, Task, TaskKind};
 use crate::predicate::Predicate;
-use crate::read::run;
+use crate::runs::{Runs, with};
+use crate::scene::Scenes;
 
 /// What was checked, claim by claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,49 +41,57 @@ impl Checked {
 /// prediction, moments and events that it points at, and for each task that it is not done before the reader begins and
 /// that its solution does it.
 pub fn check(lab: &Lab, registry: &[ProtocolEntry]) -> Checked {
+    checked(lab, registry, false)
+}
+
+/// As [`check`], and also whether each step is a good scene: its focus is in frame and not crowded, its labels can be read, its
+/// answer is not visible when it is asked, and its challenge opens in time.
+pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> Checked {
+    checked(lab, registry, true)
+}
+
+fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> Checked {
+    let scenes = Scenes::new(lab, registry);
     let mut checked = Checked::default();
     for (place, step) in lab.steps.iter().enumerate() {
         let mut say = |holds, text: String| {
             checked.claims.push(Claim { step: step.title.clone(), line: step.line, text, holds });
         };
         let scenario = lab.scenario_of(place);
-        let Some(entry) = registry.iter().find(|entry| entry.name == scenario.protocol) else {
-            say(false, format!("there is no protocol `{}`", scenario.protocol));
-            continue;
+        let session = match scenes.runs.of(scenario) {
+            Ok(session) => session,
+            Err(why) => {
+                say(false, why);
+                continue;
+            }
         };
-        match run(entry, scenario) {
-            Err(why) => say(false, why),
-            Ok(session) => {
-                let judge = Judge::new(&*session, &scenario.script);
-                points(step, &*session, &mut say);
-                for that in &step.shows {
-                    let holds = judge.holds(that, end(&*session));
-                    say(holds, format!("it shows {}", as_written(that)));
-                }
-                for table in &step.tables {
-                    for (row, column, cell) in table.cells() {
-                        let what = format!("{} × {}: {}", row, column, cell.is);
-                        match cell.answer(registry) {
-                            Ok(answer) => say(answer == cell.is, format!("{what} (it is: {answer})")),
-                            Err(why) => say(false, format!("{what}: {why}")),
-                        }
-                    }
-                }
-                if let Some(prediction) = &step.prediction {
-                    match right(prediction, entry, scenario) {
-                        Err(why) => say(false, why),
-                        Ok(right) => predicted(prediction, &right, &mut say),
-                    }
-                }
-                if let Some(task) = &step.task {
-                    say(
-                        !judge.holds(&task.when, end(&*session)),
-                        format!("not done by itself: {}", task.goal),
-                    );
-                    solved(task, entry, scenario, &mut say);
-                }
+        let judge = Judge::new(&*session, &scenario.script);
+        points(step, &*session, &mut say);
+        for that in &step.shows {
+            say(judge.holds(that, end(&*session)), format!("it shows {}", as_written(that)));
+        }
+        for (row, column, cell) in step.tables.iter().flat_map(|table| table.cells()) {
+            let what = format!("{} × {}: {}", row, column, cell.is);
+            match cell.answer(registry) {
+                Ok(answer) => say(answer == cell.is, format!("{what} (it is: {answer})")),
+                Err(why) => say(false, format!("{what}: {why}")),
             }
         }
+        if let Some(prediction) = &step.prediction {
+            match scenes.runs.right(prediction, scenario) {
+                Err(why) => say(false, why),
+                Ok(right) => predicted(prediction, &right, &mut say),
+            }
+        }
+        if let Some(task) = &step.task {
+            say(!judge.holds(&task.when, end(&*session)), format!("not done by itself: {}", task.goal));
+            solved(task, &scenes.runs, scenario, &mut say);
+        }
+        let faults = scenes.faults(place, is_strict);
+        if is_strict && faults.is_empty() {
+            say(true, "its scenes keep the strict rules".to_owned());
+        }
+        faults.into_iter().for_each(|fault| say(false, fault));
     }
     checked
 }
@@ -93,7 +102,8 @@ fn points(step: &Step, session: &dyn Session, say: &mut impl FnMut(bool, String)
         say(false, format!("there is no {select} in this run to be selected"));
     }
     let until = session.scenario().until;
-    for time in [step.look.at, step.look.from, step.look.to].into_iter().flatten() {
+    let times = step.outcomes().flat_map(|outcome| [outcome.from, outcome.at]);
+    for time in times.chain([step.look.at, step.look.from, step.look.to]).flatten() {
         if time > until {
             say(false, format!("{time} lies beyond the run, which ends at {until}"));
         }
@@ -111,21 +121,7 @@ pub fn right(
     entry: &ProtocolEntry,
     scenario: &Scenario,
 ) -> Result<Vec<bool>, String> {
-    let judge = |choice: &crate::lab::Choice| {
-        let session = run(entry, &with(scenario, &choice.given))?;
-        if let Some(idle) = choice.given.iter().find(|given| !session.trace().has_acted(given.id)) {
-            return Err(format!("`{}`: its entry at {} does nothing", choice.text, idle.at));
-        }
-        Ok(Judge::new(&*session, &scenario.script).holds(&choice.when, end(&*session)))
-    };
-    prediction.choices.iter().map(judge).collect()
-}
-
-/// A scenario with more in its script.
-fn with(scenario: &Scenario, more: &[Entry]) -> Scenario {
-    let mut scenario = scenario.clone();
-    scenario.script.extend(more.iter().cloned());
-    scenario
+    Runs::new(std::slice::from_ref(entry)).right(prediction, scenario)
 }
 
 fn predicted(prediction: &Prediction, right: &[bool], say: &mut impl FnMut(bool, String)) {
@@ -139,13 +135,13 @@ fn predicted(prediction: &Prediction, right: &[bool], say: &mut impl FnMut(bool,
     say(right.len() == 1, text);
 }
 
-fn solved(task: &Task, entry: &ProtocolEntry, scenario: &Scenario, say: &mut impl FnMut(bool, String)) {
+fn solved(task: &Task, runs: &Runs<'_>, scenario: &Scenario, say: &mut impl FnMut(bool, String)) {
     let solved = with(scenario, &task.solution);
     let what = match task.kind {
         TaskKind::Action => "the action's solution completes it",
         TaskKind::Challenge => "the challenge's solution reaches its goal",
     };
-    match run(entry, &solved) {
+    match runs.of(&solved) {
         Err(why) => say(false, format!("{what}: {why}")),
         Ok(session) => {
             let idle = task.solution.iter().find(|entry| !session.trace().has_acted(entry.id));

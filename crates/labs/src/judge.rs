@@ -1,12 +1,12 @@
 //! Whether a predicate holds in a run.
 
 use lightcone_check::{Question, runs};
-use lightcone_sim::ids::{EntryId, EventId, NodeId};
+use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::View;
 use lightcone_sim::scenario::Entry;
 use lightcone_sim::session::{Condition as Runs, Session};
-use lightcone_sim::trace::FateKind;
+use lightcone_sim::trace::{FateKind, OpRecord};
 
 use crate::causal;
 use crate::history::acknowledged_write_lost;
@@ -24,7 +24,7 @@ pub fn end(session: &dyn Session) -> Key {
 #[derive(Clone, Copy)]
 pub struct Judge<'a> {
     pub(crate) session: &'a dyn Session,
-    given: &'a [Entry],
+    pub(crate) given: &'a [Entry],
 }
 
 impl std::fmt::Debug for Judge<'_> {
@@ -75,7 +75,7 @@ impl<'a> Judge<'a> {
     }
 
     /// After each event up to `now`, in order.
-    fn moments(&self, now: Key) -> impl Iterator<Item = Key> + use<'a> {
+    pub(crate) fn moments(&self, now: Key) -> impl Iterator<Item = Key> + use<'a> {
         let trace = self.session.trace();
         let keys = trace.order().iter().filter_map(|&id| trace.event(id).map(|event| event.key));
         keys.take_while(move |&key| key <= now)
@@ -141,11 +141,11 @@ impl<'a> Judge<'a> {
     }
 
     fn sent(&self, sent: &Sent, now: Key) -> bool {
-        Bound { at_least: sent.at_least, at_most: sent.at_most }.admits(self.messages(sent, now))
+        Bound { at_least: sent.at_least, at_most: sent.at_most }.admits(self.messages(sent, now).len())
     }
 
-    /// How many such messages there are.
-    pub(crate) fn messages(&self, sent: &Sent, now: Key) -> usize {
+    /// All such messages.
+    pub(crate) fn messages(&self, sent: &Sent, now: Key) -> Vec<MsgId> {
         let instant = now.instant();
         let messages = self.session.trace().messages().filter(|(id, message)| {
             message.sent <= instant
@@ -163,15 +163,15 @@ impl<'a> Judge<'a> {
                     && sent.label.as_ref().is_none_or(|part| view.label.contains(part.as_str()))
             })
         };
-        messages.filter(|&(id, _)| says(id)).count()
+        messages.map(|(id, _)| id).filter(|&id| says(id)).collect()
     }
 
     fn operation(&self, wanted: &Operation, now: Key) -> bool {
-        Bound { at_least: wanted.at_least, at_most: wanted.at_most }.admits(self.calls(wanted, now))
+        Bound { at_least: wanted.at_least, at_most: wanted.at_most }.admits(self.calls(wanted, now).len())
     }
 
-    /// How many such calls there are.
-    pub(crate) fn calls(&self, wanted: &Operation, now: Key) -> usize {
+    /// All such calls.
+    pub(crate) fn calls(&self, wanted: &Operation, now: Key) -> Vec<&'a OpRecord> {
         let trace = self.session.trace();
         let by_now = |node, index| trace.event(EventId { node, index }).is_some_and(|event| event.key <= now);
         let ops = trace.ops().filter(|op| by_now(op.id.client, op.invoked));
@@ -187,7 +187,7 @@ impl<'a> Judge<'a> {
                 && wanted.answered.is_none_or(|wanted| wanted == answered)
                 && wanted.answer.as_ref().is_none_or(|is| answered && answer.as_ref() == Some(is))
         })
-        .count()
+        .collect()
     }
 
     fn judged(&self, wanted: &Judged, now: Key) -> bool {

@@ -82,6 +82,14 @@ pub struct Step {
     pub task: Option<Task>,
 }
 
+impl Step {
+    /// How its answer and its solution are looked at.
+    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome> {
+        let answer = self.prediction.iter().map(|prediction| &prediction.outcome);
+        answer.chain(self.task.iter().map(|task| &task.outcome))
+    }
+}
+
 /// What to look at. Absent settings stay unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Look {

@@ -5,6 +5,7 @@
 //!
 //! - [`read`] turns a file into a [`Lab`]. It trusts nothing: HTML is plain text, and a [`BadLab`] names the line.
 //! - [`check`](fn@check) runs a lab's scenarios and verifies every claim.
+//! - [`Scenes`] gives a step's picture at each beat: its run, its moment and its focus.
 //! - [`Judge`] evaluates a [`Predicate`] on a run.
 //! - [`Beat`] is what one press of a clicker shows in a lecture.
 //! - [`lessons`](fn@lessons) are runs for a lecturer in a hurry, with notes.
@@ -17,6 +18,8 @@ mod causal;
 mod check;
 mod control;
 mod error;
+mod evidence;
+mod feedback;
 mod glossary;
 mod head;
 mod history;
@@ -30,8 +33,11 @@ mod place;
 pub mod predicate;
 mod prose;
 mod read;
+mod runs;
 mod scenario;
+mod scene;
 mod search;
+mod strict;
 mod summary;
 mod table;
 mod world;
@@ -40,7 +46,7 @@ pub use beats::Beat;
 pub use catalog::{CHAPTERS, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};
-pub use check::{Checked, Claim, check, right};
+pub use check::{Checked, Claim, check, check_strictly, right};
 pub use control::{Control, Report, Setting};
 pub use error::BadLab;
 pub use glossary::{Explained, Term, explained, glossary};
@@ -52,6 +58,7 @@ pub use place::Place;
 pub use predicate::{Bound, Predicate};
 pub use prose::{Block, Inline, Target, linked, paragraphs, summed_up};
 pub use read::read;
+pub use scene::{Room, Scene, Scenes};
 pub use search::{find_labs, find_lessons, find_protocols};
 pub use summary::{Outline, Summary};
 pub use table::{Asks, Case, Cell, Row, Table};

@@ -1,15 +1,14 @@
 //! Explains to the reader why a predicate does not yet hold for their run.
 
 use lightcone_sim::order::Key;
-use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Session;
 
+use crate::evidence::Fact;
 use crate::judge::Judge;
-use crate::lab::Task;
 use crate::measure::{Calls, Measure};
 use crate::place::Place;
 use crate::predicate::{
-    Bound, Condition, Done, FateWord, Field, Log, Measured, Operation, Predicate, Role, Runs, Sent,
+    Bound, Condition, Done, FateWord, Field, Log, Measured, Moment, Operation, Predicate, Role, Runs, Sent,
 };
 
 impl Judge<'_> {
@@ -17,65 +16,40 @@ impl Judge<'_> {
     ///
     /// What the reader should do is left out as long as there is something that they should reach: that would be the solution.
     pub fn missing(&self, predicate: &Predicate, now: Key) -> Vec<String> {
-        let mut missing = Vec::new();
-        self.collect_missing(predicate, now, true, &mut missing);
-        let (changes, goals): (Vec<_>, Vec<_>) = missing.into_iter().partition(|(is_change, _)| *is_change);
-        let clauses = if goals.is_empty() { changes } else { goals };
-        clauses.into_iter().map(|(_, clause)| self.scenario().named(clause)).collect()
+        let words = |part: Fact<'_>| {
+            // The reader's changes belong to the whole run.
+            let at =
+                part.time.filter(|_| !is_change(part)).map(|time| format!("at {time}, ")).unwrap_or_default();
+            let instead = self.fact(part.predicate, part.now).map(|fact| format!(" (in this run: {fact})"));
+            let clause = clause(self.session, part.predicate, !part.holds);
+            self.session.scenario().named(format!("{at}{clause}{}", instead.unwrap_or_default()))
+        };
+        self.missing_parts(predicate, now).into_iter().map(words).collect()
     }
 
-    /// What to tell a reader whose run does not reach a task's goal, in whole sentences. None: it does.
-    pub fn feedback(&self, task: &Task, now: Key) -> Vec<String> {
-        if self.holds(&task.when, now) {
+    /// The parts of a predicate that keep it from holding.
+    pub(crate) fn missing_parts<'p>(&self, predicate: &'p Predicate, now: Key) -> Vec<Fact<'p>> {
+        let parts = self.parts_unlike(Fact { predicate, holds: false, now, time: None });
+        let (changes, goals): (Vec<_>, Vec<_>) = parts.into_iter().partition(|&part| is_change(part));
+        if goals.is_empty() { changes } else { goals }
+    }
+
+    /// The parts that give a predicate an unwanted value, `whole.holds`. Alternatives stay together.
+    fn parts_unlike<'p>(&self, whole: Fact<'p>) -> Vec<Fact<'p>> {
+        if self.holds(whole.predicate, whole.now) != whole.holds {
             return Vec::new();
         }
-        match task.misses.iter().find(|miss| self.holds(&miss.when, now)) {
-            Some(miss) => vec![miss.say.clone()],
-            None => self.missing(&task.when, now),
-        }
-    }
-
-    fn scenario(&self) -> &Scenario {
-        self.session.scenario()
-    }
-
-    /// Adds the parts of a predicate that are not as they should be: to hold or, unless it is `wanted`, not to. Each with
-    /// whether it is something that the reader should do.
-    fn collect_missing(
-        &self,
-        predicate: &Predicate,
-        now: Key,
-        wanted: bool,
-        missing: &mut Vec<(bool, String)>,
-    ) {
-        if self.holds(predicate, now) == wanted {
-            return;
-        }
-        match (predicate, wanted) {
-            (Predicate::All(parts), true) | (Predicate::Any(parts), false) => {
-                parts.iter().for_each(|part| self.collect_missing(part, now, wanted, missing));
+        match (whole.predicate, whole.holds) {
+            (Predicate::All(parts), false) | (Predicate::Any(parts), true) => {
+                parts.iter().flat_map(|predicate| self.parts_unlike(Fact { predicate, ..whole })).collect()
             }
-            (Predicate::Not(part), _) => self.collect_missing(part, now, !wanted, missing),
-            (Predicate::At(moment), _) => {
-                let from = missing.len();
-                self.collect_missing(&moment.that, Key::end_of(moment.time), wanted, missing);
-                missing[from..]
-                    .iter_mut()
-                    // The reader's changes belong to the whole run.
-                    .filter(|(is_change, _)| !is_change)
-                    .for_each(|(_, clause)| *clause = format!("at {}, {clause}", moment.time));
+            (Predicate::Not(predicate), holds) => {
+                self.parts_unlike(Fact { predicate, holds: !holds, ..whole })
             }
-            _ => {
-                let is_change = wanted && matches!(predicate, Predicate::Done(_));
-                let clause = clause(self.session, predicate, wanted);
-                missing.push((
-                    is_change,
-                    match self.fact(predicate, now) {
-                        Some(fact) => format!("{clause} (in this run: {fact})"),
-                        None => clause,
-                    },
-                ));
+            (Predicate::At(Moment { time, that }), holds) => {
+                self.parts_unlike(Fact { predicate: that, holds, now: Key::end_of(*time), time: Some(*time) })
             }
+            _ => vec![whole],
         }
     }
 
@@ -89,9 +63,9 @@ impl Judge<'_> {
                 Some(self.session.role_words(status))
             }
             Predicate::Role(role) => number(self.with_role(role, now)),
-            Predicate::Sent(sent) => number(self.messages(sent, now)),
+            Predicate::Sent(sent) => number(self.messages(sent, now).len()),
             Predicate::Operation(operation) if operation.at_least.max(operation.at_most).is_some() => {
-                number(self.calls(operation, now))
+                number(self.calls(operation, now).len())
             }
             Predicate::Added(_) => number(self.added().count()),
             Predicate::Field(field) => {
@@ -108,8 +82,13 @@ impl Judge<'_> {
     }
 }
 
+/// Whether a missing part is something that the reader should do.
+fn is_change(part: Fact<'_>) -> bool {
+    !part.holds && matches!(part.predicate, Predicate::Done(_))
+}
+
 /// A predicate as a clause that says that it holds, or that it does not.
-fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) -> String {
+pub(crate) fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) -> String {
     let is = if holds { "is" } else { "is not" };
     let all = |parts: &[Predicate], holds, between: &str| {
         parts.iter().map(|part| clause(session, part, holds)).collect::<Vec<_>>().join(between)
@@ -174,7 +153,7 @@ fn clause(session: &dyn Session, predicate: &Predicate, holds: bool) -> String {
 }
 
 /// How many, as it stands before a noun; and whether that is one.
-fn count(bound: Bound, holds: bool) -> (String, bool) {
+pub(crate) fn count(bound: Bound, holds: bool) -> (String, bool) {
     let least = bound.at_least.unwrap_or(u32::from(bound.at_most.is_none()));
     let (text, number) = match (least, bound.at_most, holds) {
         (0, Some(0), true) | (1, None, false) => ("no".to_owned(), 0),
@@ -215,11 +194,11 @@ fn role(session: &dyn Session, role: &Role, holds: bool) -> String {
 
 fn field(field: &Field, holds: bool) -> String {
     let Field { node, name, is, contains } = field;
-    let shows = if holds { "shows" } else { "does not show" };
+    let verb = |yes, no| if holds { yes } else { no };
     match (is, contains) {
-        (Some(value), _) => format!("{node} {shows} “{name}: {value}”"),
-        (None, Some(part)) => format!("{node} {shows} “{part}” in “{name}”"),
-        (None, None) => format!("{node} {shows} “{name}”"),
+        (Some(value), _) => format!("{node}'s “{name}” {} “{value}”", verb("is", "is not")),
+        (None, Some(part)) => format!("{node}'s “{name}” {} “{part}”", verb("contains", "stays without")),
+        (None, None) => format!("{node} {} “{name}”", verb("has", "has no")),
     }
 }
 
@@ -337,14 +316,14 @@ fn done(done: &Done, holds: bool) -> String {
 }
 
 /// What an entry of a script does, as the page calls it.
-fn noun(kind: &str) -> &str {
+pub(crate) fn noun(kind: &str) -> &str {
     match kind {
         "op" => "call",
         "crash-inside" => "crash inside an event",
         "amnesia" => "crash with amnesia",
         "rewrite" => "rewritten message",
         "byzantine" => "byzantine node",
-        "hold-all" => "hold all",
+        "hold-all" => "choose the next message",
         "clock" => "clock set",
         "fire" => "fire a timer",
         "suppress" => "suppress a timer",

@@ -218,6 +218,23 @@ pub fn paragraphs(prose: &[Block]) -> Vec<String> {
     prose.iter().flat_map(of).collect()
 }
 
+/// The subjects of each `focus:` link in a block.
+pub(crate) fn phrases(block: &Block) -> Vec<&[String]> {
+    fn within(inline: &Inline) -> Vec<&[String]> {
+        match inline {
+            Inline::Link { to: Target::Focus(subjects), .. } => vec![subjects],
+            Inline::Emphasis(content) | Inline::Strong(content) => content.iter().flat_map(within).collect(),
+            _ => Vec::new(),
+        }
+    }
+    match block {
+        Block::Paragraph(content) | Block::Heading(content) => content.iter().flat_map(within).collect(),
+        Block::Quote(blocks) => blocks.iter().flat_map(phrases).collect(),
+        Block::List { items, .. } => items.iter().flatten().flat_map(phrases).collect(),
+        Block::Code(_) => Vec::new(),
+    }
+}
+
 /// A text with its links, written as Markdown has them: `[title](https://…)`. All else in it stands as it is.
 pub fn linked(text: &str) -> Vec<Inline> {
     const BETWEEN: &str = "](https://";

@@ -2,7 +2,6 @@
 //! The sandbox itself knows nothing of labs.
 
 pub mod code;
-pub mod fit;
 pub mod place;
 pub mod stage;
 pub mod text;

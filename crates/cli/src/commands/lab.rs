@@ -29,16 +29,16 @@ pub(super) fn run(
             streams.out.write_all(labs::TEMPLATE.as_bytes())?;
             Ok(Code::Fine)
         }
-        LabCommand::Check { labs, quiet } => {
+        LabCommand::Check { labs, quiet, strict } => {
             let mut code = Code::Fine;
             for lab in labs {
-                if !check(registry, lab, *quiet, streams)? {
+                if !check(registry, lab, (*quiet, *strict), streams)? {
                     code = Code::Violated;
                 }
             }
             Ok(code)
         }
-        LabCommand::Figures { folder } => figures::write(registry, folder),
+        LabCommand::Figures(args) => figures::write(registry, args, streams),
         LabCommand::Covers { folder } => figures::write_covers(registry, folder),
         LabCommand::Texts { folder } => texts::write(registry, folder),
         LabCommand::Cards { folder, address } => cards::write(folder, address.as_deref()),
@@ -57,13 +57,8 @@ fn bad(error: labs::BadLab) -> Failure {
     Failure::BadInput(error.to_string())
 }
 
-/// Checks one lab, and says whether all that it claims is so.
-fn check(
-    registry: &[ProtocolEntry],
-    source: &str,
-    quiet: bool,
-    streams: &mut Streams<'_>,
-) -> Result<bool, Failure> {
+/// Reads a lab of the course, a file, or standard input.
+fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> Result<labs::Lab, Failure> {
     let text = match labs::find(source) {
         Some(text) => text.into(),
         None if source == "-" => log::text(streams.input).map_err(|error| unreadable("stdin", &error))?.text,
@@ -72,8 +67,18 @@ fn check(
             text.map_err(|error| unreadable(source, &error))?.text
         }
     };
-    let lab = labs::read(source, &text, registry).map_err(bad)?;
-    let checked = labs::check(&lab, registry);
+    labs::read(source, &text, registry).map_err(bad)
+}
+
+/// Checks one lab, and says whether all that it claims is so.
+fn check(
+    registry: &[ProtocolEntry],
+    source: &str,
+    (quiet, is_strict): (bool, bool),
+    streams: &mut Streams<'_>,
+) -> Result<bool, Failure> {
+    let lab = open(registry, source, streams)?;
+    let checked = if is_strict { labs::check_strictly(&lab, registry) } else { labs::check(&lab, registry) };
     let mut step = "";
     for claim in checked.claims.iter().filter(|claim| !quiet || !claim.holds) {
         if claim.step != step {

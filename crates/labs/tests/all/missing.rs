@@ -45,7 +45,7 @@ fn what_is_reached_is_no_longer_missing_and_what_is_not_is_told_with_what_is_so_
     let task = lab.steps[place].task.as_ref().expect("it is this one");
     let session = run(lab.scenario_of(place), &[]);
     let missing = Judge::new(&*session, &lab.scenario_of(place).script).missing(&task.when, end(&*session));
-    assert_eq!(missing, ["C shows “parent: B” (in this run: A)", "D shows “parent: C” (in this run: A)"]);
+    assert_eq!(missing, ["C's “parent” is “B” (in this run: A)", "D's “parent” is “C” (in this run: A)"]);
 }
 
 #[test]

@@ -55,8 +55,11 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
         _ => String::new(),
     };
     // What follows a question would answer it.
-    let after =
-        if step.prediction.is_none() && step.task.is_none() { blocks(&step.after) } else { String::new() };
+    let after = if step.prediction.is_none() && step.task.is_none() {
+        with_controls(step, true)
+    } else {
+        String::new()
+    };
     let to = |is_there: bool, number: usize, word: &str, class: &str| match is_there {
         true => format!("<a class=\"button{class}\" href=\"#{id}/{number}\">{word}</a>"),
         false => format!("<span class=\"button{class}\" aria-disabled=\"true\">{word}</span>"),
@@ -73,7 +76,7 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
 </div>
 <nav class=\"steps\" aria-label=\"Steps\">{}<span class=\"dots\"></span>{}</nav>
 </section>\n",
-        blocks(&step.prose),
+        with_controls(step, false),
         task_html(step),
         to(place > 0, place, "Back", ""),
         to(number < count, number + 1, "Next", " strong"),
@@ -104,6 +107,19 @@ fn task_html(step: &Step) -> String {
         );
     }
     html
+}
+
+/// A step's prose or the text after it, with each control at its first setting. It can be moved once the program is there.
+fn with_controls(step: &Step, is_after: bool) -> String {
+    let prose = if is_after { &step.after } else { &step.prose };
+    let (mut html, mut done) = (String::new(), 0);
+    for control in step.controls.iter().filter(|control| control.is_after == is_after) {
+        let (label, setting) = (escaped(&control.label), escaped(&control.settings[control.initial].name));
+        html += &blocks(&prose[done..control.place]);
+        html += &format!("<p class=\"control\">{label}: <strong>{setting}</strong></p>");
+        done = control.place;
+    }
+    html + &blocks(&prose[done..])
 }
 
 fn blocks(prose: &[Block]) -> String {

@@ -1,0 +1,181 @@
+//! What a reader is told after an attempt at a task: what happened instead and when, then what is to be done.
+
+use lightcone_sim::ids::EventId;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Entry;
+use lightcone_sim::trace::Cause;
+
+use crate::evidence::Fact;
+use crate::judge::{Judge, end};
+use crate::lab::Task;
+use crate::missing::{clause, count, noun};
+use crate::predicate::{Bound, Field, Operation, Predicate, Role};
+use crate::runs::Runs;
+
+/// So many things that went wrong are told.
+const TOLD: usize = 2;
+
+impl Judge<'_> {
+    /// What to tell a reader whose run does not reach a task's goal, in whole sentences. None: it does.
+    pub fn feedback(&self, task: &Task, registry: &[ProtocolEntry]) -> Vec<String> {
+        let now = end(self.session);
+        if self.holds(&task.when, now) {
+            return Vec::new();
+        }
+        if let Some(miss) = task.misses.iter().find(|miss| self.holds(&miss.when, now)) {
+            return vec![miss.say.clone()];
+        }
+        let facts = self.facts(&task.when, now, None);
+        let mut happened: Vec<String> = facts.iter().filter_map(|&fact| self.happened(fact)).collect();
+        happened.dedup();
+        happened.truncate(TOLD);
+        let sentences = match (self.is_late(task, registry), &task.late) {
+            (Some(true), Some(late)) => return vec![late.clone()],
+            (Some(is_late), _) => {
+                let (verdict, when) = if is_late { ("Too late", "earlier") } else { ("Too early", "later") };
+                let why = happened.first().map(|happened| format!(": {happened}")).unwrap_or_default();
+                vec![format!("{verdict}{why}."), format!("Make the same change {when}.")]
+            }
+            (None, _) => happened.iter().map(|text| sentence(text)).chain(self.to_do(&task.when)).collect(),
+        };
+        sentences.into_iter().map(|text| self.session.scenario().named(text)).collect()
+    }
+
+    /// Whether the reader's changes came too late or too early. `None`: at the solution's times they would fail as well.
+    fn is_late(&self, task: &Task, registry: &[ProtocolEntry]) -> Option<bool> {
+        let mut own: Vec<&Entry> = self.added().collect();
+        own.sort_by_key(|entry| entry.at);
+        let mut solution: Vec<&Entry> = task.solution.iter().collect();
+        solution.sort_by_key(|entry| entry.at);
+        let (old, new) =
+            own.iter().zip(&solution).map(|(own, due)| (own.at, due.at)).find(|(old, new)| old != new)?;
+        let mut moved = self.session.scenario().clone();
+        for (own, due) in own.iter().zip(&solution) {
+            let entry = moved.script.iter_mut().find(|entry| entry.id == own.id)?;
+            (entry.at, entry.rank) = (due.at, due.rank);
+        }
+        let run = Runs::new(registry).of(&moved).ok()?;
+        Judge::new(&*run, self.given).holds(&task.when, end(&*run)).then_some(old > new)
+    }
+
+    /// What happened in the run that makes a fact so, in the past tense.
+    fn happened(&self, fact: Fact<'_>) -> Option<String> {
+        let since = self.since(fact);
+        let when =
+            |id: EventId| Some(format!(" at {}{}", self.session.trace().event(id)?.at(), self.cause(id)));
+        let then = since.and_then(|(id, _)| when(id)).unwrap_or_default();
+        let by = fact.time.map_or_else(|| "in the end".to_owned(), |time| format!("at {time}"));
+        let state = |whose: String, value: String| match since {
+            Some(_) => format!("{whose} became {value}{then}"),
+            None => format!("{whose} was {value} {by}"),
+        };
+        match fact.predicate {
+            Predicate::Role(Role { node: Some(node), .. }) => {
+                let status = self.session.trace().status(*node, since.map_or(fact.now, |(_, key)| key));
+                Some(status.map_or_else(
+                    || format!("{node} was down {by}"),
+                    |it| state(node.to_string(), self.session.role_words(it)),
+                ))
+            }
+            Predicate::Field(Field { node, name, .. }) => {
+                let view = self.view(*node, since.map_or(fact.now, |(_, key)| key))?;
+                let value = view.fields.into_iter().find(|field| field.name == *name)?.value;
+                Some(state(
+                    format!("{node}'s “{name}”"),
+                    if value.is_empty() { "empty".to_owned() } else { format!("“{value}”") },
+                ))
+            }
+            Predicate::Operation(wanted) => self.answered(wanted, fact),
+            Predicate::Violated(_) | Predicate::Safe(_) => {
+                Some(match (since, self.violations(fact.now).next()) {
+                    (Some(_), Some(first)) => {
+                        let name = if let Predicate::Violated(name) = fact.predicate { name } else { first };
+                        format!("the invariant “{name}” broke{then}")
+                    }
+                    (None, Some(other)) => format!("the invariant “{other}” broke instead"),
+                    (_, None) => "all invariants held".to_owned(),
+                })
+            }
+            Predicate::Sent(sent) if fact.holds && sent.at_most.is_none() => {
+                let id = *self.messages(sent, fact.now).first()?;
+                let (message, label) = (self.session.trace().message(id)?, self.session.message(id)?.label);
+                Some(format!("{} sent “{label}” to {} at {}", id.node, message.to, message.sent.0))
+            }
+            Predicate::Measured(measured) => {
+                let number = measured.what.of(self.session, fact.now).filter(|number| number.is_finite())?;
+                Some(format!("your run came to {} {}", measured.what.in_words(number), measured.what.unit()))
+            }
+            _ => None,
+        }
+    }
+
+    /// What became of the last call that a predicate is about.
+    fn answered(&self, wanted: &Operation, fact: Fact<'_>) -> Option<String> {
+        let mut calls = self.calls(wanted, fact.now);
+        if wanted.at_least.max(wanted.at_most).is_some() && !calls.is_empty() {
+            return Some(format!("the run had {} of the calls that count", calls.len()));
+        }
+        if calls.is_empty() {
+            calls = self.calls(&wanted.whatever_the_answer(), fact.now);
+        }
+        let call = calls.last()?;
+        let (client, (text, answer)) = (call.id.client, self.session.op(call.id)?);
+        let returned =
+            call.returned.and_then(|index| self.session.trace().event(EventId { node: client, index }));
+        Some(match returned.filter(|event| event.key <= fact.now).zip(answer) {
+            Some((event, answer)) => {
+                format!("{client} got the answer “{answer}” to “{text}” at {}", event.at())
+            }
+            None => format!("{client} still waited for an answer to “{text}” at {}", fact.now.at),
+        })
+    }
+
+    /// The message that caused an event, as the end of a sentence.
+    fn cause(&self, id: EventId) -> String {
+        let Some(Cause::Message(message)) = self.session.trace().event(id).map(|event| event.cause) else {
+            return String::new();
+        };
+        let label = self.session.message(message).map(|view| view.label).unwrap_or_default();
+        format!(", when {}'s “{label}” arrived", message.node)
+    }
+
+    /// What the reader should do: first about their own changes, then about the run.
+    fn to_do(&self, goal: &Predicate) -> Vec<String> {
+        let (mut orders, mut goals) = (Vec::new(), Vec::new());
+        for part in self.missing_parts(goal, end(self.session)) {
+            match part.predicate {
+                Predicate::Added(bound) => {
+                    let (allowed, is_one) = count(*bound, !part.holds);
+                    let made = self.added().count();
+                    orders.push(format!(
+                        "Make {allowed} change{}. You made {made}.",
+                        if is_one { "" } else { "s" }
+                    ));
+                }
+                Predicate::Done(done)
+                    if (Bound { at_least: done.at_least, at_most: done.at_most }) == Bound::default() =>
+                {
+                    let at = done.node.map(|node| format!(" at {node}")).unwrap_or_default();
+                    let with = if part.holds { "without" } else { "with" };
+                    orders.push(format!("Do it {with} “{}”{at}.", noun(&done.what)));
+                }
+                _ => {
+                    let by = part.time.filter(|_| !matches!(part.predicate, Predicate::Done(_)));
+                    let by = by.map(|time| format!(" at {time}")).unwrap_or_default();
+                    goals.push(format!("{}{by}", clause(self.session, part.predicate, !part.holds)));
+                }
+            }
+        }
+        orders
+            .extend((!goals.is_empty()).then(|| format!("Change the run so that {}.", goals.join(", and "))));
+        orders
+    }
+}
+
+/// A clause as a sentence. A client's name keeps its small letter.
+fn sentence(clause: &str) -> String {
+    let is_client = clause.chars().nth(1).is_some_and(|second| second.is_ascii_digit());
+    let mut letters = clause.chars();
+    let first = letters.next().map(|first| if is_client { first } else { first.to_ascii_uppercase() });
+    first.into_iter().chain(letters).chain(['.']).collect()
+}

@@ -1,0 +1,60 @@
+//! Runs of a lab's scenarios. Steps, choices and scenes share them.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::session::Session;
+
+use crate::judge::{Judge, end};
+use crate::lab::{Choice, Prediction};
+use crate::read::{protocol_of, run};
+
+/// So many runs are kept: those of a step and its choices, and of the step before.
+const KEPT: usize = 6;
+
+/// The runs that were used last, the latest at the end.
+pub(crate) struct Runs<'a> {
+    registry: &'a [ProtocolEntry],
+    kept: RefCell<Vec<(Scenario, Rc<dyn Session>)>>,
+}
+
+impl<'a> Runs<'a> {
+    pub fn new(registry: &'a [ProtocolEntry]) -> Runs<'a> {
+        Runs { registry, kept: RefCell::default() }
+    }
+
+    /// A scenario's run, computed to its end; or why there is none.
+    pub fn of(&self, scenario: &Scenario) -> Result<Rc<dyn Session>, String> {
+        let mut kept = self.kept.borrow_mut();
+        let session = match kept.iter().position(|(known, _)| known == scenario) {
+            Some(place) => kept.remove(place).1,
+            None => Rc::from(run(protocol_of(scenario, self.registry)?, scenario)?),
+        };
+        if kept.len() == KEPT {
+            kept.remove(0);
+        }
+        kept.push((scenario.clone(), Rc::clone(&session)));
+        Ok(session)
+    }
+
+    /// Which choices of a prediction are right, each judged in the run of the scenario with what it gives.
+    pub fn right(&self, prediction: &Prediction, scenario: &Scenario) -> Result<Vec<bool>, String> {
+        let judge = |choice: &Choice| {
+            let session = self.of(&with(scenario, &choice.given))?;
+            if let Some(idle) = choice.given.iter().find(|given| !session.trace().has_acted(given.id)) {
+                return Err(format!("`{}`: its entry at {} does nothing", choice.text, idle.at));
+            }
+            Ok(Judge::new(&*session, &scenario.script).holds(&choice.when, end(&*session)))
+        };
+        prediction.choices.iter().map(judge).collect()
+    }
+}
+
+/// A scenario with more in its script.
+pub(crate) fn with(scenario: &Scenario, more: &[Entry]) -> Scenario {
+    let mut scenario = scenario.clone();
+    scenario.script.extend(more.iter().cloned());
+    scenario
+}

@@ -1,0 +1,363 @@
+//! A step's scene at each beat: the run, the moment, and what the picture is about. The page, the figures and the check all
+//! take it from here.
+
+use std::fmt;
+use std::rc::Rc;
+
+use lightcone_diagram::focus::find;
+use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, Space, View};
+use lightcone_sim::order::Key;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::{Entry, Scenario};
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+use crate::beats::Beat;
+use crate::evidence::{Fact, with_causes};
+use crate::judge::{Judge, end};
+use crate::lab::{Choice, Lab, Look, Outcome, Selection, Step};
+use crate::predicate::Predicate;
+use crate::runs::{Runs, with};
+
+/// The subject that stands for a predicate's evidence.
+pub(crate) const SHOWS: &str = "shows";
+/// The subject for all but routine traffic.
+const ALL: &str = "all";
+/// A script entry has had its effect after so long.
+const EFFECT: Ns = Ns::ms(300);
+
+/// What a step shows at one beat.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Scene {
+    /// The run, computed to its end.
+    pub run: Rc<dyn Session>,
+    /// Its focus, state, scale and clocks, and whether the future is hidden.
+    pub view: View,
+    /// The moment that it shows.
+    pub playhead: Key,
+    /// For an answer or a solution: the earlier moment from which it plays.
+    pub plays_from: Option<Key>,
+    /// What is marked.
+    pub select: Option<Selection>,
+}
+
+impl fmt::Debug for Scene {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Scene")
+            .field("focus", &self.view.focus)
+            .field("playhead", &self.playhead)
+            .finish_non_exhaustive()
+    }
+}
+
+/// The room of a picture.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Room {
+    /// Its width in px.
+    pub width: f64,
+    /// Its height in px, where its lanes need no more.
+    pub height: f64,
+    /// Which way time runs.
+    pub flow: Flow,
+    /// The size of its smallest text in px.
+    pub text_px: f64,
+}
+
+impl Room {
+    /// The diagram's room in a lab, on a screen of 1280×720.
+    pub const DESK: Room =
+        Room { width: 860.0, height: 560.0, flow: Flow::LeftToRight, text_px: MIN_TEXT_PX };
+    /// The diagram's room in a lab, on a screen of 390×844.
+    pub const PHONE: Room =
+        Room { width: 390.0, height: 386.0, flow: Flow::TopToBottom, text_px: MIN_TEXT_PX };
+}
+
+impl Scene {
+    /// Its layout in a room, and the frame that shows its focus there.
+    pub fn framed(&self, room: Room) -> (Layout, Frame) {
+        let (along_px, across_px) = match room.flow {
+            Flow::LeftToRight => (room.width, room.height),
+            Flow::TopToBottom => (room.height, room.width),
+        };
+        let space = Space { along_px, across_px, px_per_s: Layout::natural_zoom(&*self.run) };
+        let view = View { flow: room.flow, text_px: room.text_px, ..self.view.clone() };
+        let layout = Layout::framed(&*self.run, &view, space);
+        let selected = self.select.map(|select| match select {
+            Selection::Event(id) => Selected::Event(id),
+            Selection::Message(id) => Selected::Message(id),
+        });
+        let window = layout.window().unwrap_or((0.0, along_px - layout.gutter() - layout.tail()));
+        let frame = Frame { selected, window: Some(window), ..Frame::at(self.playhead) };
+        (layout, frame)
+    }
+
+    /// Where its subjects are looked for.
+    pub(crate) fn span(&self) -> (Ns, Ns) {
+        let Focus { from, to, .. } = self.view.focus.clone().unwrap_or_default();
+        (from.unwrap_or_default(), to.unwrap_or(self.run.scenario().until))
+    }
+}
+
+/// Makes the scenes of a lab.
+pub struct Scenes<'a> {
+    pub(crate) lab: &'a Lab,
+    pub(crate) runs: Runs<'a>,
+}
+
+impl fmt::Debug for Scenes<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Scenes").field("lab", &self.lab.title).finish_non_exhaustive()
+    }
+}
+
+impl<'a> Scenes<'a> {
+    /// The scenes of a lab whose protocols are among these.
+    pub fn new(lab: &'a Lab, registry: &'a [ProtocolEntry]) -> Scenes<'a> {
+        Scenes { lab, runs: Runs::new(registry) }
+    }
+
+    /// A step's scene at a beat, or why there is none. The future is hidden until the step's question is answered.
+    pub fn at(&self, step: usize, beat: Beat) -> Result<Scene, String> {
+        let of = self.step(step)?;
+        match (beat, &of.task) {
+            (Beat::Answer, _) => self.choice(step, self.right(step)?),
+            (Beat::Solution, Some(task)) => self.outcome(step, &task.solution, &task.when, &task.outcome),
+            _ => {
+                self.opening(step, self.lab.scenario_of(step), of.prediction.is_some() && beat != Beat::Goal)
+            }
+        }
+    }
+
+    /// The scene that stands for the whole lab: the end of its first step.
+    pub fn cover(&self) -> Result<Scene, String> {
+        if self.step(0)?.prediction.is_some() {
+            return self.at(0, Beat::Answer);
+        }
+        let scene = self.at(0, Beat::Tell)?;
+        Ok(Scene { playhead: Key::end_of(scene.span().1), ..scene })
+    }
+
+    /// The scene with which a step opens, over its own scenario or one that the reader has changed.
+    pub fn opening(&self, step: usize, scenario: &Scenario, hides_future: bool) -> Result<Scene, String> {
+        let (own, aimed) = (self.step(step)?, self.step(self.aimed(step))?);
+        let look = &aimed.look;
+        let run = self.runs.of(scenario)?;
+        let is_changed = scenario != self.lab.scenario_of(step);
+        let asks = own.prediction.is_some() || own.task.is_some();
+        if !asks
+            && let Some(scene) = self.earlier_answer(step).filter(|scene| scene.run.scenario() == scenario)
+        {
+            let state = own.look.state.clone().or(scene.view.state);
+            return Ok(Scene { view: View { state, ..scene.view }, plays_from: None, ..scene });
+        }
+        let select = look.select.filter(|select| select.is_in(run.trace()));
+        let from = look.from.unwrap_or_default();
+        let playhead = match (look.at, look.from) {
+            (Some(at), _) => Key::end_of(at),
+            (None, Some(from)) if asks => Key::end_of(from),
+            (None, None) if asks => Key::START,
+            (None, _) => Key::end_of(look.to.unwrap_or(scenario.until)),
+        };
+        // A frame around hidden marks would be empty, and would tell where something happens.
+        let to = if hides_future { playhead.at } else { look.to.unwrap_or(scenario.until) };
+        let span = (from.min(to), to);
+        let focus = match select {
+            _ if !look.focus.is_empty() => {
+                let mut on = resolved(&look.focus, &*run, &shown_facts(aimed, &*run), span);
+                // In another run, the numbers of events and messages mean others.
+                on.retain(|it| !is_changed || !(it.contains([':', '#']) || found(&*run, it, span).is_none()));
+                Some(within(on, span)).filter(|focus| !focus.on.is_empty())
+            }
+            Some(select) if !is_changed => first_found(&*run, highlighted(&*run, select, from), span),
+            // With only a moment, the step is about what happened last.
+            _ if look.from.is_none() && look.to.is_none() && look.at.is_some() => {
+                Some(within(Vec::new(), (from, playhead.at)))
+            }
+            _ => None,
+        };
+        let focus = focus.or_else(|| first_found(&*run, Vec::new(), span));
+        let state = own.look.state.clone().or_else(|| look.state.clone());
+        let view = View { focus, state, hide_future: hides_future, ..view_of(&own.look) };
+        Ok(Scene { run, view, playhead, plays_from: None, select })
+    }
+
+    /// The scene in which a choice of a step's question plays out.
+    pub fn choice(&self, step: usize, choice: &Choice) -> Result<Scene, String> {
+        // The author's subjects are those of the right choice's run.
+        let is_right = self.right(step).is_ok_and(|right| right.given == choice.given);
+        let outcome = self.step(step)?.prediction.as_ref().filter(|_| is_right).map(|it| it.outcome.clone());
+        self.outcome(step, &choice.given, &choice.when, &outcome.unwrap_or_default())
+    }
+
+    /// The subjects of a phrase in a step's text, with `shows` resolved.
+    pub fn phrase(&self, step: usize, subjects: &[String]) -> Vec<String> {
+        let resolve = || {
+            let scene = self.opening(step, self.lab.scenario_of(step), false).ok()?;
+            Some(resolved(
+                subjects,
+                &*scene.run,
+                &shown_facts(self.step(step).ok()?, &*scene.run),
+                scene.span(),
+            ))
+        };
+        subjects
+            .iter()
+            .any(|subject| subject == SHOWS)
+            .then(resolve)
+            .flatten()
+            .unwrap_or_else(|| subjects.to_vec())
+    }
+
+    /// The right choice of a step's question.
+    pub(crate) fn right(&self, step: usize) -> Result<&'a Choice, String> {
+        let question = self.step(step)?.prediction.as_ref().ok_or("this step asks nothing")?;
+        let right = self.runs.right(question, self.lab.scenario_of(step))?;
+        let found = question.choices.iter().zip(right).find(|&(_, is_right)| is_right);
+        found.map(|(choice, _)| choice).ok_or_else(|| format!("no choice is right: {}", question.question))
+    }
+
+    fn step(&self, step: usize) -> Result<&'a Step, String> {
+        self.lab.steps.get(step).ok_or_else(|| format!("there is no step {}", step + 1))
+    }
+
+    /// The step whose `look` aims this one's picture. A step that aims at nothing keeps the picture of the one before.
+    pub(crate) fn aimed(&self, step: usize) -> usize {
+        let aims = |place: &usize| {
+            let Step { look, scenario, .. } = &self.lab.steps[*place];
+            scenario.is_some()
+                || look.at.or(look.from).or(look.to).is_some()
+                || look.select.is_some()
+                || !look.focus.is_empty()
+        };
+        (0..self.lab.steps.len().min(step + 1)).rev().find(aims).unwrap_or(0)
+    }
+
+    /// The answer whose picture a step keeps, if it aims at nothing and follows a question.
+    fn earlier_answer(&self, step: usize) -> Option<Scene> {
+        Some(self.aimed(step))
+            .filter(|&aimed| aimed < step)
+            .and_then(|aimed| self.at(aimed, Beat::Answer).ok())
+    }
+
+    /// The step's run with more entries, played until a predicate is decided.
+    fn outcome(
+        &self,
+        step: usize,
+        more: &[Entry],
+        when: &Predicate,
+        outcome: &Outcome,
+    ) -> Result<Scene, String> {
+        let given = self.lab.scenario_of(step);
+        let opening = self.opening(step, given, false)?;
+        let run = self.runs.of(&with(given, more))?;
+        let judge = Judge::new(&*run, &given.script);
+        let facts = judge.facts(when, end(&*run), None);
+        let first = more.iter().map(|entry| entry.at).min();
+        let start = first.map_or(opening.playhead, |at| opening.playhead.min(Key::end_of(at.since(Ns(1)))));
+        let last = more.iter().map(|entry| entry.at).max();
+
+        let (from, to) = opening.span();
+        let to = last.map_or(to, |at| to.max(at + EFFECT)).min(given.until);
+        let to = if to > start.at { to } else { given.until };
+        let decisive = facts.iter().filter_map(|&fact| judge.since(fact)).filter(|(_, key)| *key > start);
+        let decisive = decisive.max_by_key(|&(_, key)| key);
+        let stop = match outcome.at {
+            Some(at) => Key::end_of(at),
+            None => {
+                stop(&facts, decisive.map(|(_, key)| key), start, to).max(last.map_or(start, Key::end_of))
+            }
+        };
+
+        let span = (outcome.from.unwrap_or(from.min(first.unwrap_or(from))).min(stop.at), stop.at);
+        let focus = if outcome.focus.is_empty() {
+            let evidence = facts.iter().flat_map(|&fact| judge.evidence(fact, span));
+            let deeds = more.iter().map(|entry| entry.action.name().to_owned());
+            let on: Vec<String> = evidence.collect();
+            // Where nothing shows the answer, it is all that happens meanwhile.
+            let meanwhile = (outcome.from.unwrap_or(start.at).min(stop.at), stop.at);
+            if on.is_empty() {
+                first_found(&*run, on, meanwhile)
+            } else {
+                first_found(&*run, on.into_iter().chain(deeds).collect(), span)
+            }
+        } else {
+            Some(within(resolved(&outcome.focus, &*run, &facts, span), span))
+        };
+        let view = View {
+            focus: focus.or(opening.view.focus),
+            state: outcome.state.clone().or(opening.view.state),
+            ..opening.view
+        };
+        let select = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| Selection::Event(id));
+        Ok(Scene { run, view, playhead: stop, plays_from: Some(start).filter(|&start| start < stop), select })
+    }
+}
+
+/// Where an answer stops: at the event that decides it, at the time that it speaks of, or, if nothing happens, at `to`.
+fn stop(facts: &[Fact<'_>], decisive: Option<Key>, start: Key, to: Ns) -> Key {
+    let named =
+        facts.iter().filter_map(|fact| fact.time).max().map(Key::end_of).filter(|&named| named > start);
+    let waits = |fact: &Fact<'_>| matches!(fact.predicate, Predicate::Operation(call) if fact.holds && call.answered == Some(false));
+    match (decisive, named) {
+        (Some(decisive), Some(named)) if named.at <= to => decisive.max(named),
+        (Some(decisive), _) if facts.iter().any(waits) => decisive.max(Key::end_of(to)),
+        (Some(decisive), _) => decisive,
+        (None, named) => named.unwrap_or(Key::end_of(to)),
+    }
+}
+
+fn view_of(look: &Look) -> View {
+    // Labs use the words that links do.
+    let scale = look.scale.as_deref().and_then(|word| serde_json::from_value(word.into()).ok());
+    let stamps = look.clocks.as_deref().and_then(|word| serde_json::from_value(word.into()).ok());
+    View { scale: scale.unwrap_or_default(), stamps: stamps.unwrap_or_default(), ..View::default() }
+}
+
+pub(crate) fn within(on: Vec<String>, (from, to): (Ns, Ns)) -> Focus {
+    Focus { on, from: Some(from), to: Some(to) }
+}
+
+fn found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> Option<String> {
+    find(run, &within(vec![subject.to_owned()], span)).is_ok().then(|| subject.to_owned())
+}
+
+/// Those of some subjects that are in a span, each once.
+fn all_found(run: &dyn Session, subjects: &[String], span: (Ns, Ns)) -> Vec<String> {
+    let once = subjects.iter().enumerate().filter(|&(place, subject)| !subjects[..place].contains(subject));
+    once.filter_map(|(_, subject)| found(run, subject, span)).collect()
+}
+
+/// A focus on those of some subjects that are in a span. Without any, on all that happens there, or at least on what happens last.
+fn first_found(run: &dyn Session, subjects: Vec<String>, span: (Ns, Ns)) -> Option<Focus> {
+    let own = Some(all_found(run, &subjects, span)).filter(|own| !own.is_empty());
+    let on = own.or_else(|| Some(vec![found(run, ALL, span)?])).unwrap_or_default();
+    Some(within(on, span)).filter(|focus| find(run, focus).is_ok())
+}
+
+/// What is selected, and the messages that caused it.
+fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
+    let event = match select {
+        Selection::Event(id) => Some(id),
+        Selection::Message(id) => run.trace().sender(id),
+    };
+    event.into_iter().flat_map(|id| with_causes(run.trace(), id, from)).chain([select.to_string()]).collect()
+}
+
+/// The facts behind what a step `shows`.
+fn shown_facts<'p>(step: &'p Step, run: &dyn Session) -> Vec<Fact<'p>> {
+    let judge = Judge::new(run, &run.scenario().script);
+    step.shows.iter().flat_map(|that| judge.facts(that, end(run), None)).collect()
+}
+
+/// Subjects with the evidence of some facts in place of `shows`. Without evidence it stays, and the check reports it.
+fn resolved(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
+    let judge = Judge::new(run, &run.scenario().script);
+    let resolve = |subject: &String| {
+        let facts = facts.iter().filter(|_| subject == SHOWS);
+        let evidence =
+            all_found(run, &facts.flat_map(|&fact| judge.evidence(fact, span)).collect::<Vec<_>>(), span);
+        if evidence.is_empty() { vec![subject.clone()] } else { evidence }
+    };
+    subjects.iter().flat_map(resolve).collect()
+}

@@ -1,0 +1,220 @@
+//! Checks a step's scenes: that what they name exists, and the rules of a strict check.
+
+use lightcone_diagram::focus::find;
+use lightcone_diagram::{Focus, flaws};
+use lightcone_sim::order::Key;
+use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
+
+use crate::beats::Beat;
+use crate::error::instead;
+use crate::judge::{Judge, end};
+use crate::lab::{Step, TaskKind};
+use crate::prose::phrases;
+use crate::scene::{Room, SHOWS, Scene, Scenes, within};
+
+/// So many labelled groups of messages can be taken in at once.
+const MAX_GROUPS: usize = 12;
+/// So many flaws of one picture are named.
+const NAMED_FLAWS: usize = 3;
+
+/// The scenes of a step, each with the block that sets it.
+type Named = Vec<(&'static str, Scene)>;
+
+impl Scenes<'_> {
+    /// What is wrong with a step's scenes, a sentence each.
+    pub(crate) fn faults(&self, place: usize, is_strict: bool) -> Vec<String> {
+        let step = &self.lab.steps[place];
+        if !is_strict && !names_something(step) {
+            return Vec::new();
+        }
+        let scenes = self.named(place);
+        let mut faults = Vec::new();
+        for (block, scene) in &scenes {
+            let mut wrong: Vec<String> = not_found(scene).into_iter().collect();
+            if is_strict
+                && wrong.is_empty()
+                && step.look.view.as_ref().is_none_or(|view| view == "space-time")
+            {
+                let aimed = &self.lab.steps[self.aimed(place)];
+                let may_be_crowded = step.look.crowded.is_some() || aimed.look.crowded.is_some();
+                wrong.extend(crowd(scene).filter(|_| !may_be_crowded));
+                wrong.extend(flawed(scene));
+            }
+            wrong.extend(unknown_state(scene));
+            faults.extend(wrong.into_iter().map(|fault| format!("{block}: {fault}")));
+        }
+        faults.extend(self.dead_phrases(place, &scenes));
+        if is_strict {
+            faults.extend(self.given_away(place));
+            faults.extend(self.opens_late(place));
+        }
+        faults
+    }
+
+    /// A scene that cannot be made is left out: the check of the step's claims tells why.
+    fn named(&self, place: usize) -> Named {
+        let step = &self.lab.steps[place];
+        let named = |beat| match beat {
+            Beat::Answer => Some(("the answer", beat)),
+            Beat::Solution => Some(("the solution", beat)),
+            _ => None,
+        };
+        let beats = [("`look`", Beat::Tell)].into_iter().chain(step.beats().into_iter().filter_map(named));
+        beats.filter_map(|(name, beat)| Some((name, self.at(place, beat).ok()?))).collect()
+    }
+
+    /// Links in a step's text whose subjects are in none of its scenes.
+    fn dead_phrases(&self, place: usize, scenes: &Named) -> Vec<String> {
+        let step = &self.lab.steps[place];
+        let intro = self.lab.intro.iter().filter(|_| place == 0);
+        let blocks = intro.chain(&step.prose).chain(&step.after);
+        let dead = |subjects: &[String]| {
+            let on = self.phrase(place, subjects);
+            let whys =
+                scenes.iter().map(|(_, scene)| why_not_found(&*scene.run, &within(on.clone(), scene.span())));
+            let why = whys.collect::<Option<Vec<String>>>()?.into_iter().next()?;
+            Some(format!("the link `focus:{}`: {why}", subjects.join(",").replace(' ', "+")))
+        };
+        blocks.flat_map(phrases).filter_map(dead).collect()
+    }
+
+    /// Whether a reader can see the answer when the question is asked, or has seen it in the step before.
+    fn given_away(&self, place: usize) -> Option<String> {
+        let question = self.lab.steps[place].prediction.as_ref().filter(|question| !question.reading)?;
+        // The picture does not show what would happen in another run.
+        let right = self.right(place).ok().filter(|right| right.given.is_empty())?;
+        let scene = self.at(place, Beat::Ask).ok()?;
+        let run = &*scene.run;
+        let judge = Judge::new(run, &run.scenario().script);
+        let is_visible = |seen: Key| {
+            let visible = |when| judge.visible(when, end(run), seen).is_some();
+            let mut wrong = question.choices.iter().filter(|choice| *choice != right);
+            visible(&right.when) || wrong.all(|choice| choice.given.is_empty() && visible(&choice.when))
+        };
+        let decided = || {
+            let facts = judge.facts(&right.when, end(run), None);
+            let last = facts
+                .into_iter()
+                .filter_map(|fact| fact.time.or(judge.since(fact).map(|(_, key)| key.at)))
+                .max();
+            last.map(|at| format!(", which is decided at {at}")).unwrap_or_default()
+        };
+        if is_visible(scene.playhead) {
+            return Some(format!(
+                "the answer is visible when it is asked: the playhead at {} shows “{}”{}. Set `at` earlier, or set \
+                 `reading = true` if the question is about the picture",
+                scene.playhead.at,
+                right.text,
+                decided()
+            ));
+        }
+        let before = self.named(place.checked_sub(1)?);
+        let same = before.iter().filter(|(_, earlier)| earlier.run.scenario() == run.scenario());
+        let seen = same.map(|(_, earlier)| shown_until(earlier)).max().filter(|&seen| is_visible(seen))?;
+        Some(format!(
+            "the answer is visible before it is asked: the step before shows this run until {}, and so “{}”{}. End that step \
+             earlier, or ask about another run",
+            seen.at,
+            right.text,
+            decided()
+        ))
+    }
+
+    /// Whether the moment for a challenge's solution has passed when it opens.
+    fn opens_late(&self, place: usize) -> Option<String> {
+        let task = self.lab.steps[place].task.as_ref().filter(|task| task.kind == TaskKind::Challenge)?;
+        let first = task.solution.iter().map(|entry| entry.at).min()?;
+        let opens = self.at(place, Beat::Goal).ok()?.playhead.at;
+        (opens > first).then(|| {
+            format!("the challenge opens at {opens}, after its solution's first entry at {first}. Set `at` to {first} or earlier")
+        })
+    }
+}
+
+/// Whether a step names subjects or pictures. Otherwise its scenes follow from its run, and name nothing that could be missing.
+fn names_something(step: &Step) -> bool {
+    let mut names =
+        step.outcomes().map(|it| (&it.focus, &it.state)).chain([(&step.look.focus, &step.look.state)]);
+    names.any(|(focus, state)| !focus.is_empty() || state.is_some())
+        || step.prose.iter().chain(&step.after).any(|block| !phrases(block).is_empty())
+}
+
+/// The last moment that a scene shows. Its focus is in plain sight even if it lies after the playhead.
+fn shown_until(scene: &Scene) -> Key {
+    let marks = scene.view.focus.as_ref().and_then(|focus| find(&*scene.run, focus).ok());
+    let last = marks.filter(|_| !scene.view.hide_future).map_or(Ns::ZERO, |marks| marks.span.1);
+    if last > scene.playhead.at && scene.plays_from.is_none() { Key::end_of(last) } else { scene.playhead }
+}
+
+fn not_found(scene: &Scene) -> Option<String> {
+    let why = why_not_found(&*scene.run, scene.view.focus.as_ref().filter(|focus| !focus.on.is_empty())?)?;
+    let hint = if scene.view.hide_future { " (before an answer, the search ends at `at`)" } else { "" };
+    Some(format!("{why}{hint}"))
+}
+
+fn why_not_found(run: &dyn Session, focus: &Focus) -> Option<String> {
+    let why = find(run, focus).err()?.to_string();
+    let is_shows = focus.on.iter().any(|subject| subject == SHOWS);
+    Some(if is_shows {
+        "`shows` stands for no event, message or call in this span. Name the subjects".to_owned()
+    } else {
+        why
+    })
+}
+
+/// A name in `state` that is neither a picture nor a field of any node at any moment.
+fn unknown_state(scene: &Scene) -> Option<String> {
+    let (run, wanted) = (&*scene.run, scene.view.state.as_ref()?);
+    let mut known: Vec<String> = Vec::new();
+    let mut events = run.trace().order().iter();
+    while let Some(name) = wanted.iter().find(|name| !known.contains(name)) {
+        let Some(&id) = events.next() else {
+            return Some(format!(
+                "the state has no `{name}`: {}",
+                instead(name, known.iter().map(String::as_str))
+            ));
+        };
+        let now = run.trace().event(id)?.key;
+        let view = run.node(id.node, now).and_then(|node| node.view).unwrap_or_default();
+        let pictures = run.pictures(id.node, now).into_iter().map(|picture| picture.name.to_owned());
+        let log = (!view.log.is_empty()).then(|| "log".to_owned());
+        for name in pictures.chain(log).chain(view.fields.iter().map(|field| field.name.to_string())) {
+            if !known.contains(&name) {
+                known.push(name);
+            }
+        }
+    }
+    None
+}
+
+fn crowd(scene: &Scene) -> Option<String> {
+    let groups = find(&*scene.run, scene.view.focus.as_ref()?).ok()?.groups();
+    let (from, to) = scene.span();
+    (groups > MAX_GROUPS).then(|| {
+        format!(
+            "{groups} groups of messages are in focus between {from} and {to}, and at most {MAX_GROUPS} can be taken in. Name \
+             fewer in `focus`, shorten the span, or say why it is `crowded`"
+        )
+    })
+}
+
+fn flawed(scene: &Scene) -> Vec<String> {
+    let in_room = |(screen, room): (&str, Room)| {
+        let (layout, frame) = scene.framed(room);
+        let flaws = flaws(&layout, &*scene.run, &frame);
+        let named: Vec<String> = flaws.iter().take(NAMED_FLAWS).map(ToString::to_string).collect();
+        let more = if flaws.len() > named.len() {
+            format!("; and {} more", flaws.len() - named.len())
+        } else {
+            String::new()
+        };
+        (!flaws.is_empty()).then(|| {
+            format!(
+                "at {screen}, {}{more}. Name less in `focus` or `state`, or shorten the span",
+                named.join("; ")
+            )
+        })
+    };
+    [("1280×720", Room::DESK), ("390×844", Room::PHONE)].into_iter().filter_map(in_room).collect()
+}
