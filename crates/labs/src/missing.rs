@@ -323,7 +323,7 @@ pub(crate) fn noun(kind: &str) -> &str {
         "amnesia" => "crash with amnesia",
         "rewrite" => "rewritten message",
         "byzantine" => "byzantine node",
-        "hold-all" => "choose the next message",
+        "hold-all" => "Choose the next message",
         "clock" => "clock set",
         "fire" => "fire a timer",
         "suppress" => "suppress a timer",

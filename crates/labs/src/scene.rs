@@ -4,7 +4,7 @@
 use std::fmt;
 use std::rc::Rc;
 
-use lightcone_diagram::focus::find;
+use lightcone_diagram::focus::{MOST_GROUPS, find};
 use lightcone_diagram::{Flow, Focus, Frame, Layout, MIN_TEXT_PX, Selected, Space, View};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -40,6 +40,8 @@ pub struct Scene {
     pub plays_from: Option<Key>,
     /// What is marked.
     pub select: Option<Selection>,
+    /// Where subjects are looked for.
+    pub(crate) span: (Ns, Ns),
 }
 
 impl fmt::Debug for Scene {
@@ -67,10 +69,10 @@ pub struct Room {
 impl Room {
     /// The diagram's room in a lab, on a screen of 1280×720.
     pub const DESK: Room =
-        Room { width: 860.0, height: 560.0, flow: Flow::LeftToRight, text_px: MIN_TEXT_PX };
+        Room { width: 860.0, height: 640.0, flow: Flow::LeftToRight, text_px: MIN_TEXT_PX };
     /// The diagram's room in a lab, on a screen of 390×844.
     pub const PHONE: Room =
-        Room { width: 390.0, height: 386.0, flow: Flow::TopToBottom, text_px: MIN_TEXT_PX };
+        Room { width: 390.0, height: 388.0, flow: Flow::TopToBottom, text_px: MIN_TEXT_PX };
 }
 
 impl Scene {
@@ -90,12 +92,6 @@ impl Scene {
         let window = layout.window().unwrap_or((0.0, along_px - layout.gutter() - layout.tail()));
         let frame = Frame { selected, window: Some(window), ..Frame::at(self.playhead) };
         (layout, frame)
-    }
-
-    /// Where its subjects are looked for.
-    pub(crate) fn span(&self) -> (Ns, Ns) {
-        let Focus { from, to, .. } = self.view.focus.clone().unwrap_or_default();
-        (from.unwrap_or_default(), to.unwrap_or(self.run.scenario().until))
     }
 }
 
@@ -135,7 +131,8 @@ impl<'a> Scenes<'a> {
             return self.at(0, Beat::Answer);
         }
         let scene = self.at(0, Beat::Tell)?;
-        Ok(Scene { playhead: Key::end_of(scene.span().1), ..scene })
+        let last = scene.view.focus.as_ref().and_then(|focus| focus.to);
+        Ok(Scene { playhead: last.map_or(scene.playhead, Key::end_of), ..scene })
     }
 
     /// The scene with which a step opens, over its own scenario or one that the reader has changed.
@@ -162,24 +159,17 @@ impl<'a> Scenes<'a> {
         // A frame around hidden marks would be empty, and would tell where something happens.
         let to = if hides_future { playhead.at } else { look.to.unwrap_or(scenario.until) };
         let span = (from.min(to), to);
-        let focus = match select {
-            _ if !look.focus.is_empty() => {
-                let mut on = resolved(&look.focus, &*run, &shown_facts(aimed, &*run), span);
-                // In another run, the numbers of events and messages mean others.
-                on.retain(|it| !is_changed || !(it.contains([':', '#']) || found(&*run, it, span).is_none()));
-                Some(within(on, span)).filter(|focus| !focus.on.is_empty())
-            }
-            Some(select) if !is_changed => first_found(&*run, highlighted(&*run, select, from), span),
-            // With only a moment, the step is about what happened last.
-            _ if look.from.is_none() && look.to.is_none() && look.at.is_some() => {
-                Some(within(Vec::new(), (from, playhead.at)))
-            }
-            _ => None,
+        let mut on = match select {
+            _ if !look.focus.is_empty() => resolved(&look.focus, &*run, &aimed.shows, span),
+            Some(select) => all_found(&*run, &highlighted(&*run, select, from), span),
+            None => Vec::new(),
         };
-        let focus = focus.or_else(|| first_found(&*run, Vec::new(), span));
+        // In another run, the numbers of events and messages mean others.
+        on.retain(|subject| !is_changed || (!subject.contains([':', '#']) && is_found(&*run, subject, span)));
+        let focus = Some(ended(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
         let view = View { focus, state, hide_future: hides_future, ..view_of(&own.look) };
-        Ok(Scene { run, view, playhead, plays_from: None, select })
+        Ok(Scene { run, view, playhead, plays_from: None, select, span })
     }
 
     /// The scene in which a choice of a step's question plays out.
@@ -192,21 +182,12 @@ impl<'a> Scenes<'a> {
 
     /// The subjects of a phrase in a step's text, with `shows` resolved.
     pub fn phrase(&self, step: usize, subjects: &[String]) -> Vec<String> {
-        let resolve = || {
+        let of = self.step(step).ok().filter(|_| subjects.iter().any(|subject| subject == SHOWS));
+        let resolve = |of: &Step| {
             let scene = self.opening(step, self.lab.scenario_of(step), false).ok()?;
-            Some(resolved(
-                subjects,
-                &*scene.run,
-                &shown_facts(self.step(step).ok()?, &*scene.run),
-                scene.span(),
-            ))
+            Some(resolved(subjects, &*scene.run, &of.shows, scene.span))
         };
-        subjects
-            .iter()
-            .any(|subject| subject == SHOWS)
-            .then(resolve)
-            .flatten()
-            .unwrap_or_else(|| subjects.to_vec())
+        of.and_then(resolve).unwrap_or_else(|| subjects.to_vec())
     }
 
     /// The right choice of a step's question.
@@ -257,7 +238,7 @@ impl<'a> Scenes<'a> {
         let start = first.map_or(opening.playhead, |at| opening.playhead.min(Key::end_of(at.since(Ns(1)))));
         let last = more.iter().map(|entry| entry.at).max();
 
-        let (from, to) = opening.span();
+        let (from, to) = opening.span;
         let to = last.map_or(to, |at| to.max(at + EFFECT)).min(given.until);
         let to = if to > start.at { to } else { given.until };
         let decisive = facts.iter().filter_map(|&fact| judge.since(fact)).filter(|(_, key)| *key > start);
@@ -270,27 +251,25 @@ impl<'a> Scenes<'a> {
         };
 
         let span = (outcome.from.unwrap_or(from.min(first.unwrap_or(from))).min(stop.at), stop.at);
-        let focus = if outcome.focus.is_empty() {
-            let evidence = facts.iter().flat_map(|&fact| judge.evidence(fact, span));
-            let deeds = more.iter().map(|entry| entry.action.name().to_owned());
-            let on: Vec<String> = evidence.collect();
-            // Where nothing shows the answer, it is all that happens meanwhile.
-            let meanwhile = (outcome.from.unwrap_or(start.at).min(stop.at), stop.at);
-            if on.is_empty() {
-                first_found(&*run, on, meanwhile)
-            } else {
-                first_found(&*run, on.into_iter().chain(deeds).collect(), span)
-            }
-        } else {
-            Some(within(resolved(&outcome.focus, &*run, &facts, span), span))
-        };
-        let view = View {
-            focus: focus.or(opening.view.focus),
-            state: outcome.state.clone().or(opening.view.state),
-            ..opening.view
-        };
+        let mut on = with_evidence(&outcome.focus, &*run, &facts, span);
+        if outcome.focus.is_empty() {
+            on = evidence(&*run, &facts, span);
+            let deeds: Vec<String> = more.iter().map(|entry| entry.action.name().to_owned()).collect();
+            on.extend(
+                all_found(&*run, &deeds, span).into_iter().filter(|_| !on.is_empty()).collect::<Vec<_>>(),
+            );
+        }
+        let state = outcome.state.clone().or(opening.view.state);
+        let view = View { focus: Some(within(on, span)), state, ..opening.view };
         let select = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| Selection::Event(id));
-        Ok(Scene { run, view, playhead: stop, plays_from: Some(start).filter(|&start| start < stop), select })
+        Ok(Scene {
+            run,
+            view,
+            playhead: stop,
+            plays_from: Some(start).filter(|&start| start < stop),
+            select,
+            span,
+        })
     }
 }
 
@@ -318,21 +297,28 @@ pub(crate) fn within(on: Vec<String>, (from, to): (Ns, Ns)) -> Focus {
     Focus { on, from: Some(from), to: Some(to) }
 }
 
-fn found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> Option<String> {
-    find(run, &within(vec![subject.to_owned()], span)).is_ok().then(|| subject.to_owned())
+/// Ends a focus where its picture should end: the frame reaches that far.
+fn ended(run: &dyn Session, focus: Focus, has_end: bool, playhead: Ns) -> Focus {
+    let from = focus.from.unwrap_or_default();
+    let last = if focus.on.is_empty() {
+        // If not all of the span can be shown, the highlight is what led to the playhead.
+        let all = find(run, &Focus { on: vec![ALL.to_owned()], ..focus.clone() });
+        let fits = has_end && all.ok().is_none_or(|all| all.groups() <= MOST_GROUPS);
+        (!fits && playhead > from).then_some(playhead)
+    } else {
+        find(run, &focus).ok().filter(|_| !has_end).map(|marks| marks.span.1.max(playhead))
+    };
+    Focus { to: last.or(focus.to), ..focus }
+}
+
+fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {
+    find(run, &within(vec![subject.to_owned()], span)).is_ok()
 }
 
 /// Those of some subjects that are in a span, each once.
 fn all_found(run: &dyn Session, subjects: &[String], span: (Ns, Ns)) -> Vec<String> {
     let once = subjects.iter().enumerate().filter(|&(place, subject)| !subjects[..place].contains(subject));
-    once.filter_map(|(_, subject)| found(run, subject, span)).collect()
-}
-
-/// A focus on those of some subjects that are in a span. Without any, on all that happens there, or at least on what happens last.
-fn first_found(run: &dyn Session, subjects: Vec<String>, span: (Ns, Ns)) -> Option<Focus> {
-    let own = Some(all_found(run, &subjects, span)).filter(|own| !own.is_empty());
-    let on = own.or_else(|| Some(vec![found(run, ALL, span)?])).unwrap_or_default();
-    Some(within(on, span)).filter(|focus| find(run, focus).is_ok())
+    once.map(|(_, subject)| subject).filter(|subject| is_found(run, subject, span)).cloned().collect()
 }
 
 /// What is selected, and the messages that caused it.
@@ -344,20 +330,25 @@ fn highlighted(run: &dyn Session, select: Selection, from: Ns) -> Vec<String> {
     event.into_iter().flat_map(|id| with_causes(run.trace(), id, from)).chain([select.to_string()]).collect()
 }
 
-/// The facts behind what a step `shows`.
-fn shown_facts<'p>(step: &'p Step, run: &dyn Session) -> Vec<Fact<'p>> {
+/// Subjects with the evidence of some predicates in place of `shows`.
+fn resolved(subjects: &[String], run: &dyn Session, shows: &[Predicate], span: (Ns, Ns)) -> Vec<String> {
     let judge = Judge::new(run, &run.scenario().script);
-    step.shows.iter().flat_map(|that| judge.facts(that, end(run), None)).collect()
+    let needed = shows.iter().filter(|_| subjects.iter().any(|subject| subject == SHOWS));
+    let facts: Vec<Fact<'_>> = needed.flat_map(|that| judge.facts(that, end(run), None)).collect();
+    with_evidence(subjects, run, &facts, span)
 }
 
 /// Subjects with the evidence of some facts in place of `shows`. Without evidence it stays, and the check reports it.
-fn resolved(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
-    let judge = Judge::new(run, &run.scenario().script);
+fn with_evidence(subjects: &[String], run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
     let resolve = |subject: &String| {
-        let facts = facts.iter().filter(|_| subject == SHOWS);
-        let evidence =
-            all_found(run, &facts.flat_map(|&fact| judge.evidence(fact, span)).collect::<Vec<_>>(), span);
-        if evidence.is_empty() { vec![subject.clone()] } else { evidence }
+        let found = if subject == SHOWS { evidence(run, facts, span) } else { Vec::new() };
+        if found.is_empty() { vec![subject.clone()] } else { found }
     };
     subjects.iter().flat_map(resolve).collect()
+}
+
+/// The subjects that show some facts within a span.
+fn evidence(run: &dyn Session, facts: &[Fact<'_>], span: (Ns, Ns)) -> Vec<String> {
+    let judge = Judge::new(run, &run.scenario().script);
+    all_found(run, &facts.iter().flat_map(|&fact| judge.evidence(fact, span)).collect::<Vec<_>>(), span)
 }

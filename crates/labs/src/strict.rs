@@ -1,6 +1,6 @@
 //! Checks a step's scenes: that what they name exists, and the rules of a strict check.
 
-use lightcone_diagram::focus::find;
+use lightcone_diagram::focus::{MOST_GROUPS, find};
 use lightcone_diagram::{Focus, flaws};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -13,8 +13,6 @@ use crate::lab::{Step, TaskKind};
 use crate::prose::phrases;
 use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 
-/// So many labelled groups of messages can be taken in at once.
-const MAX_GROUPS: usize = 12;
 /// So many flaws of one picture are named.
 const NAMED_FLAWS: usize = 3;
 
@@ -72,7 +70,7 @@ impl Scenes<'_> {
         let dead = |subjects: &[String]| {
             let on = self.phrase(place, subjects);
             let whys =
-                scenes.iter().map(|(_, scene)| why_not_found(&*scene.run, &within(on.clone(), scene.span())));
+                scenes.iter().map(|(_, scene)| why_not_found(&*scene.run, &within(on.clone(), scene.span)));
             let why = whys.collect::<Option<Vec<String>>>()?.into_iter().next()?;
             Some(format!("the link `focus:{}`: {why}", subjects.join(",").replace(' ', "+")))
         };
@@ -190,10 +188,10 @@ fn unknown_state(scene: &Scene) -> Option<String> {
 
 fn crowd(scene: &Scene) -> Option<String> {
     let groups = find(&*scene.run, scene.view.focus.as_ref()?).ok()?.groups();
-    let (from, to) = scene.span();
-    (groups > MAX_GROUPS).then(|| {
+    let (from, to) = scene.span;
+    (groups > MOST_GROUPS).then(|| {
         format!(
-            "{groups} groups of messages are in focus between {from} and {to}, and at most {MAX_GROUPS} can be taken in. Name \
+            "{groups} groups of messages are in focus between {from} and {to}, and at most {MOST_GROUPS} can be taken in. Name \
              fewer in `focus`, shorten the span, or say why it is `crowded`"
         )
     })

@@ -116,7 +116,9 @@ fn with_controls(step: &Step, is_after: bool) -> String {
     for control in step.controls.iter().filter(|control| control.is_after == is_after) {
         let (label, setting) = (escaped(&control.label), escaped(&control.settings[control.initial].name));
         html += &blocks(&prose[done..control.place]);
-        html += &format!("<p class=\"control\">{label}: <strong>{setting}</strong></p>");
+        html += &format!(
+            "<div class=\"lab-controls\"><div class=\"lab-control\"><div class=\"control-row\"><span class=\"control-label\">{label}</span><span>{setting}</span></div></div></div>"
+        );
         done = control.place;
     }
     html + &blocks(&prose[done..])
