@@ -23,7 +23,9 @@ pub use base::{palette, text};
 #[doc(hidden)]
 pub use compat::*;
 pub use content::logs::{LogEntry, LogRow, entered, has_logs, logs, longest_log};
+pub use content::sides::lane_order;
 pub use content::stamps::{ClockFormatter, can_format, format_logical_clock, with_ghosts};
+pub use content::state::{StateNames, state_names};
 pub use content::status::clock_words;
 pub use content::{critical, differences, focus, groups, search, slower, table};
 pub use layout::Layout;
