@@ -14,7 +14,7 @@ use crate::lab::Lab;
 use crate::measure::Measure;
 use crate::predicate::Predicate;
 use crate::read::protocol_of;
-use crate::scenario::{changed, json, of_protocol, validated};
+use crate::scenario::{changed, json, merge, of_protocol, validated};
 
 /// A control has at most so many settings.
 const MAX_SETTINGS: usize = 201;
@@ -159,7 +159,9 @@ impl Control {
         }
         let tried = |setting: &Setting| applied(scenario, &[&setting.change], registry);
         let initial = match &block.key {
-            Some(key) => initial(key, &settings, scenario)?,
+            Some(key) => {
+                initial(key, &settings, scenario, protocol_of(scenario, registry).map_err(TextError::new)?)?
+            }
             None => {
                 let runs = settings.iter().map(tried).collect::<Result<Vec<_>, _>>()?;
                 let text = "one option must be the step's own scenario: give it no `scenario`";
@@ -177,8 +179,16 @@ impl Control {
 }
 
 /// Which setting has the scenario's own value. What a scenario leaves out, such as a clock's drift, is 0 or off.
-fn initial(key: &str, settings: &[Setting], scenario: &Scenario) -> Result<usize, TextError> {
-    let whole = serde_json::to_value(scenario).unwrap_or_default();
+fn initial(
+    key: &str,
+    settings: &[Setting],
+    scenario: &Scenario,
+    entry: &ProtocolEntry,
+) -> Result<usize, TextError> {
+    let mut whole = serde_json::to_value(scenario).unwrap_or_default();
+    let mut params = (entry.carried(&scenario.params).default_params)();
+    merge(&mut params, whole["params"].take());
+    whole["params"] = params;
     let at = |key: &str| whole.pointer(&format!("/{}", key.replace('.', "/")));
     let is_own = |setting: &Setting| match (&setting.change, at(key)) {
         (Change::Value(_, value), Some(own)) => {

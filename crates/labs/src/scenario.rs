@@ -73,7 +73,7 @@ pub(crate) fn entries(tables: &[toml::Table], scenario: &Scenario) -> Result<Vec
     values.into_iter().map(read).collect()
 }
 
-fn merge(base: &mut Value, changes: Value) {
+pub(crate) fn merge(base: &mut Value, changes: Value) {
     match (base, changes) {
         (Value::Object(base), Value::Object(changes)) => {
             for (name, change) in changes {

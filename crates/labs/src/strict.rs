@@ -1,7 +1,7 @@
 //! Checks a step's scenes: that what they name exists, and the rules of a strict check.
 
 use lightcone_diagram::focus::{MOST_GROUPS, find};
-use lightcone_diagram::{Focus, flaws};
+use lightcone_diagram::{Focus, flaws, state_names};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
@@ -163,27 +163,11 @@ fn why_not_found(run: &dyn Session, focus: &Focus) -> Option<String> {
 
 /// A name in `state` that is neither a picture nor a field of any node at any moment.
 fn unknown_state(scene: &Scene) -> Option<String> {
-    let (run, wanted) = (&*scene.run, scene.view.state.as_ref()?);
-    let mut known: Vec<String> = Vec::new();
-    let mut events = run.trace().order().iter();
-    while let Some(name) = wanted.iter().find(|name| !known.contains(name)) {
-        let Some(&id) = events.next() else {
-            return Some(format!(
-                "the state has no `{name}`: {}",
-                instead(name, known.iter().map(String::as_str))
-            ));
-        };
-        let now = run.trace().event(id)?.key;
-        let view = run.node(id.node, now).and_then(|node| node.view).unwrap_or_default();
-        let pictures = run.pictures(id.node, now).into_iter().map(|picture| picture.name.to_owned());
-        let log = (!view.log.is_empty()).then(|| "log".to_owned());
-        for name in pictures.chain(log).chain(view.fields.iter().map(|field| field.name.to_string())) {
-            if !known.contains(&name) {
-                known.push(name);
-            }
-        }
-    }
-    None
+    let wanted = scene.view.state.as_ref().filter(|wanted| !wanted.is_empty())?;
+    let names = state_names(&*scene.run);
+    let known = || names.pictures.iter().chain(&names.fields).copied();
+    let name = wanted.iter().find(|&name| !known().any(|known| known == name))?;
+    Some(format!("the state has no `{name}` in this run: {}", instead(name, known())))
 }
 
 fn crowd(scene: &Scene) -> Option<String> {

@@ -30,11 +30,6 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
     Document { quiz: hides, ..document }
 }
 
-/// A step's scene over the scenario that its controls give.
-pub fn controlled(lab: &Lab, step: usize, scenario: Scenario) -> Document {
-    document(lab, step, Some(&Document::from(scenario)), false)
-}
-
 /// The run plays from a step's question to the event that decides it.
 pub fn answered(lab: &Lab, step: usize) -> Document {
     at_beat(lab, step, Beat::Answer)

@@ -66,12 +66,9 @@ pub fn use_controls(
             let timer = wanted.clone().map(|Moved { settings, last, .. }| {
                 Timeout::new(REST, move || match lab.controlled(step, &settings, &code::loaded()) {
                     Ok(scenario) => {
-                        let scene = stage::document(&lab, step, None, is_asked);
-                        frame.replace(&Document {
-                            scenario: scenario.clone(),
-                            quiz: is_asked || is_presented,
-                            ..scene
-                        });
+                        let scene =
+                            stage::document(&lab, step, Some(&Document::from(scenario.clone())), is_asked);
+                        frame.replace(&Document { quiz: is_asked || is_presented, ..scene });
                         last_good.set(Some(scenario));
                         refusal.set(None);
                     }
