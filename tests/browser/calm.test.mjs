@@ -91,7 +91,7 @@ test("an audience chooses the next message, by mouse and by keys, in large type"
   await button(page, "Present").click();
   await button(page, "What if…").click();
   await telling(page, () => chooser(page).click());
-  const [choices, caption] = [page.locator(".choice"), page.locator(".caption")];
+  const [choices, caption] = [page.locator(".next-choice"), page.locator(".caption")];
   assert.ok((await choices.first().evaluate((choice) => parseFloat(getComputedStyle(choice).fontSize))) >= 18);
   await shot("calm-choices");
   await telling(page, () => button(page, "C → E append x=2").click());
@@ -160,7 +160,7 @@ test("the status tells of a violation that the diagram shows ahead, and of none 
   assert.match(await health.innerText(), /^violation ahead, at \d/);
   await press(page, "q");
   assert.match(await health.innerText(), /^\d+ invariants hold so far$/);
-  await press(page, "q");
-  await health.click();
+  await page.keyboard.press("q");
+  await page.locator(".health.ahead").click();
   await page.locator(".health.violated").waitFor();
 });

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use lightcone_labs::{Judge, Lab, Task, end};
 use lightcone_sim::scenario::Scenario;
+use lightcone_web::lab::code;
 use lightcone_web::store::run::Run;
 
 /// What there is to say about the reader's run.
@@ -40,7 +41,7 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<&Scenario>) -> Ve
         return Verdict::Done;
     }
     let is_changed = made.script != given.script;
-    Verdict::NotYet(if is_changed { judge.feedback(task, end(&*session)).into() } else { [].into() })
+    Verdict::NotYet(if is_changed { judge.feedback(task, &code::loaded()).into() } else { [].into() })
 }
 
 #[cfg(test)]
