@@ -49,12 +49,13 @@ pub fn figure(work: &Work, look: &Look, frame_size: (f64, f64), caption: Caption
     if events < SHORT_RUN {
         view.stretch = Layout::stretch(&*session, &view, space);
     }
-    let layout = Layout::new(&*session, &view, space);
+    let lay = if view.focus.is_some() { Layout::framed } else { Layout::new };
+    let layout = lay(&*session, &view, space);
 
     let length = (space.along_px - layout.pinned()).max(1.0);
     let start = (layout.x_of(work.now.instant()) - PAST * length).min(layout.length() - length);
     let start = layout.clear_edge(start.max(0.0)).max(0.0);
-    let window = (start, start + length);
+    let window = layout.window().unwrap_or((start, start + length));
     let mut scene = layout.scene(&*session, &Frame { window: Some(window), ..Frame::at(work.now) });
     scene.layers.extend(view.request.and_then(|request| lit::layer(&layout, &*session, request)));
     Some(svg_with_caption(&scene, window, caption))
