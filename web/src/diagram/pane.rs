@@ -357,7 +357,7 @@ fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: f64)
     let whole = run.is_done();
     *use_memo((work.number, whole, size, view.clone()), move |(_, whole, size, view)| match size {
         Some(size) if *whole && run.session().trace().order().len() < SHORT => {
-            Layout::stretch(&*run.session(), view, space(*size, view.flow, natural))
+            Layout::opening_stretch(&*run.session(), view, space(*size, view.flow, natural))
         }
         _ => 1.0,
     })

@@ -18,6 +18,7 @@ use crate::base::scene::Target;
 use crate::base::view::View;
 use crate::content::focus::Marks;
 use crate::content::locals::{Bunch, bunches};
+use crate::content::meshes::inked_kinds;
 
 /// What the layout needs to know of a message, asked of the session once.
 #[derive(Clone, Copy, Debug)]
@@ -28,6 +29,8 @@ pub(crate) struct MessageSummary {
     pub hidden: bool,
     /// It folds.
     pub folded: bool,
+    /// See [`inked_kinds`].
+    pub inked: bool,
 }
 
 /// The epoch that colours a message. In a log, the sender's hue stands for it.
@@ -74,8 +77,9 @@ pub(crate) struct Folds {
 pub(crate) fn fold(session: &dyn Session, view: &View, focus: Option<Marks>) -> Folds {
     let trace = session.trace();
     let mut folds = Folds { focus, ..Folds::default() };
+    let inked = inked_kinds(session);
     for (node, lane) in trace.lanes() {
-        folds.messages.push(summaries(session, view, node, lane));
+        folds.messages.push(summaries(session, view, &inked, node, lane));
         folds.forged.extend(forged(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
@@ -149,12 +153,27 @@ fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<
     let summary_of = |id| {
         let MsgView { kind, epoch, routine, .. } = session.message(id)?;
         let hidden = view.hidden_kinds.contains(kind);
-        Some((id, MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded: false }))
+        Some((
+            id,
+            MessageSummary {
+                epoch: colour(session, node, epoch),
+                routine,
+                hidden,
+                folded: false,
+                inked: false,
+            },
+        ))
     };
     forms.filter(|&id| session.is_forged(id)).filter_map(summary_of).collect()
 }
 
-fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<MessageSummary> {
+fn summaries(
+    session: &dyn Session,
+    view: &View,
+    inked: &[&str],
+    node: NodeId,
+    lane: &Lane,
+) -> Vec<MessageSummary> {
     let nodes = session.trace().nodes();
     let mut last: Vec<Option<LastMessage>> = vec![None; nodes.len()];
     let mut summaries = Vec::with_capacity(lane.messages.len());
@@ -174,7 +193,13 @@ fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> V
             }
             !news && !message.by_hand && !changes_receiver(session, message)
         });
-        summaries.push(MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded });
+        summaries.push(MessageSummary {
+            epoch: colour(session, node, epoch),
+            routine,
+            hidden,
+            folded,
+            inked: inked.contains(&kind),
+        });
     }
     summaries
 }

@@ -9,6 +9,7 @@ pub mod groups;
 pub(crate) mod index;
 pub(crate) mod locals;
 pub(crate) mod logs;
+pub(crate) mod meshes;
 pub(crate) mod names;
 pub(crate) mod related;
 pub mod search;

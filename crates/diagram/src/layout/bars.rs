@@ -35,8 +35,8 @@ pub(crate) struct Bar {
     pub to: f64,
     /// Where the next one begins that stands at the same height.
     pub free: f64,
-    /// Where its words begin: with it, or with the frame that it reaches into.
-    pub words: f64,
+    /// The frame of a focus, if it reaches into that: its words stand there, once.
+    pub frame: Option<(f64, f64)>,
     /// Whether there is a focus, and neither it nor one of its ends is in it.
     pub is_aside: bool,
     /// Across: the edges of the bar.
@@ -74,10 +74,8 @@ pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, folds: &Folds, t
                 before.free = before.free.min(from);
             }
             let near = across + below + level as f64 * (height + 2.0);
-            let (words, free) = match weave.window.filter(|window| from < window.1 && to > window.0) {
-                Some(window) => (from.max(window.0), window.1),
-                None => (from, f64::INFINITY),
-            };
+            let frame = weave.window.filter(|window| from < window.1 && to > window.0);
+            let free = frame.map_or(f64::INFINITY, |frame| frame.1);
             let ends = op
                 .returned
                 .into_iter()
@@ -85,7 +83,7 @@ pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, folds: &Folds, t
                 .map(|index| Target::Event(EventId { node, index }));
             let is_aside = ends.chain([Target::Op(op.id)]).all(|target| folds.is_aside(target));
             let far = near + height;
-            bars.push(Bar { id: op.id, called, returned, from, to, free, words, is_aside, near, far });
+            bars.push(Bar { id: op.id, called, returned, from, to, free, frame, is_aside, near, far });
         }
     }
     Bars::of(bars)
@@ -160,7 +158,7 @@ pub(crate) fn fitting(
 /// How far a bar reaches with what stands beside it, where that ends before a place along the axis.
 pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
     let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
-    let room = (end - bar.words - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
+    let room = (end - bar.from - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
     match fitting(session.op(bar.id).as_ref(), bar.returned.is_none(), text, room) {
         Some((words, true)) => end + 2.0 * lead + width(&words, text),
         _ => end,

@@ -184,8 +184,8 @@ impl<'a> Framing<'a> {
     fn leave_out(&self, axis: &Axis, folds: &mut Folds) {
         let trace = self.session.trace();
         let within = |at: Ns| (self.span.0..=self.span.1).contains(&at);
-        let in_break = |at| {
-            let x = axis.x_of(at);
+        let in_break = |at, beyond: f64| {
+            let x = axis.x_of(at) + beyond;
             axis.breaks.get(axis.breaks.partition_point(|gap| gap.to <= x)).is_some_and(|gap| gap.from < x)
         };
         let mut dim = Vec::new();
@@ -195,7 +195,7 @@ impl<'a> Framing<'a> {
                     && !summary.folded
                     && !self.focus.messages.contains(&MsgId::new(node, seq))
                 {
-                    summary.folded = in_break(record.sent) && in_break(ending(record).0);
+                    summary.folded = in_break(record.sent, 0.5) && in_break(ending(record).0, 0.0);
                     dim.extend((!summary.folded).then_some((lane, seq as usize - 1)));
                 }
             }
@@ -207,7 +207,7 @@ impl<'a> Framing<'a> {
         for (lane, (node, line)) in trace.lanes().enumerate() {
             for ((event, index), quiet) in line.events.iter().zip(1..).zip(&mut folds.quiet[lane]) {
                 if within(event.at()) && !has_place(trace, self.focus, EventId { node, index }) {
-                    *quiet |= is_crowded || in_break(event.key.instant());
+                    *quiet |= is_crowded || in_break(event.key.instant(), 0.0);
                 }
             }
         }

@@ -149,7 +149,7 @@ const CLEAR: f64 = 2.0;
 const AIR: (f64, f64) = (0.5, 0.25);
 
 /// Another arrow is near a label within so much of its ends and of its sides, in parts of its size.
-const NEAR: (f64, f64) = (0.6, 0.3);
+const NEAR: (f64, f64) = (0.9, 0.3);
 
 /// The side of a cell in px.
 const CELL: f64 = 56.0;
@@ -299,7 +299,11 @@ impl Ground {
 
     /// Places several lines of text as one block, all or none: the first place that is free and that the fewest
     /// arrows cross, at most `most`.
-    pub fn place_block(&mut self, blocks: &[Vec<Words>], most: usize) -> Option<Vec<Words>> {
+    pub fn place_block<'a>(
+        &mut self,
+        blocks: impl IntoIterator<Item = &'a Vec<Words>>,
+        most: usize,
+    ) -> Option<Vec<Words>> {
         let mut best: Option<(usize, &Vec<Words>)> = None;
         for block in blocks {
             let crossings: Option<usize> = block.iter().map(|words| self.crossings(&Area::of(words))).sum();

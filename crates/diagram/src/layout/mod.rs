@@ -21,6 +21,7 @@ mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stills;
+mod stretch;
 pub(crate) mod strips;
 pub(crate) mod through;
 pub(crate) mod ticks;

@@ -44,6 +44,8 @@ pub(crate) struct Arrow {
     pub event: u32,
     pub epoch: Option<u8>,
     pub routine: bool,
+    /// Its shaft is drawn in ink, apart from the phases before and after it.
+    pub inked: bool,
     /// It goes to a client or comes from one.
     pub client: bool,
     /// It says something else than its sender said.
@@ -262,6 +264,7 @@ impl Weave {
             routine: false,
             hidden: false,
             folded: false,
+            inked: false,
         });
         let to = trace.nodes().index(message.to).unwrap_or(from);
         let fate = message.fate;
@@ -302,6 +305,7 @@ impl Weave {
             event: message.event,
             epoch: summary.epoch.map(hue),
             routine: summary.routine,
+            inked: summary.inked,
             client: id.node.is_client() || message.to.is_client(),
             forged: folds.forged.contains_key(&id),
             folded: summary.folded && !id.is_copy(),

@@ -1,5 +1,5 @@
-//! Captions, rings and flags at a moment. What is to come is faint with the rest of the future; what has happened is
-//! not, though its words stand beyond now; and the line of the present cuts through no word.
+//! Captions, rings and flags at a moment. Words about what is to come are grey, and no veil lies over them: they stay
+//! readable. Words about what has happened are not, though they stand beyond now. The line of the present cuts through no word.
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::scenario::Action;
@@ -17,7 +17,7 @@ use crate::shapes::pen::{FLAG, Pen};
 /// Where something stands for the line of the present.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Depth {
-    /// With its layer, under the veil if it is beyond now.
+    /// With its layer: a mark under the veil, words over it.
     Below,
     /// Over the veil and over the line.
     Above,
@@ -41,6 +41,11 @@ impl<'a> Present<'a> {
     pub fn touches(&self, chunk: usize) -> bool {
         let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
         self.line.iter().any(|place| place.along >= from - CHUNK && place.along < to)
+    }
+
+    /// Whether a whole chunk lies beyond the line.
+    pub fn is_before(&self, chunk: usize) -> bool {
+        self.line.iter().all(|place| place.along < chunk as f64 * CHUNK)
     }
 
     /// How far along the line is between these lanes.
@@ -113,7 +118,8 @@ impl<'a> Present<'a> {
                 let class = format!("leader {}{dim}", caption.class);
                 pen.line(format!("{}-leader", caption.key), class, from, to);
             }
-            let class = format!("{}{dim}", caption.class);
+            let is_ahead = if touches { caption.from > moment.now.instant() } else { self.is_before(chunk) };
+            let class = format!("{}{dim}{}", caption.class, if is_ahead { " ahead" } else { "" });
             let shape = pen.words(&caption.key, class, &caption.words).hue(caption.hue);
             shape.target = caption.target;
             if let Some((_, whole)) = &caption.block {

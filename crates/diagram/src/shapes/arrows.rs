@@ -175,7 +175,8 @@ fn classes(arrow: &Arrow) -> String {
     let routine = if arrow.routine { " routine" } else { "" };
     let by_hand = if arrow.by_hand { " by-hand" } else { "" };
     let client = if arrow.client { " client" } else { "" };
-    format!("arrow {}{copy}{routine}{by_hand}{client}", name_of_fate(arrow))
+    let inked = if arrow.inked { " inked" } else { "" };
+    format!("arrow {}{copy}{routine}{by_hand}{client}{inked}", name_of_fate(arrow))
 }
 
 fn name_of_fate(arrow: &Arrow) -> &'static str {

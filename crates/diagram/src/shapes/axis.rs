@@ -182,11 +182,15 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     let high = text * 1.9;
     let (start, end) = (places[0], places[places.len() - 1]);
     let mut way = pen.way();
+    // The pill lies wholly within the frame of a focus, or wholly outside.
+    let (least, most) = match layout.window() {
+        Some((from, _)) if start.along < from => (f64::NEG_INFINITY, from),
+        Some((_, to)) if start.along > to => (to, layout.weave.length),
+        window => window.unwrap_or((0.0, layout.weave.length)),
+    };
     let (centre, from, to) = match layout.view.flow {
         Flow::LeftToRight => {
-            let x = start
-                .along
-                .clamp(wide / 2.0 + 1.0, (layout.weave.length - wide / 2.0 - 1.0).max(wide / 2.0 + 1.0));
+            let x = start.along.min(most - wide / 2.0 - 1.0).max(least + wide / 2.0 + 1.0);
             way = way.to(at(start.along, 4.0 + high));
             ((x, 4.0 + high / 2.0), at(x - wide / 2.0, 4.0), at(x + wide / 2.0, 4.0 + high))
         }
@@ -194,7 +198,8 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
             // A time with many figures is wider than the axis, and must not touch the edge.
             let right = (layout.axis_across() - 2.0).max(wide + 4.0);
             way = way.to(at(start.along, right));
-            let (x, y) = (right - wide / 2.0, start.along.max(high / 2.0 + 1.0));
+            let (x, y) =
+                (right - wide / 2.0, start.along.min(most - high / 2.0 - 1.0).max(least + high / 2.0 + 1.0));
             ((x, y), at(y - high / 2.0, right - wide), at(y + high / 2.0, right))
         }
     };

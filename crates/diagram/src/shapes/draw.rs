@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::order::Key;
 use lightcone_sim::session::{PendingWhat, Session};
 use lightcone_sim::trace::{Cause, EventKind};
 
 use crate::base::place::at;
-use crate::base::scene::{Layer, Scene, Target};
+use crate::base::scene::{Geometry, Layer, Scene, Target};
 use crate::base::view::{Frame, Selected};
 use crate::content::related::Related;
 use crate::content::titles;
@@ -35,13 +36,15 @@ impl Layout {
             focus: self.folds.focus.as_ref(),
         };
         let window = frame.window.unwrap_or((0.0, self.weave.length));
-        let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
+        let mut painter =
+            Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.body();
         let mut layers = painter.layers;
         for window in frame.window.into_iter().chain(self.window()) {
             flaws::drop_cut_words(&mut layers, self.view.flow, window);
         }
-        let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
+        let mut painter =
+            Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
         let heads = painter.layers;
         let (width, height) = self.view.flow.xy(at(self.weave.length, self.lanes.size));
@@ -64,6 +67,8 @@ struct Painter<'a> {
     frame: &'a Frame,
     window: (f64, f64),
     layers: Vec<Layer>,
+    /// Layers of words that go over the veil, so that they stay readable.
+    words: Vec<Layer>,
 }
 
 impl Painter<'_> {
@@ -111,6 +116,7 @@ impl Painter<'_> {
             self.upon_lanes(chunk, chunk == chunks.start, known, &present);
         }
         self.now("veil", &|pen| axis::veil(pen, layout, moment));
+        self.layers.append(&mut self.words);
         self.under_way();
         self.timers();
         self.now("intervals", &|pen| intervals::draw(pen, layout, moment));
@@ -136,7 +142,7 @@ impl Painter<'_> {
         self.still("breaks", chunk, hides, false, &|pen| axis::breaks(pen, layout, (chunk, known)));
         let open = hides || self.has_open_op(chunk);
         if !layout.strips.is_empty() {
-            self.still("lengths", chunk, hides, false, &|pen| {
+            self.with_words(["lengths", "length-words"], chunk, hides, &|pen| {
                 lengths::chunk(pen, moment, &layout.strips, chunk, known, layout.view.text_px);
             });
         }
@@ -145,7 +151,7 @@ impl Painter<'_> {
                 ops::reaching(pen, moment, &layout.bars, chunk, viewport);
             });
         }
-        self.still("ops", chunk, open, false, &|pen| {
+        self.with_words(["ops", "op-words"], chunk, open, &|pen| {
             ops::chunk(pen, moment, &layout.bars, chunk, viewport);
         });
         self.still("marks", chunk, hides, true, &|pen| {
@@ -153,7 +159,22 @@ impl Painter<'_> {
         });
         let changes = hides || present.touches(chunk);
         self.still("faults", chunk, changes, false, &|pen| present.faults(pen, chunk, Depth::Below));
-        self.still("labels", chunk, changes, true, &|pen| present.labels(pen, chunk, Depth::Below));
+        // Away from the line, words depend only on the side of it that they are on.
+        let now = if changes { Some(self.frame.now) } else { present.is_before(chunk).then_some(Key::START) };
+        let inputs = LayerInputs { now, selected: self.frame.selected };
+        self.cached("labels", chunk, inputs, &|pen| present.labels(pen, chunk, Depth::Below));
+        self.words.extend(self.layers.pop());
+    }
+
+    /// Two layers that are drawn as one: its marks, and its words.
+    fn with_words(&mut self, names: [&'static str; 2], chunk: usize, by_now: bool, draw: &dyn Fn(&mut Pen)) {
+        for (name, are_words) in names.into_iter().zip([false, true]) {
+            self.still(name, chunk, by_now, false, &|pen| {
+                draw(pen);
+                pen.shapes.retain(|shape| matches!(shape.geometry, Geometry::Text { .. }) == are_words);
+            });
+        }
+        self.words.extend(self.layers.pop());
     }
 
     /// A layer that stays the same while the playhead moves, unless told that it changes.
@@ -169,6 +190,11 @@ impl Painter<'_> {
             now: by_now.then_some(self.frame.now),
             selected: if by_selection { self.frame.selected } else { None },
         };
+        self.cached(name, chunk, drawn, draw);
+    }
+
+    /// A layer that is drawn anew only if what it is drawn for has changed.
+    fn cached(&mut self, name: &'static str, chunk: usize, drawn: LayerInputs, draw: &dyn Fn(&mut Pen)) {
         let key = (name, chunk as u32);
         let before = self.layout.cache.borrow().layers.get(&key).cloned();
         let shapes = match before {

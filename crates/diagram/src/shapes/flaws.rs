@@ -48,7 +48,7 @@ impl fmt::Display for Flaw {
 }
 
 /// The layers whose words stand among the arrows.
-const WORDS: [&str; 4] = ["labels", "said", "ops", "op-words"];
+const WORDS: [&str; 4] = ["labels", "said", "op-words", "length-words"];
 
 /// The flaws of a picture at a moment. What is seen is the frame's window, or else the layout's, or else all.
 pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw> {

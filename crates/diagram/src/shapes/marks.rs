@@ -141,7 +141,9 @@ pub(crate) fn pulse_mark(pen: &mut Pen, moment: &Moment<'_>, pulse: &Pulse, plac
     let (class, glyph) = if pulse.is_retry { ("pulse again", AGAIN) } else { ("pulse", HEART) };
     let way = pen.way().glyph(place, glyph, u);
     let aside = if moment.focus.is_some() { ASIDE } else { "" };
-    pen.circle(format!("{}-ground", stretch.first), format!("pulse-ground{aside}"), place, 8.0 * u);
+    if aside.is_empty() {
+        pen.circle(format!("{}-ground", stretch.first), "pulse-ground", place, 8.0 * u);
+    }
     let client = if stretch.node.is_client() { " client" } else { "" };
     pen.path(stretch.first.to_string(), format!("{class}{client}{aside}"), way)
         .hue(stretch.epoch.map(hue))

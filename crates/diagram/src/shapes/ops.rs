@@ -97,16 +97,24 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
     let texts = moment.session.op(bar.id);
     let open = is_open(moment, bar);
     let end = end(bar, viewport);
-    let first = ((from - bar.words) / AGAIN).ceil().max(0.0) as usize;
+    let (begin, again, end) = match bar.frame {
+        Some(frame) => (bar.from.max(frame.0), frame.1 - frame.0, end.min(frame.1)),
+        None => (bar.from, AGAIN, end),
+    };
+    let first = ((from - begin) / again).ceil().max(0.0) as usize;
     for count in first.. {
-        let start = bar.words + count as f64 * AGAIN;
+        let start = begin + count as f64 * again;
         if start >= to.min(end) {
             return;
         }
         // Only what fits into the whole stretch is said again: a few letters at the end of a bar tell nothing.
         let before = if count == 0 { "" } else { "… " };
-        let room = (end - start).min(AGAIN) - 2.0 * lead - width(before, text);
-        let beside = if count == 0 { bar.free.min(to) - end - 2.0 * lead } else { 0.0 };
+        let room = (end - start).min(again) - 2.0 * lead - width(before, text);
+        let beside = if count == 0 {
+            bar.frame.map_or(to, |frame| frame.1).min(bar.free) - end - 2.0 * lead
+        } else {
+            0.0
+        };
         let (fits, start) = match fitting(texts.as_ref(), open, text, (room, beside)) {
             Some((fits, true)) => (fits, end),
             Some((fits, _)) if count == 0 || !fits.ends_with('…') || open => (fits, start),

@@ -9,6 +9,7 @@ mod common;
 mod critical;
 mod differences;
 mod fates;
+mod focus;
 mod groups;
 mod layout;
 mod locals;

@@ -90,7 +90,7 @@ fn a_span_has_its_length_in_the_run_its_text_and_the_diagram() {
     let strips: Vec<_> = scene
         .layers
         .iter()
-        .filter(|layer| layer.name == "lengths")
+        .filter(|layer| ["lengths", "length-words"].contains(&layer.name))
         .flat_map(|layer| layer.shapes.iter())
         .collect();
     let titles: Vec<_> = strips.iter().filter_map(|shape| shape.title.as_deref()).collect();

@@ -178,7 +178,7 @@ impl Writer<'_> {
         self.add(Caption {
             key: arrow.id.to_string(),
             class,
-            hue: arrow.epoch,
+            hue: arrow.epoch.filter(|_| !arrow.inked),
             target: Some(Target::Message(arrow.id)),
             words,
             leader: None,

@@ -241,14 +241,19 @@ impl<'a> Writer<'a> {
         let words = Words::unplaced(text, self.text, class == "violation-text");
         // Rather far away than across an arrow, and rather that than cut short.
         let attempts = blocks(self.flow(), x, across, &words);
-        let is_whole =
-            |blocks: &&Vec<Vec<Words>>| blocks.iter().flatten().all(|line| !line.content.ends_with('…'));
-        let clear = attempts.iter().filter(is_whole).find_map(|blocks| self.ground.place_block(blocks, 0));
+        let event_at = self.flow().xy(at(x, across));
+        let is_near = |block: &&Vec<Words>| {
+            let area = Area::around(block);
+            let is_in_sight = self.layout.window().is_some()
+                || (area.x - event_at.0).abs() + area.half.0 <= self.text * 16.0;
+            is_in_sight && block.iter().all(|line| !line.content.ends_with('…'))
+        };
+        let clear =
+            attempts.iter().find_map(|blocks| self.ground.place_block(blocks.iter().filter(is_near), 0));
         let placed =
             clear.or_else(|| attempts.iter().find_map(|blocks| self.ground.place_block(blocks, usize::MAX)));
         let Some(placed) = placed else { return };
         let block = (Area::around(&placed), Rc::from(text));
-        let event_at = self.flow().xy(at(x, across));
         let leader = leader(event_at, &placed, self.text);
         for (place, words) in placed.into_iter().enumerate() {
             self.add(Caption {

@@ -149,10 +149,17 @@ impl Context<'_> {
             stack.sides(Part::Arrows, chunk, changes, &|pen, side| self.arrows(pen, side, chunk));
         }
         for chunk in chunks.clone() {
-            self.upon_lanes(stack, (chunk, chunk == chunks.start), known, &presents);
+            self.upon_lanes(stack, (chunk, chunk == chunks.start), known);
         }
         let line = self.present();
         stack.layer("veil", 0, true, &|pen| axis::veil_behind(pen, layout, moment, &line));
+        for chunk in chunks.clone() {
+            let changes =
+                hides || presents.iter().any(|present| present.touches(chunk) || present.is_before(chunk));
+            stack.sides(Part::Labels, chunk, changes, &|pen, side| {
+                self.labels(pen, side, &presents, chunk, Depth::Below);
+            });
+        }
         let split: Vec<usize> = self.chunks_of_arrows().filter(|&chunk| self.is_split(chunk)).collect();
         stack.sides(Part::UnderWay, 0, true, &|pen, side| self.under_way(pen, side, &split));
         stack.layer(if chosen == Side::Second { "other-selection" } else { "selection" }, 0, true, &|pen| {
@@ -166,13 +173,7 @@ impl Context<'_> {
         });
     }
 
-    fn upon_lanes(
-        &self,
-        stack: &mut Stack<'_>,
-        (chunk, is_first): (usize, bool),
-        known: f64,
-        presents: &[Present<'_>; 2],
-    ) {
+    fn upon_lanes(&self, stack: &mut Stack<'_>, (chunk, is_first): (usize, bool), known: f64) {
         let overlay = self.overlay;
         let layout = &*overlay.first;
         let hides = self.moments[0].hides_future;
@@ -188,10 +189,6 @@ impl Context<'_> {
             ops::chunk(pen, self.moment(side), bars, chunk, viewport);
         });
         stack.sides(Part::Marks, chunk, hides, &|pen, side| self.marks(pen, side, chunk));
-        let changes = hides || presents.iter().any(|present| present.touches(chunk));
-        stack.sides(Part::Labels, chunk, changes, &|pen, side| {
-            self.labels(pen, side, presents, chunk, Depth::Below);
-        });
     }
 
     fn moment(&self, side: Side) -> &Moment<'_> {
