@@ -37,6 +37,16 @@ fn every_option_changes_the_picture() {
     assert_ne!(draw(&["--scale", "true"]), draw(&["--scale", "true", "--width", "4000"]));
 }
 
+#[test]
+fn a_focus_fills_the_picture_and_a_wrong_one_is_refused() {
+    let svg =
+        printed(&["draw", "raft", "--until", "1s", "--focus", "RequestVote", "--width", "900", "-o", "-"]);
+    assert_eq!((width(&svg), svg.matches(">vote? 1<").count()), (900.0, 1));
+    assert!(svg.contains(" dim aside") && !svg.contains(">yes<"));
+    let refused = lightcone(&["draw", "raft", "--until", "1s", "--focus", "Vote", "-o", "-"]);
+    assert!(refused.code == 2 && refused.err.contains("`Vote`") && refused.err.contains("RequestVote"));
+}
+
 /// The width that a picture says it has.
 fn width(svg: &str) -> f64 {
     let (_, after) = svg.split_once("width=\"").expect("a width");

@@ -92,16 +92,15 @@ impl<'a> Framing<'a> {
         let natural = (USUAL / natural_zoom(session)) as u64;
         let usual = match flights.get(flights.len() * 4 / 5) {
             Some(&flight) => flight.clamp(natural / 8, natural.saturating_mul(64)),
-            None => natural.max(focus.span.1.since(focus.span.0).0 / 3),
+            None => natural.max(focus.span.1.since(focus.span.0).0 / 4 * 3),
         };
         // The frame holds the playhead, and where what is then under way will soon land.
         let to =
             view.focus.as_ref().and_then(|focus| focus.to).map_or(focus.span.1, |to| to.min(trace.reached()));
-        let soon =
-            if view.hide_future { to } else { (to + Ns(usual.saturating_mul(3))).min(trace.reached()) };
+        let soon = (to + Ns(usual.saturating_mul(3))).min(trace.reached());
         let end = records().map(|record| record.fate.at.0).filter(|&at| at <= soon).fold(to, Ns::max);
-        let span = (focus.span.0, end);
-        let slots = slots(trace, plain, focus, span);
+        let span = (focus.span.0, if view.hide_future { to } else { end });
+        let slots = slots(trace, plain, focus, span, end);
         let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
         Framing {
             session,
@@ -220,14 +219,15 @@ fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
     focus.events.contains(&id) || trace.event(id).is_some_and(|event| !event.kind.is_activation())
 }
 
-/// What needs a place: outside the span all as ever, within it the focus and the faults.
-fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns)) -> Vec<Slot> {
+/// What needs a place: outside the span all as ever, within it the focus and the faults. From there until the last message
+/// in focus lands, a hidden future has no places that would bend the arrows under way.
+fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed: Ns) -> Vec<Slot> {
     let mut slots = collect_slots(trace, &plain.view, &plain.lanes, &plain.folds);
     let is_logical = plain.view.scale == TimeScale::Logical;
     let free = |at, cause| Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause };
     slots.retain_mut(|slot| {
         if !(span.0..=span.1).contains(&slot.at.0) {
-            return true;
+            return is_logical || !(span.0..=landed).contains(&slot.at.0);
         }
         let is_caused = slot.cause.is_some_and(|id| focus.messages.contains(&id));
         let event = slot.owner.map(|(lane, index)| EventId { node: trace.nodes().at(lane), index });
@@ -243,8 +243,10 @@ fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns)) -> Vec<
         stays || is_logical
     });
     for &id in &focus.messages {
-        let lost = trace.message(id).filter(|record| record.fate.event == 0 && record.fate.at.0 <= span.1);
-        slots.extend(lost.map(|record| free(record.fate.at, Some(id))));
+        let Some(record) = trace.message(id).filter(|record| record.fate.at.0 <= landed) else { continue };
+        if record.fate.event == 0 || record.fate.at.0 > span.1 {
+            slots.push(free(record.fate.at, Some(id)));
+        }
     }
     for at in [span.0, span.1, trace.reached()] {
         if slots.iter().all(|slot| slot.at.0 != at) {

@@ -250,8 +250,9 @@ impl Ground {
                 return None;
             }
         }
-        // Among other arrows, a label that only stands beside its own could be any one's.
-        Some(cost + if lines.is_empty() || area.is_crossed(own.from, own.to) { 0 } else { 2 })
+        // Among other arrows, a label that neither runs along its own nor lies on it could be any one's.
+        let is_bound = lines.is_empty() || words.rotate != 0.0 || area.is_crossed(own.from, own.to);
+        Some(cost + if is_bound { 0 } else { 2 })
     }
 
     /// Whether an area is free, and how many lines cross it.

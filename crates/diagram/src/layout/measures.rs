@@ -22,7 +22,8 @@ pub(crate) fn scaled(session: &dyn Session, view: &View, factor: f64) -> (Gaps, 
         neighbours: usual.neighbours * by,
         line: usual.line * by.max(0.45),
         slant: usual.slant * by,
-        idle: usual.idle * by,
+        // Idle time is cut short sooner, where that gains room.
+        idle: usual.idle * (by / 2.0).max(0.75).min(by),
         broken: usual.broken * by.clamp(0.4, 1.25),
     };
     with_words(session, view, by.min(1.0), (gaps, column(view, 1.0) * by))

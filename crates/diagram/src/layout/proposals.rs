@@ -170,21 +170,18 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<W
     along
 }
 
-/// Places for a label on an arrow, which passes behind it: along it if it is no steeper than 45°, or upright.
+/// Places for an upright label on an arrow, which passes behind it.
 pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<Words> {
-    let (from, to) = if to.0 < from.0 { (to, from) } else { (from, to) };
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let (length, wide, down) = (dx.hypot(dy).max(1e-9), words.width(), words.size * 0.34);
-    let mut places = Vec::new();
-    for part in FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]) {
-        let (x, y) = (from.0 + dx * part, from.1 + dy * part);
-        let middle = |x, y, rotate| Words { x, y, anchor: Anchor::Middle, rotate, ..words.clone() };
-        if dy.abs() <= dx && part.min(1.0 - part) * length > wide / 2.0 {
-            places.push(middle(x - down * dy / length, y + down * dx / length, dy.atan2(dx).to_degrees()));
-        }
-        places.extend([0.0, -0.35, 0.35].map(|aside| middle(x + aside * wide, y + down, 0.0)));
-    }
-    places
+    let parts = FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]);
+    let places = parts.flat_map(|part| {
+        [0.0, -0.35, 0.35].map(|aside| Words {
+            x: from.0 + (to.0 - from.0) * part + aside * words.width(),
+            y: from.1 + (to.1 - from.1) * part + words.size * 0.34,
+            anchor: Anchor::Middle,
+            ..words.clone()
+        })
+    });
+    places.collect()
 }
 
 /// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last cut

@@ -10,7 +10,7 @@ use crate::base::text::grouped;
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
 use crate::layout::weave::{Arrow, Chunk, Weave};
-use crate::shapes::moment::Moment;
+use crate::shapes::moment::{IN_FOCUS, Moment};
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
 /// How an arrow looks.
@@ -20,6 +20,15 @@ pub(crate) struct Style<'a> {
     pub more: &'a str,
     /// The size of text over 12 px.
     pub unit: f64,
+}
+
+impl Style<'_> {
+    /// The size of an arrow's signs, and its shaft's classes. In focus both are heavier, and grow with large text.
+    fn weight(self) -> (f64, String) {
+        let in_focus = self.more.ends_with(IN_FOCUS);
+        let large = if in_focus && self.unit > 1.3 { " large" } else { "" };
+        (self.unit * if in_focus { 1.25 } else { 1.0 }, format!("{}{large}", self.more))
+    }
 }
 
 /// Draws all messages that set out in a chunk, but those that are under way.
@@ -62,14 +71,14 @@ pub(crate) fn as_far_as_known(moment: &Moment<'_>, weave: &Weave, mut arrow: Arr
 /// Draws a message with its whole fate.
 pub(crate) fn whole(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, arrow: &Arrow, style: Style<'_>) {
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
-    let class = format!("{}{}", classes(arrow), style.more);
+    let (u, more) = style.weight();
+    let class = format!("{}{more}", classes(arrow));
     let key = arrow.id.to_string();
     let content = moment.session.message(arrow.id);
     let title = title(moment, arrow, content.as_ref());
     if arrow.from == arrow.to {
         return to_itself(pen, &key, &class, arrow, shaft, lanes.gap, title);
     }
-    let u = style.unit;
     let lands =
         matches!(arrow.fate, FateKind::Delivered | FateKind::ToCrashed | FateKind::InFlight) && !arrow.held;
     let tip = if lands { 1.0 - shaft.part(4.0 * u) } else { arrow.part };
@@ -134,7 +143,7 @@ pub(crate) fn under_way(
     let client = if arrow.client { " client" } else { "" };
     let more = format!("{client}{}", moment.dim_arrow(arrow));
     let more = more.as_str();
-    let class = format!("{}{more}", classes(arrow).replace(name_of_fate(arrow), "in-flight"));
+    let class = classes(arrow).replace(name_of_fate(arrow), "in-flight") + &Style { more, unit }.weight().1;
     pen.line(&key, class, shaft.from, end).hue(arrow.epoch).target(Target::Message(arrow.id)).title(title(
         moment,
         arrow,

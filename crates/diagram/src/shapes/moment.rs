@@ -22,6 +22,9 @@ pub(crate) struct Moment<'a> {
     pub focus: Option<&'a Marks>,
 }
 
+/// The class of a message in focus.
+pub(crate) const IN_FOCUS: &str = " in-focus";
+
 /// The classes of a mark that is not in the focus.
 pub(crate) const ASIDE: &str = " dim aside";
 
@@ -72,7 +75,7 @@ impl Moment<'_> {
     /// ` dim` for a message that has nothing to do with the focus or the selection.
     pub fn dim_arrow(&self, arrow: &Arrow) -> &'static str {
         if let Some(focus) = self.focus {
-            return if focus.messages.contains(&arrow.id) { " in-focus" } else { ASIDE };
+            return if focus.messages.contains(&arrow.id) { IN_FOCUS } else { ASIDE };
         }
         match self.related {
             Some(related) if !related.has_arrow(self.trace, arrow) => " dim",

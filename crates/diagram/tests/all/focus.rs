@@ -26,7 +26,7 @@ fn view(focus: Focus) -> View {
 
 /// Raft's first election.
 fn election() -> Focus {
-    focus(&["RequestVote", "RequestVoteReply", "role"], (0, 205))
+    focus(&["RequestVote", "RequestVoteReply", "role"], (0, 212))
 }
 
 fn usual(protocol: &str, until: u64) -> Box<dyn Session> {

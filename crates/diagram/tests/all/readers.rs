@@ -443,7 +443,9 @@ fn most_messages_say_what_they_are_where_there_is_room() {
             _ => false,
         };
         let whole = labels.iter().filter(is_whole).count();
-        let sent = session.trace().messages().count();
+        // A broadcast has one label.
+        let broadcast = |(id, _)| (session.trace().sender(id), session.message(id).map(|told| told.label));
+        let sent = session.trace().messages().map(broadcast).collect::<std::collections::BTreeSet<_>>().len();
         assert!(labels.len() * 10 >= sent * 8, "{protocol}: {} of {sent}", labels.len());
         assert!(whole * 10 >= sent * 6, "{protocol}: {whole} of {sent} in whole");
     }

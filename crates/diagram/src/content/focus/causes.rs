@@ -55,13 +55,13 @@ impl Search<'_> {
         self.trace.ops().filter(is_open).copied().collect()
     }
 
-    /// Adds a call, what its client sends meanwhile, what follows from that, and what led to its answer.
+    /// Adds a call, what its client sends meanwhile, what follows from that, and what led to its answer, within the span.
     fn add_call(&mut self, op: &OpRecord) {
         let (called, returned) = ends(op);
         let returned = returned.filter(|&id| self.time(id) <= self.to);
         let until = returned.map_or(self.to, |id| self.time(id));
         self.marks.ops.insert(op.id);
-        self.add_event(called);
+        let mut path = Vec::new();
         let own = (called.index..returned.map_or(u32::MAX, |id| id.index.max(called.index + 1)))
             .map(|index| EventId { index, ..called })
             .take_while(|&id| self.time(id) <= until);
@@ -72,17 +72,20 @@ impl Search<'_> {
                 for id in self.trace.sends(event).map(|seq| MsgId::new(event.node, seq)) {
                     let to = self.trace.message(id).map_or(called.node, |record| record.to);
                     if !self.is_routine(id) && (!to.is_client() || to == called.node) {
-                        self.add_message(id);
+                        path.push(id);
                         let next = self.handler(id).filter(|&next| self.time(next) < until);
                         front.extend(next.filter(|&next| seen.insert(next)));
                     }
                 }
             }
         }
-        if let Some(returned) = returned {
-            self.add_event(returned);
-            for id in self.chain(returned, self.time(called)).into_iter().take(HOPS) {
-                self.add_message(id);
+        path.extend(returned.iter().flat_map(|&id| self.chain(id, self.time(called)).into_iter().take(HOPS)));
+        path.retain(|&id| self.trace.message(id).is_some_and(|record| self.meets(record)));
+        path.into_iter().for_each(|id| self.add_message(id));
+        self.reach(until);
+        for end in returned.into_iter().chain([called]) {
+            if self.holds(self.time(end)) {
+                self.add_event(end);
             }
         }
     }

@@ -36,6 +36,8 @@ pub struct Marks {
     pub span: (Ns, Ns),
     /// The messages that share a label.
     pub(crate) phases: Vec<Phase>,
+    /// The changes of role that a subject names.
+    pub(crate) roles: Set<EventId>,
     /// The violations that a subject names, by their places among all.
     pub(crate) violations: Set<usize>,
 }

@@ -70,6 +70,7 @@ impl<'a> Search<'a> {
             }
             Subject::Roles(node) => {
                 let changes = self.events(|id, _| of(node, id) && self.changes_role(id));
+                self.marks.roles.extend(changes.iter().copied());
                 self.add_events(&changes, "no such change of role happens")
             }
             Subject::All => {
@@ -89,7 +90,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether a message is under way at some time of the span.
-    fn meets(&self, record: &MessageRecord) -> bool {
+    pub fn meets(&self, record: &MessageRecord) -> bool {
         self.holds(record.sent.0) || record.sent.0 < self.from && ending(record).0.0 > self.from
     }
 
@@ -127,7 +128,7 @@ impl<'a> Search<'a> {
         place.is_ok_and(|place| place > 0 && statuses[place].1.is_some())
     }
 
-    fn reach(&mut self, at: Ns) {
+    pub fn reach(&mut self, at: Ns) {
         let (first, last) = self.span.unwrap_or((at, at));
         self.span = Some((first.min(at), last.max(at)));
     }

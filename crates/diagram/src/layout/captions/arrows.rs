@@ -135,7 +135,7 @@ impl Writer<'_> {
         };
         match effort {
             Effort::Anywhere => {
-                proposals.splice(0..0, on_arrow(from, to, words));
+                proposals.extend(on_arrow(from, to, words));
                 // A stub has no side to stand at.
                 let end = self.flow().place(to.0, to.1);
                 proposals.extend(by(self.flow(), end.along, end.across, words)[0].drain(..4));

@@ -1,6 +1,7 @@
 //! Labels for changes on a lane: roles and epochs, crashes and recoveries.
 
 use lightcone_sim::ids::EventId;
+use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant, Lane};
 
 use crate::base::palette::hue;
@@ -103,6 +104,11 @@ impl Writer<'_> {
         let epoch = &whole[after.role.len()..];
         let short = abbreviation(after.role);
         let is_same = line.statuses[place - 1].1.is_some_and(|before| before.role == after.role);
+        // Beside a focus, to follow another epoch is told only if a subject asks for it.
+        let follows = is_same && after.weight == Weight::Thin && event.kind != EventKind::Timer;
+        if follows && self.layout.folds.focus.as_ref().is_some_and(|focus| !focus.roles.contains(&id)) {
+            return None;
+        }
         let mut contents = vec![whole.clone()];
         if !is_same {
             contents.push(after.role.to_owned());

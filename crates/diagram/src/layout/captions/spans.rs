@@ -25,7 +25,7 @@ impl Writer<'_> {
             let class = if band.is_partition { "band-name" } else { "cut-name" };
             let groups = band.name.split_once(' ').map_or(band.name.as_str(), |(_, groups)| groups);
             // A long one is named so often that one sees it wherever one looks.
-            let pieces = ((to - from) / AGAIN).round().max(1.0);
+            let pieces = if layout.window().is_some() { 1.0 } else { ((to - from) / AGAIN).round().max(1.0) };
             let long = (to - from) / pieces;
             for piece in 0..pieces as usize {
                 let from = from + piece as f64 * long;
