@@ -106,11 +106,11 @@ pub(super) fn pictures(multi: &Multi, state: Option<&State>, stable: &Stable) ->
         Role::Preparing { ballot, promises, .. } => {
             pictures.push(count("promises", promises.len(), multi.prepare_quorum(), *ballot));
         }
-        Role::Leader { ballot, pending, .. } => {
-            let first = pending.values().next();
-            pictures.extend(
-                first.map(|slot| count("accepts", slot.accepted.len(), multi.accept_quorum(), *ballot)),
-            );
+        Role::Leader { ballot, pending, inherited, .. } => {
+            // The first open slot, or else the last one that this leader's count has chosen.
+            let chosen = (stable.chosen.last_index() > *inherited).then(|| multi.accept_quorum());
+            let have = pending.values().next().map(|slot| slot.accepted.len()).or(chosen);
+            pictures.extend(have.map(|have| count("accepts", have, multi.accept_quorum(), *ballot)));
         }
         Role::Follower { .. } => {}
     }

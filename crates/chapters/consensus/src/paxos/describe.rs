@@ -89,12 +89,18 @@ pub(super) fn pictures(paxos: &Paxos, server: Option<&Server>, stable: &Stable) 
     match server.proposer.as_ref().map(|proposer| &proposer.phase) {
         Some(Phase::Prepare { ballot, promises }) => add(count("promises", promises.len()), *ballot),
         Some(Phase::Accept { proposal }) => {
+            // Phase 2 began with the promise that completed the quorum.
+            add(count("promises", paxos.quorum()), proposal.ballot);
             add(
                 count("accepts", server.learner.heard.get(proposal).map_or(0, |who| who.len())),
                 proposal.ballot,
             );
         }
         _ => {}
+    }
+    if stable.round > 0 && server.learner.learned.is_some() {
+        // A proposer stops counting when it knows that a quorum has accepted.
+        pictures.push(count("accepts", paxos.quorum()));
     }
     pictures.extend(server.learner.learned.iter().map(|value| Picture::value("learned", Item::new(value))));
     pictures

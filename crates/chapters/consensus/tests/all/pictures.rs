@@ -57,6 +57,7 @@ fn multi_paxos_shows_a_command_as_accepted_until_it_is_chosen() {
     assert!(
         matches!(form(&story, leader, 815, "accepted"), Some(Form::Set(open)) if open[0].text == "1: x=1")
     );
+    assert_eq!(form(&story, leader, 835, "accepts"), Some(Form::Count { have: 3, need: 3, of: 5 }));
     assert_eq!(form(&story, leader, 835, "accepted"), Some(Form::Set(Vec::new())));
 }
 
