@@ -141,7 +141,7 @@ fn Page(props: &PageProps) -> Html {
         let set = elsewhere.setter();
         move |elsewhere, ()| set.set(elsewhere)
     });
-    let lanes = order(&look, work.run.nodes().iter());
+    let lanes = order(&look, &work);
     let dark = match preferences.shade {
         Shade::Auto => dark_system,
         Shade::Light => false,

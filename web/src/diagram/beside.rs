@@ -202,7 +202,7 @@ fn lanes(look: &Look, work: &Work, differences: &Differences) -> LanesOf {
     let partner = |node: NodeId| differences.partner(0, node);
     let group = |group: &Vec<NodeId>| group.iter().copied().filter_map(partner).collect();
     LanesOf {
-        order: order(look, work.run.nodes().iter()).into_iter().filter_map(partner).collect(),
+        order: order(look, work).into_iter().filter_map(partner).collect(),
         hidden: look.view.hidden_nodes.iter().copied().filter_map(partner).collect(),
         groups: look.view.groups.iter().map(group).collect(),
     }

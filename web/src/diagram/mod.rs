@@ -22,6 +22,7 @@ pub mod pane;
 pub mod scene;
 pub mod scroll;
 pub mod span;
+pub mod tail;
 pub mod target;
 pub mod toolbar;
 pub mod zoom;

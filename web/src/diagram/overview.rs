@@ -8,6 +8,7 @@ use crate::diagram::beside::Lit;
 use crate::diagram::canvas::{Paints, paint};
 use crate::diagram::layer::Layer;
 use crate::diagram::pane::Plan;
+use crate::diagram::tail::Tail;
 use crate::lazy;
 use crate::store::run::Run;
 
@@ -77,13 +78,14 @@ fn FromAfar(props: &OverviewProps) -> Html {
             <canvas ref={canvas} ~style={place} aria-hidden="true"></canvas>
             <svg key="probe" ref={probe} class="probe lightcone" width="0" height="0" aria-hidden="true"></svg>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">
-                { for seen.heads.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
+                { for seen.heads.iter().take(1).map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={width.ceil().to_string()} height={height.ceil().to_string()} role="group" aria-label="The run from afar" data-scale={seen.scale.to_string()}>
                 <desc>{ &seen.desc }</desc>
                 { for seen.marks.iter().map(|layer| html! { <Layer key={layer.name} layer={layer.clone()} /> }) }
                 <g key="drag" class="layer-drag">{ props.ghost.clone() }</g>
             </svg>
+            <Tail key="tail" plan={props.plan.clone()} run={props.run.clone()} now={props.frame.now} />
         </div>
     }
 }

@@ -29,6 +29,7 @@ use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
 use crate::diagram::scene::{Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
+use crate::diagram::tail::Tail;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
@@ -294,7 +295,9 @@ pub fn Pane(props: &PaneProps) -> Html {
         Some(plan) => {
             let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
-            stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks))
+            let tail =
+                html! { <Tail key="tail" plan={plan.clone()} run={work.run.clone()} now={work.now} /> };
+            stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks, tail))
         }
     };
     let map = plan
@@ -329,7 +332,7 @@ pub fn Pane(props: &PaneProps) -> Html {
 fn extent(plan: Option<&Plan>) -> Html {
     let style = plan.map(|Plan(layout)| {
         let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
-        format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil())
+        format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil() + layout.tail())
     });
     html! { <div class="scroll-extent" ~style={style.unwrap_or_default()} /> }
 }
@@ -358,6 +361,10 @@ fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
     let mut view = View { focus: staged.focus.clone(), state: staged.state.clone(), ..look.view.clone() };
     if let Some(lanes) = props.lanes.clone() {
         (view.order, view.hidden_nodes, view.groups) = (lanes.order, lanes.hidden, lanes.groups);
+    }
+    // Two runs that are compared keep one order, whatever their partitions are.
+    if view.order.is_empty() && (props.fixed || props.work.branches.shown().is_some()) {
+        view.order = props.work.run.nodes().iter().collect();
     }
     // What only one of two runs has must not hide in a count.
     view.fold_local &= props.lit.is_none();
@@ -469,7 +476,7 @@ fn stage(
     layout: &Layout,
     session: &dyn Session,
     (frame, lit): (&Frame, Option<&Lit>),
-    (drag, marks): (&Drag, Html),
+    (drag, marks, tail): (&Drag, Html, Html),
 ) -> Html {
     let mut scene = layout.scene(session, frame);
     if let Some(lit) = lit {
@@ -483,7 +490,7 @@ fn stage(
     html! {
         <div class={classes!("stage", "lightcone", if flow == Flow::LeftToRight { "across" } else { "down" })}>
             <svg key="heads" class="heads" width={head_width.to_string()} height={head_height.to_string()} role="group" aria-label="Nodes">
-                { for scene.heads.iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
+                { for scene.names().iter().map(|layer| html! { <Layer key={format!("{} {}", layer.name, layer.chunk)} layer={layer.clone()} /> }) }
             </svg>
             <svg key="body" class="body" width={scene.width.to_string()} height={scene.height.to_string()} role="group" aria-label={scene.title.clone()}>
                 <desc>{ &scene.desc }</desc>
@@ -491,6 +498,7 @@ fn stage(
                 <g key="chosen">{ marks }</g>
                 <g key="drag" class="layer-drag">{ drag.preview(layout, session, session.scenario(), frame.now) }</g>
             </svg>
+            { tail }
         </div>
     }
 }

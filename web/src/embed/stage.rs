@@ -188,7 +188,7 @@ pub fn Stage(props: &Props) -> Html {
     use_swipes(props.keys, wire, held);
 
     let (text_px, narrow) = (text_px(size), is_narrow(size));
-    let lanes = order(&look, work.run.nodes().iter());
+    let lanes = order(&look, &work);
     let sight = offered(look.sight, &*work.run.session());
     let picture = if sight == ViewKind::SpaceTime {
         html! {

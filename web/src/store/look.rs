@@ -141,6 +141,8 @@ pub enum LookAction {
     Labels(Labels),
     /// What stands at events.
     Stamps(Stamps),
+    /// The pictures of state at the lanes' ends, by name.
+    State(Vec<String>),
     /// Whether routine messages fold.
     Fold(bool),
     /// A kind of message is hidden, or shown again.
@@ -300,6 +302,10 @@ impl Reducible for Look {
             }
             LookAction::Labels(labels) => look.view.labels = labels,
             LookAction::Stamps(stamps) => look.view.stamps = stamps,
+            // Without a focus, no pictures are the usual ones: the link need not say so.
+            LookAction::State(names) => {
+                look.view.state = Some(names).filter(|names| !names.is_empty() || look.view.focus.is_some());
+            }
             LookAction::Fold(fold) => look.view.fold_routine = fold,
             LookAction::Kind(kind, true) => drop(look.view.hidden_kinds.insert(kind)),
             LookAction::Kind(kind, false) => drop(look.view.hidden_kinds.remove(&kind)),

@@ -8,5 +8,6 @@ pub mod legend;
 pub mod more;
 pub mod options;
 pub mod share;
+pub mod state;
 pub mod teach;
 pub mod topics;

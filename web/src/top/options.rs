@@ -1,7 +1,7 @@
 //! Options of the diagram: which way time runs, what is hidden, and in what order lanes stand.
 
 use lightcone_diagram::groups::{Group, groups};
-use lightcone_diagram::{Flow, Stamps};
+use lightcone_diagram::{Flow, Stamps, lane_order};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::recorded::is_recorded;
 use yew::prelude::*;
@@ -15,6 +15,7 @@ use crate::parts::pop::Sheet;
 use crate::store::look::{Look, LookAction};
 use crate::store::preferences::{Preferences, PreferencesAction, Shade};
 use crate::store::work::Work;
+use crate::top::state::StateChoice;
 use crate::words;
 
 /// What the options show.
@@ -92,6 +93,7 @@ pub fn options(shown: &Options) -> Html {
             <label class="tick"><input type="checkbox" checked={shown.large} onchange={onlarge} /><span>{ "Large text, for a lecture hall" }</span></label>
             <label class="tick"><input type="checkbox" checked={!shown.keyless} onchange={onkeys} /><span>{ "Single-key shortcuts, such as c for a crash" }</span></label>
             <PickList label="Colours" choices={shades} value={shade} onpick={onshade} name="shade" />
+            <StateChoice run={shown.work.run.clone()} look={look.clone()} />
             <h3>{ "Messages" }</h3>
             <div class="ticks">{ for kinds(&shown.work).iter().map(|kind| kind_tick(&actions.look, look, kind)) }</div>
             <h3>{ "Lanes" }</h3>
@@ -194,13 +196,9 @@ pub fn moved(lanes: &[NodeId], place: usize, by: isize) -> Vec<NodeId> {
     lanes
 }
 
-/// The order in which lanes stand: as chosen, then the rest.
-pub fn order(look: &Look, nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
-    let nodes: Vec<NodeId> = nodes.collect();
-    let mut order: Vec<NodeId> =
-        look.view.order.iter().copied().filter(|node| nodes.contains(node)).collect();
-    order.extend(nodes.into_iter().filter(|node| !look.view.order.contains(node)));
-    order
+/// The order in which lanes stand: as chosen, or else by the sides of partitions.
+pub fn order(look: &Look, work: &Work) -> Vec<NodeId> {
+    lane_order(&*work.run.session(), &look.view)
 }
 
 /// The kinds of messages of a run, by name. A long run is sampled at its beginning.

@@ -7,7 +7,7 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
-use crate::base::view::View;
+use crate::base::view::{Focus, View};
 
 /// How many messages are read to learn who talks during a partition.
 const MESSAGES: usize = 20_000;
@@ -30,6 +30,11 @@ pub(crate) fn cut_spans(trace: &Trace) -> Map<EntryId, (Instant, Instant)> {
         *span = (span.0.min(cut.from), span.1.max(cut.to));
     }
     spans
+}
+
+/// The part of a span that lies within that of a focus. If there is none, it ends before it begins.
+pub(crate) fn in_focus((from, to): (Instant, Instant), focus: &Focus) -> (Instant, Instant) {
+    (from.max((focus.from.unwrap_or(Ns::ZERO), 0)), to.min((focus.to.unwrap_or(Ns::NEVER), u32::MAX)))
 }
 
 /// The sender and the receiver of messages that are sent and delivered within a span.
@@ -69,9 +74,9 @@ fn partitions(session: &dyn Session, view: &View) -> Vec<Sides> {
         _ => None,
     });
     let Some(focus) = &view.focus else { return all.map(|(_, sides)| sides).collect() };
-    let (spans, from, to) = (cut_spans(trace), focus.from.unwrap_or(Ns::ZERO), focus.to.unwrap_or(Ns::NEVER));
+    let spans = cut_spans(trace);
     let within = |(entry, mut sides): (EntryId, Sides)| {
-        let &span = spans.get(&entry).filter(|(begin, end)| begin.0 <= to && from <= end.0)?;
+        let span = Some(in_focus(*spans.get(&entry)?, focus)).filter(|(from, to)| from <= to)?;
         // A node in no group joins the side with which alone it talks. Without a focus, each edit could move its lane.
         let mut joins: Map<NodeId, Option<usize>> = Map::new();
         for (node, other) in talks(trace, span).flat_map(|(one, other)| [(one, other), (other, one)]) {

@@ -5,10 +5,12 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
+use crate::base::place::{Place, at};
+use crate::base::view::View;
 use crate::content::names::name_of_cut;
-use crate::content::sides::{Sides, cut_spans, lie_together, sides_of, talks};
+use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, talks};
 use crate::layout::lanes::Lanes;
-use crate::layout::weave::Weave;
+use crate::layout::weave::{Arrow, Weave};
 
 /// A script entry that cuts links, with its place across.
 #[derive(Clone, Debug)]
@@ -23,6 +25,15 @@ pub(crate) struct Band {
     pub strips: Vec<Strip>,
     /// The lanes of its sides, each with the side's number.
     pub islands: Vec<(usize, Strip)>,
+    pub gates: Vec<Gate>,
+}
+
+/// An opening in a wall, for a message whose link the partition does not cut.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Gate {
+    pub sent: Instant,
+    /// Where the message meets the wall's two edges.
+    pub way: [Place; 2],
 }
 
 /// Where a band runs across.
@@ -35,7 +46,7 @@ pub(crate) struct Strip {
 }
 
 /// All bands of a run.
-pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, text: f64) -> Vec<Band> {
+pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &View) -> Vec<Band> {
     let spans = cut_spans(trace);
     scenario
         .script
@@ -44,14 +55,19 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, text: f64
             let &(from, to) = spans.get(&entry.id)?;
             let name = name_of_cut(scenario, &entry.action)?;
             let (strips, islands) = match &entry.action {
-                Action::Partition { groups, .. } => parted(trace, lanes, &sides_of(groups), (from, to)),
+                Action::Partition { groups, .. } => parted(
+                    trace,
+                    lanes,
+                    &sides_of(groups),
+                    view.focus.as_ref().map(|focus| in_focus((from, to), focus)),
+                ),
                 Action::Cut { from, to, .. } => {
-                    (strip_at(trace, lanes, *from, *to, text).into_iter().collect(), Vec::new())
+                    (strip_at(trace, lanes, *from, *to, view.text_px).into_iter().collect(), Vec::new())
                 }
                 _ => return None,
             };
             let is_partition = matches!(entry.action, Action::Partition { .. });
-            Some(Band { entry: entry.id, from, to, name, is_partition, strips, islands })
+            Some(Band { entry: entry.id, from, to, name, is_partition, strips, islands, gates: Vec::new() })
         })
         .collect()
 }
@@ -59,13 +75,14 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, text: f64
 /// Neighbouring lanes on one side: that side, and the places of the first and the last among the shown lanes.
 type Run = (usize, usize, usize);
 
-/// A partition's walls and its islands. Where a wall would part one side, or a delivered message would cross it, there is
-/// none: the band then runs before the first lane, and only the tints tell the sides.
+/// A partition's walls and its islands. Where a wall would part one side, there is none: the band then runs before the
+/// first lane, and only the tints tell the sides. The same holds where a message that is delivered within `span` would cross
+/// it. Only a scene gives a span: in a run that is being edited a wall stays where it was drawn, and gets gates.
 fn parted(
     trace: &Trace,
     lanes: &Lanes,
     sides: &Sides,
-    span: (Instant, Instant),
+    span: Option<(Instant, Instant)>,
 ) -> (Vec<Strip>, Vec<(usize, Strip)>) {
     let shown = lanes.shown();
     let lane = |place: usize| trace.nodes().index(shown[place]).unwrap_or(0);
@@ -104,11 +121,14 @@ fn parted(
 }
 
 /// The places of the lanes that have a wall before them; `None` if walls would mislead.
-fn walls(trace: &Trace, lanes: &Lanes, runs: &[Run], span: (Instant, Instant)) -> Option<Vec<usize>> {
+fn walls(trace: &Trace, lanes: &Lanes, runs: &[Run], span: Option<(Instant, Instant)>) -> Option<Vec<usize>> {
     if !lie_together(runs.iter().map(|run| run.0)) {
         return None;
     }
-    let ways = talks(trace, span).filter_map(|(from, to)| lanes.across(from).zip(lanes.across(to)));
+    let ways = span
+        .into_iter()
+        .flat_map(|span| talks(trace, span))
+        .filter_map(|(from, to)| lanes.across(from).zip(lanes.across(to)));
     let ways: Vec<(f64, f64)> = ways.map(|(one, other)| (one.min(other), one.max(other))).collect();
     let is_free = |&place: &usize| {
         let across = lanes.across(lanes.shown()[place]).unwrap_or(0.0);
@@ -136,8 +156,8 @@ impl Band {
     }
 }
 
-/// Lets every message that is cut end at the edge of the band that cuts it.
-pub(crate) fn stop_at_bands(bands: &[Band], trace: &Trace, lanes: &Lanes, weave: &mut Weave) {
+/// Lets every message that is cut end at the edge of the band that cuts it, and opens a gate for each that is delivered.
+pub(crate) fn stop_at_bands(bands: &mut [Band], trace: &Trace, lanes: &Lanes, weave: &mut Weave) {
     let nodes = trace.nodes();
     let mut arrows = std::mem::take(&mut weave.arrows);
     for arrow in arrows.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut && !arrow.hidden) {
@@ -156,6 +176,25 @@ pub(crate) fn stop_at_bands(bands: &[Band], trace: &Trace, lanes: &Lanes, weave:
         }
     }
     weave.arrows = arrows;
+    for band in bands.iter_mut().filter(|band| band.is_partition) {
+        band.gates = band.strips.iter().flat_map(|strip| gates(band, strip, lanes, weave)).collect();
+    }
+}
+
+fn gates(band: &Band, strip: &Strip, lanes: &Lanes, weave: &Weave) -> Vec<Gate> {
+    let [(begin, end), _] = band.span(strip, weave);
+    let gate = |arrow: &Arrow| {
+        let (y0, y1) = (lanes.across_at(arrow.from)?, lanes.across_at(arrow.to)?);
+        let meets = |across: f64| at(arrow.x0 + (arrow.x1 - arrow.x0) * (across - y0) / (y1 - y0), across);
+        let way = (y0.min(y1) < strip.near && strip.far < y0.max(y1))
+            .then(|| [meets(strip.near), meets(strip.far)])?;
+        way.iter().any(|place| (begin..end).contains(&place.along)).then_some(Gate { sent: arrow.sent, way })
+    };
+    let drawn = weave
+        .arrows
+        .iter()
+        .filter(|arrow| arrow.fate == FateKind::Delivered && !arrow.hidden && !arrow.folded);
+    drawn.filter_map(gate).collect()
 }
 
 /// The part of the way at which it meets the band.

@@ -256,6 +256,15 @@ impl Ground {
 
     /// Whether an area is free, and how many lines cross it.
     pub fn crossings(&self, area: &Area) -> Option<usize> {
+        self.crossings_over(area, &[])
+    }
+
+    /// The same for what may lie over lanes.
+    pub fn crossings_over_lanes(&self, area: &Area) -> Option<usize> {
+        self.crossings_over(area, &self.lanes)
+    }
+
+    fn crossings_over(&self, area: &Area, ignored: &[u32]) -> Option<usize> {
         if !self.holds(area) {
             return None;
         }
@@ -263,7 +272,8 @@ impl Ground {
         let near = area.padded(CLEAR, 0.0);
         for cell in self.cells_of(area) {
             let cell = &self.cells[cell];
-            if cell.areas.iter().any(|&index| self.areas[index as usize].overlaps(area)) {
+            let mut under = cell.areas.iter().filter(|&&index| self.areas[index as usize].overlaps(area));
+            if under.any(|index| !ignored.contains(index)) {
                 return None;
             }
             let crossing = |index: &&u32| {

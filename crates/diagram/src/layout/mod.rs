@@ -133,8 +133,8 @@ impl Layout {
         mut weave: Weave,
     ) -> Layout {
         let trace = session.trace();
-        let bands = bands(session.scenario(), trace, &lanes, view.text_px);
-        stop_at_bands(&bands, trace, &lanes, &mut weave);
+        let mut bands = bands(session.scenario(), trace, &lanes, &view);
+        stop_at_bands(&mut bands, trace, &lanes, &mut weave);
         let bars = bars(trace, &lanes, &weave, &folds, view.text_px);
         let strips = strips(session, &lanes, &weave, view.text_px);
         let pulses = pulses(&folds, trace, &lanes, &weave);
@@ -174,7 +174,7 @@ impl Layout {
     ) -> Layout {
         let trace = session.trace();
         let weave = Weave::bare(trace, space.px_per_s);
-        let bands = bands(session.scenario(), trace, &lanes, view.text_px);
+        let bands = bands(session.scenario(), trace, &lanes, &view);
         let index = known.and_then(|known| known.index.clone()).unwrap_or_else(|| Rc::new(Index::new(trace)));
         let heads = |view: &View| (view.order.clone(), view.hidden_nodes.clone(), view.flow, view.text_px);
         let gutter = match known.filter(|known| heads(&known.view) == heads(&view)) {

@@ -2,9 +2,9 @@
 
 use lightcone_sim::time::Ns;
 
-use crate::base::place::at;
+use crate::base::place::{Place, at};
 use crate::base::scene::Target;
-use crate::layout::bands::{Band, Strip};
+use crate::layout::bands::{Band, Gate, Strip};
 use crate::layout::measures::CHUNK;
 use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
@@ -12,6 +12,9 @@ use crate::shapes::pen::{PathBuilder, Pen};
 
 /// How many tints sides have before they repeat.
 const TINTS: usize = 4;
+
+/// Half the width of a gate, in px.
+const GATE: f64 = 8.0;
 
 /// Draws what of the bands lies in a chunk.
 pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &Weave, chunk: usize) {
@@ -41,6 +44,22 @@ pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &W
             if let Some(spans) = in_sight(strip) {
                 strip_in(pen, moment, (band, place), spans, (from, to));
             }
+        }
+        // The next chunk's wall is drawn later, so it opens the gates at its edge again.
+        let is_here = |gate: &&Gate| {
+            let [one, other] = gate.way.map(|place| place.along);
+            moment.shows(gate.sent) && one.min(other) - GATE < to && one.max(other) + GATE > from
+        };
+        let way = band.gates.iter().filter(is_here).fold(pen.way(), |way, &Gate { way: [near, far], .. }| {
+            let beside = |place: Place, by: f64| at(place.along + by, place.across);
+            way.to(beside(near, -GATE))
+                .line(beside(near, GATE))
+                .line(beside(far, GATE))
+                .line(beside(far, -GATE))
+                .close()
+        });
+        if !way.is_empty() {
+            pen.path(format!("{}-gates", band.entry), "gate", way);
         }
     }
 }

@@ -21,6 +21,7 @@ mod recorded;
 mod search;
 mod sentences;
 mod stamps;
+mod state;
 mod svg;
 mod table;
 mod waits;

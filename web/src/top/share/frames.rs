@@ -2,7 +2,7 @@
 //! as SVG takes a browser several times as long.
 
 use gloo::utils::{body, document, window};
-use lightcone_diagram::{Scene, Sheet, Theme};
+use lightcone_diagram::{Flow, Scene, Sheet, Theme};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 
@@ -63,7 +63,12 @@ impl Frames {
         pen.translate(dx - x, dy - y)?;
         paint_on(pen, &scene.layers, &mut self.paints);
         pen.restore();
-        paint_on(pen, &scene.heads, &mut self.paints);
+        paint_on(pen, scene.names(), &mut self.paints);
+        if let Some((tail, _)) = scene.tail() {
+            let (x, y) = if scene.flow == Flow::LeftToRight { (along, 0.0) } else { (0.0, across) };
+            pen.translate(x, y)?;
+            paint_on(pen, std::slice::from_ref(tail), &mut self.paints);
+        }
         Ok(pen.get_image_data(0.0, 0.0, width, height)?.data().0)
     }
 }

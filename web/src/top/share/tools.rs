@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use gloo::file::Blob;
-use lightcone_formats::export::{Format, export};
+use lightcone_formats::export::{Format, export_with_state};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -27,10 +27,11 @@ pub fn Tools(props: &ShareProps) -> Html {
     let status = use_state_eq(|| "");
     let format = *chosen;
     let run = props.work.run.clone();
-    let text = use_memo((run.clone(), format), |(run, format)| {
-        (run.events() <= MANY).then(|| written(run, *format))
+    let state = props.look.view.state.clone();
+    let text = use_memo((run.clone(), format, state.clone()), |(run, format, state)| {
+        (run.events() <= MANY).then(|| written(run, *format, state.clone()))
     });
-    let text = move || (*text).clone().unwrap_or_else(|| written(&run, format));
+    let text = move || (*text).clone().unwrap_or_else(|| written(&run, format, state.clone()));
     let text = Rc::new(text);
     let onpick = {
         let (chosen, status) = (chosen.setter(), status.setter());
@@ -83,9 +84,9 @@ pub fn Tools(props: &ShareProps) -> Html {
 }
 
 /// The whole run, as `lightcone export` writes it.
-fn written(run: &Run, format: Format) -> String {
+fn written(run: &Run, format: Format, state: Option<Vec<String>>) -> String {
     let session = run.session();
-    export(&*session, format, session.scenario().until)
+    export_with_state(&*session, format, session.scenario().until, state)
 }
 
 fn beginning(text: &str) -> String {

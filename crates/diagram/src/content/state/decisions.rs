@@ -1,8 +1,10 @@
 //! The counts that explain the events of a focus: votes against the quorum, at the event that counts them.
 
-use lightcone_sim::ids::EventId;
+use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pictures::{Form, Picture};
+use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Session;
+use lightcone_sim::trace::EventKind;
 
 use crate::content::focus::Marks;
 use crate::content::state::after;
@@ -21,6 +23,23 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks) -> Vec<(EventId, P
             .map(|count| session.pictures(event.node, after(session.trace(), event.node, count)));
         // A count that is gone did not stay below its quorum: the node has moved on.
         open.retain(|(at, count)| at.node != event.node || own.iter().any(|own| own.name == count.name));
+        let is_elected = |count: &Picture| {
+            let [before, own] = [event.index - 1, event.index].map(|count| leads(session, event.node, count));
+            !before
+                && own
+                && session.trace().event(event).is_some_and(|event| event.kind == EventKind::Message)
+                && matches!(count.form, Form::Count { have, need, .. } if have + 1 == need)
+        };
+        // A leader no longer keeps the votes that have elected it: this message brought the one that was missing.
+        for count in
+            before.iter().filter(|count| own.iter().all(|own| own.name != count.name) && is_elected(count))
+        {
+            let mut count = count.clone();
+            if let Form::Count { have, .. } = &mut count.form {
+                *have += 1;
+            }
+            reached.push((event, count));
+        }
         for picture in own {
             let Form::Count { have, need, .. } = picture.form else { continue };
             let had = before.iter().find_map(|before| match before.form {
@@ -38,4 +57,10 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks) -> Vec<(EventId, P
         }
     }
     reached.into_iter().chain(open).take(MOST).collect()
+}
+
+/// Whether a node leads after so many of its events.
+fn leads(session: &dyn Session, node: NodeId, count: u32) -> bool {
+    let trace = session.trace();
+    trace.status(node, after(trace, node, count)).is_some_and(|status| status.weight == Weight::Thick)
 }

@@ -49,23 +49,37 @@ impl StateNames {
 
 /// The pictures of state that a run offers. A short run is read after every event, a long one at some thousand of them.
 pub fn state_names(session: &dyn Session) -> StateNames {
-    let mut names = StateNames::default();
-    for (node, count, _) in samples(session.trace(), (Ns::ZERO, Ns::NEVER), THOROUGH) {
-        merge(&mut names.pictures, described(session, node, count, true).iter().map(|picture| picture.name));
-        merge(&mut names.fields, fields(session, node, count).iter().map(|picture| picture.name));
+    let samples = samples(session.trace(), (Ns::ZERO, Ns::NEVER), THOROUGH);
+    let mut names = [Ranking::default(), Ranking::default()];
+    for (node, count, _) in samples {
+        names[0].add(node, &described(session, node, count, true));
+        names[1].add(node, &fields(session, node, count));
     }
-    names.fields.retain(|name| !names.pictures.contains(name));
-    names
+    let [pictures, mut fields] = names.map(Ranking::names);
+    fields.retain(|name| !pictures.contains(name));
+    StateNames { pictures, fields }
 }
 
-/// Adds one node's names to those of all, and keeps the order of both.
-pub(crate) fn merge(all: &mut Vec<&'static str>, own: impl DoubleEndedIterator<Item = &'static str>) {
-    let mut next = all.len();
-    for name in own.rev() {
-        match all.iter().position(|known| *known == name) {
-            Some(place) => next = place,
-            None => all.insert(next, name),
+/// Orders the names of many nodes' pictures. A picture is absent while it means nothing, so its last place in any list counts.
+#[derive(Default)]
+pub(crate) struct Ranking(Vec<(&'static str, (bool, usize))>);
+
+impl Ranking {
+    /// Adds a node's pictures. Servers come first, and so do their pictures.
+    pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
+        for (place, picture) in pictures.iter().enumerate() {
+            match self.0.iter_mut().find(|(name, _)| *name == picture.name) {
+                Some((_, rank)) if rank.0 == node.is_client() => rank.1 = rank.1.max(place),
+                Some(_) => {}
+                None => self.0.push((picture.name, (node.is_client(), place))),
+            }
         }
+    }
+
+    /// The names, the most telling first.
+    pub fn names(mut self) -> Vec<&'static str> {
+        self.0.sort_by_key(|&(_, rank)| rank);
+        self.0.into_iter().map(|(name, _)| name).collect()
     }
 }
 

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
 use crate::content::state::cells::{Cell, call, cell};
-use crate::content::state::{LOG, USUAL, after, described, fields, merge};
+use crate::content::state::{LOG, Ranking, USUAL, after, described, fields};
 
 /// How many states are read for a layout. Each is a replay from a checkpoint.
 const QUICK: usize = 240;
@@ -83,8 +83,9 @@ impl Survey {
         let samples = samples(trace, span, budget);
         let mut read: Vec<Vec<Picture>> =
             samples.iter().map(|&(node, count, _)| described(session, node, count, with_log)).collect();
-        let mut offered = Vec::new();
-        read.iter().for_each(|own| merge(&mut offered, own.iter().map(|picture| picture.name)));
+        let mut ranking = Ranking::default();
+        read.iter().zip(&samples).for_each(|(own, &(node, ..))| ranking.add(node, own));
+        let offered = ranking.names();
         let wanted: Vec<&str> = match names {
             Some(names) => names.iter().map(String::as_str).collect(),
             None => offered.iter().copied().take(USUAL).collect(),
@@ -98,8 +99,8 @@ impl Survey {
         }
         let mut survey =
             Survey { blank: samples.iter().map(|&(node, ..)| node).collect(), ..Survey::default() };
-        for name in wanted.iter().enumerate().filter(|&(place, name)| !wanted[..place].contains(name)) {
-            let Some(first) = read.iter().flatten().find(|picture| picture.name == *name.1) else { continue };
+        for (_, name) in wanted.iter().enumerate().filter(|&(place, name)| !wanted[..place].contains(name)) {
+            let Some(first) = read.iter().flatten().find(|picture| picture.name == *name) else { continue };
             let name = first.name;
             if matches!(first.form, Form::Span(_)) {
                 survey.spans.push(name);

@@ -3,6 +3,7 @@
 use lightcone_sim::order::Key;
 
 use crate::base::place::at;
+use crate::base::view::Flow;
 use crate::content::state::after;
 use crate::content::state::cells::{Sign, cell};
 use crate::layout::captions::writer::{CROSSINGS, Writer};
@@ -58,8 +59,13 @@ impl Writer<'_> {
             };
             let whole = length(&count.pieces);
             let figure = length(&count.pieces[..1]);
-            let tries = [(whole, 0), (whole, 1), (figure, 0), (figure, CROSSINGS)];
-            let is_free = |area: &Area, most| self.ground.crossings(area).is_some_and(|lines| lines <= most);
+            let tries = [(whole, 0), (figure, 0), (figure, 1), (figure, CROSSINGS)];
+            // Lanes that run down leave no room between them.
+            let crossings = |area: &Area| match self.flow() {
+                Flow::LeftToRight => self.ground.crossings(area),
+                Flow::TopToBottom => self.ground.crossings_over_lanes(area),
+            };
+            let is_free = |area: &Area, most| crossings(area).is_some_and(|lines| lines <= most);
             let found = tries.into_iter().find_map(|(wide, most)| {
                 Some((wide, around(wide).into_iter().find(|area| is_free(area, most))?))
             });

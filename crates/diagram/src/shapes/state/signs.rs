@@ -73,12 +73,26 @@ impl Signs {
 
     /// Draws a cell whose left edge and middle are here. One shape over all of it has its title.
     pub fn cell(&mut self, (x, y): (f64, f64), placed: &[Placed], title: &str) {
-        for one in placed.iter().filter(|one| one.piece.changed) {
-            let high = if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.4 };
-            self.rect("state-changed", (x + one.x - 0.2, y + one.y), (wide(&one.piece) + 0.4, high), 0.45);
+        let changed = || placed.iter().filter(|one| one.piece.changed);
+        let high = |one: &Placed| if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.35 };
+        for one in changed() {
+            self.rect(
+                "state-changed",
+                (x + one.x - 0.2, y + one.y),
+                (wide(&one.piece) + 0.4, high(one)),
+                0.45,
+            );
         }
         for one in placed {
             self.piece((x + one.x, y + one.y), &one.piece);
+        }
+        // A dot at the corner says so without colour.
+        for one in changed() {
+            self.circle(
+                "state-new",
+                (x + one.x + wide(&one.piece), y + one.y - high(one) / 2.0 + 0.15),
+                0.25,
+            );
         }
         let (wide, half) = extent(placed);
         self.rect("state-cell", (x, y), (wide, 2.0 * half), 0.0).title(title);

@@ -1,0 +1,64 @@
+//! The pictures of state. They stay at the end of the lanes while the body scrolls.
+
+use gloo::events::EventListener;
+use lightcone_diagram::Flow;
+use lightcone_sim::order::Key;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::diagram::layer::Layer;
+use crate::diagram::pane::Plan;
+use crate::store::run::Run;
+
+/// The lanes in sight are followed in steps of this many px, so that scrolling redraws only occasionally.
+const STEP: i32 = 256;
+
+/// Properties of [`Tail`].
+#[derive(Properties, PartialEq)]
+pub struct TailProps {
+    /// The layout.
+    pub plan: Plan,
+    /// The run.
+    pub run: Run,
+    /// The playhead.
+    pub now: Key,
+}
+
+/// The pictures of the lanes in sight.
+#[component]
+pub fn Tail(props: &TailProps) -> Html {
+    let node = use_node_ref();
+    let sight = use_state_eq(|| (0, 4));
+    use_effect_with(props.plan.clone(), {
+        let (node, sight) = (node.clone(), sight.setter());
+        move |_| {
+            let scroll = node.cast::<Element>().and_then(|tail| tail.closest(".scroll").ok().flatten());
+            let listener = scroll.map(|scroll| {
+                let element = scroll.clone();
+                let measure = move || {
+                    let top = element.scroll_top();
+                    sight.set((top / STEP - 1, (top + element.client_height()) / STEP + 2));
+                };
+                measure();
+                EventListener::new(&scroll, "scroll", move |_| measure())
+            });
+            move || drop(listener)
+        }
+    });
+    let layout = &props.plan.0;
+    let across = (f64::from(sight.0 * STEP), f64::from(sight.1 * STEP));
+    let Some(layer) = layout.state(&*props.run.session(), props.now, across) else { return Html::default() };
+    let (x, y, width, height) = match layout.view().flow {
+        Flow::LeftToRight => (layout.gutter(), 0.0, layout.tail(), layout.across().ceil()),
+        Flow::TopToBottom => (0.0, layout.gutter(), layout.across().ceil(), layout.tail()),
+    };
+    // The body goes on beneath the pictures, and must not hear what is done to them.
+    let onclick = Callback::from(|event: MouseEvent| event.stop_propagation());
+    let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
+    html! {
+        <svg ref={node} class="tail" width={width.to_string()} height={height.to_string()} viewBox={format!("{x} {y} {width} {height}")}
+            role="group" aria-label="State of the nodes" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
+            <Layer {layer} />
+        </svg>
+    }
+}

@@ -1,0 +1,46 @@
+//! The choice of the pictures of state, among the diagram's options.
+
+use lightcone_diagram::state_names;
+use yew::prelude::*;
+
+use crate::actions::use_actions;
+use crate::dom;
+use crate::store::look::{Look, LookAction};
+use crate::store::run::Run;
+
+/// Properties of [`StateChoice`].
+#[derive(Properties, PartialEq)]
+pub struct StateChoiceProps {
+    /// The run that offers the pictures.
+    pub run: Run,
+    /// How it is looked at.
+    pub look: UseReducerHandle<Look>,
+}
+
+/// A tick for each picture that the run offers, and for each other field of its nodes.
+#[component]
+pub fn StateChoice(props: &StateChoiceProps) -> Html {
+    let actions = use_actions();
+    let names = use_memo(props.run.clone(), |run| state_names(&*run.session()));
+    let view = &props.look.view;
+    let usual = || names.usual().filter(|_| view.focus.is_some()).map(str::to_owned).collect();
+    let chosen: Vec<String> = view.state.clone().unwrap_or_else(usual);
+    let tick = |&name: &&'static str| {
+        let checked = chosen.iter().any(|own| own == name);
+        let (look, chosen) = (actions.look.clone(), chosen.clone());
+        let onchange = Callback::from(move |event: Event| {
+            let others = chosen.iter().filter(|own| *own != name).cloned();
+            look.dispatch(LookAction::State(
+                others.chain(dom::ticked(&event).then(|| name.to_owned())).collect(),
+            ));
+        });
+        html! { <label key={name} class="tick"><input type="checkbox" {checked} {onchange} /><span>{ name }</span></label> }
+    };
+    let ticks: Vec<Html> = names.pictures.iter().chain(&names.fields).map(tick).collect();
+    html! {
+        <div class="state-choice" role="group" aria-label="State at the lanes' ends" hidden={ticks.is_empty()}>
+            <h3>{ "State at the lanes' ends" }</h3>
+            <div class="ticks">{ for ticks }</div>
+        </div>
+    }
+}
