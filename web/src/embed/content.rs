@@ -9,7 +9,6 @@ use lightcone_protocols::chunk;
 use crate::embed::lesson::{LESSON, Lesson};
 use crate::hooks::address::ready;
 use crate::lab::code;
-use crate::lab::fit::Window;
 use crate::lab::place::Place;
 use crate::lab::text;
 use crate::link;
@@ -62,28 +61,17 @@ impl Content {
         }
     }
 
-    /// A step's document, for a frame of this size.
-    fn document(&self, step: usize, window: Window) -> Document {
+    /// A step's document.
+    fn document(&self, step: usize) -> Document {
         match self {
             Content::Run(document) => (**document).clone(),
-            Content::Lab(_, lesson) => lesson.document(step, window),
+            Content::Lab(_, lesson) => lesson.document(step),
         }
     }
 
-    /// How a step is looked at in a frame of this size.
-    pub fn look(&self, step: usize, size: (f64, f64), view: Option<ViewKind>) -> Look {
-        shaped(Look::from_map(&self.document(step, window(size)).view), view)
-    }
-
-    /// A step as it will stand in a frame of this size. `number` is its number among all that the frame has shown.
-    pub fn open(
-        &self,
-        number: u32,
-        step: usize,
-        size: (f64, f64),
-        view: Option<ViewKind>,
-    ) -> Result<(Work, Look), String> {
-        let (mut work, look) = ready(number, &self.document(step, window(size)))?;
+    /// A step as it will stand in a frame. `number` is its number among all that the frame has shown.
+    pub fn open(&self, number: u32, step: usize, view: Option<ViewKind>) -> Result<(Work, Look), String> {
+        let (mut work, look) = ready(number, &self.document(step))?;
         (work.playing, work.gone) = (false, number);
         Ok((work, shaped(look, view)))
     }
@@ -102,10 +90,6 @@ pub fn text_px((width, height): (f64, f64)) -> f64 {
 /// Whether time runs down in a frame of this size.
 pub fn is_narrow((width, height): (f64, f64)) -> bool {
     width < 760.0 && height > width * 1.2
-}
-
-fn window(size: (f64, f64)) -> Window {
-    Window { narrow: is_narrow(size), text_px: text_px(size), ..Window::new(size, true) }
 }
 
 /// What a link opens, with the code that runs it.

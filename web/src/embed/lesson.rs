@@ -7,7 +7,6 @@ use lightcone_labs::{Lab, read, summed_up};
 use lightcone_sim::time::Ns;
 
 use crate::lab::code;
-use crate::lab::fit::Window;
 use crate::lab::stage;
 use crate::lazy;
 
@@ -19,8 +18,8 @@ pub trait Lesson {
     fn steps(&self) -> usize;
     /// The heading of a step, and what it says first.
     fn words(&self, step: usize) -> (String, String);
-    /// What a step shows, in a frame of this kind.
-    fn document(&self, step: usize, window: Window) -> Document;
+    /// What a step shows.
+    fn document(&self, step: usize) -> Document;
     /// When what a step shows is over.
     fn end(&self, step: usize) -> Option<Ns>;
 }
@@ -46,8 +45,8 @@ impl Lesson for Lab {
         self.steps.get(step).map(|step| (step.title.clone(), summed_up(&step.prose))).unwrap_or_default()
     }
 
-    fn document(&self, step: usize, window: Window) -> Document {
-        stage::in_frame(self, step, window)
+    fn document(&self, step: usize) -> Document {
+        stage::in_frame(self, step)
     }
 
     fn end(&self, step: usize) -> Option<Ns> {

@@ -22,6 +22,7 @@ mod recorded;
 mod search;
 mod sentences;
 mod stamps;
+mod state;
 mod svg;
 mod table;
 mod waits;

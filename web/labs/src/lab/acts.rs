@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use lightcone_formats::link::Document;
 use lightcone_labs::{Choice, moment_of};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -49,7 +48,7 @@ pub fn use_acts(
         Callback::from(move |()| {
             helped.set(false);
             again.set(*again + 1);
-            frame.open(&stage::document(&known.lab, step, None, false, frame.size()));
+            frame.open(&stage::document(&known.lab, step, None, false));
         })
     };
     let onplay = {
@@ -64,22 +63,17 @@ pub fn use_acts(
         let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
         let progress = progress.dispatcher();
         Callback::from(move |()| {
-            let Some(task) = known.lab.steps.get(step).and_then(|step| step.task.as_ref()) else { return };
             helped.set(true);
             progress.dispatch(Did::LookUp(known.id.clone(), step));
-            let usual = stage::document(&known.lab, step, None, false, frame.size());
-            frame.open(&Document {
-                view: usual.view,
-                ..stage::solved(known.lab.scenario_of(step), &task.solution)
-            });
+            frame.open(&stage::solution(&known.lab, step));
         })
     };
     let onanswer = {
-        let (frame, id, progress) = (frame.clone(), known.id.clone(), progress.dispatcher());
+        let (frame, known, progress) = (frame.clone(), known.clone(), progress.dispatcher());
         Callback::from(move |(answer, is_right)| {
-            progress.dispatch(Did::Answer(id.clone(), step, answer, is_right));
-            if let Some(document) = frame.document().filter(|document| document.quiz) {
-                frame.open(&stage::revealed(&document));
+            progress.dispatch(Did::Answer(known.id.clone(), step, answer, is_right));
+            if frame.document().is_none_or(|document| document.quiz) {
+                frame.open(&stage::answered(&known.lab, step));
             }
         })
     };
@@ -87,7 +81,7 @@ pub fn use_acts(
         let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
         Callback::from(move |choice: Choice| {
             helped.set(true);
-            frame.open(&stage::what_if(&known.lab, step, &choice, frame.size()));
+            frame.open(&stage::what_if(&known.lab, step, &choice));
         })
     };
     let onrun = {
@@ -113,8 +107,7 @@ pub fn use_acts(
 fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
     let (frame, lab) = (frame.clone(), Rc::clone(&known.lab));
     Callback::from(move |spot: Spot| {
-        let document =
-            frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false, frame.size()));
+        let document = frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false));
         let (moment, pick) = match spot {
             Spot::Moment(at) => (Some(Key::end_of(at)), None),
             Spot::Event(event) => (moment_of(&document.scenario, event, &code::loaded()), Some(event)),
