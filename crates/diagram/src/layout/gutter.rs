@@ -16,10 +16,13 @@ const GUTTER: (f64, f64) = (7.5, 16.0);
 const STEP: f64 = 3.0;
 
 /// The height of heads above their lanes, by the size of text.
-pub(crate) const ABOVE: f64 = 4.6;
+const ABOVE: f64 = 4.6;
 
 /// From one of their lines to the next, by the size of text.
 pub(crate) const LINE: f64 = 1.1;
+
+/// Roles take turns on so many lines at most.
+const MOST_LINES: f64 = 4.0;
 
 /// The least space between two heads side by side, by the size of text. They must not read as one.
 pub(crate) const APART: f64 = 0.5;
@@ -28,12 +31,9 @@ pub(crate) const APART: f64 = 0.5;
 pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, flow: Flow, text: f64) -> f64 {
     let shown = lanes.shown();
     if flow == Flow::TopToBottom {
-        // Roles that are wider than their lanes take turns on two lines.
-        let is_wide = |&node: &NodeId| {
-            let is_wide = |role: String| width(parts(&role).0, text) > lanes.gap - text * APART;
-            roles(session, node).any(is_wide)
-        };
-        return text * if shown.iter().any(is_wide) { ABOVE + LINE } else { ABOVE };
+        let roles = shown.iter().flat_map(|&node| roles(session, node));
+        let lines = roles.map(|role| lines_for(&role, lanes.gap, text)).fold(1.0, f64::max);
+        return text * (ABOVE + LINE * (lines.min(MOST_LINES) - 1.0));
     }
     let scenario = session.scenario();
     let widest = shown.iter().map(|&node| {
@@ -51,6 +51,19 @@ pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, flow: Flow, text: f64
     // In wide steps: a word that is a little longer moves nothing of the picture.
     let steps = (wide / (text * STEP)).ceil();
     (steps * text * STEP).clamp(text * GUTTER.0, text * GUTTER.1).ceil()
+}
+
+/// Roles that are wider than their lanes take turns on several lines. This is how many a role needs.
+fn lines_for(role: &str, gap: f64, text: f64) -> f64 {
+    let lanes = |words: &str| ((width(words, text) + text * APART) / gap).ceil();
+    let (first, last) = parts(role);
+    // A short last word has a line of its own.
+    lanes(if lanes(last) > 1.0 { role } else { first })
+}
+
+/// On how many lines the roles take turns in heads of this height.
+pub(crate) fn role_lines(gutter: f64, text: f64) -> usize {
+    ((gutter / text - ABOVE) / LINE).round() as usize + 1
 }
 
 /// A role without its last word, and that word, which is the epoch if there is one.

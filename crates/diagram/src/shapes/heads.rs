@@ -16,7 +16,7 @@ use crate::content::names::name_of;
 use crate::content::stale::Stale;
 use crate::content::status::{clock_words, condition};
 use crate::layout::Layout;
-use crate::layout::gutter::{ABOVE, APART, LINE, parts};
+use crate::layout::gutter::{APART, LINE, parts, role_lines};
 use crate::shapes::pen::Pen;
 
 /// Draws all heads.
@@ -160,17 +160,6 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     }
 }
 
-/// The room of a role where roles take turns on two lines: up to its two neighbours on the same line.
-fn staggered_room(layout: &Layout, session: &dyn Session, place: usize, now: Key) -> f64 {
-    let text = layout.view.text_px;
-    let share = 2.0 * layout.lanes.gap - text * APART;
-    let neighbours = [place.checked_sub(2), Some(place + 2)].into_iter().flatten();
-    let roles = neighbours.filter_map(|place| layout.lanes.shown().get(place));
-    let widest =
-        roles.map(|&node| width(&summary(layout, session, node, now).role, text)).fold(0.0, f64::max);
-    share.max(2.0 * share - widest)
-}
-
 fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (NodeId, usize), now: Key) {
     let Some(x) = layout.lanes.across(node) else { return };
     let text = layout.view.text_px;
@@ -179,12 +168,11 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (
     let title = title(&name, &summary);
     let room = layout.lanes.gap - text * APART;
     let name = distinct(layout, session, name, text, room);
-    let is_staggered = layout.gutter > text * ABOVE;
-    let role_room = if is_staggered { staggered_room(layout, session, place, now) } else { room };
-    let is_whole = is_staggered && width(&summary.role, text) <= role_room;
+    let turns = role_lines(layout.gutter, text);
+    let role_room = layout.lanes.gap * turns as f64 - text * APART;
+    let is_whole = turns > 1 && width(&summary.role, text) <= role_room;
     let (role, epoch) = if is_whole { (summary.role.as_str(), "") } else { parts(&summary.role) };
-    let lower = |is_lower: bool| if is_staggered && is_lower { text * LINE } else { 0.0 };
-    let (role_y, last_y) = (text * 2.8 + lower(place % 2 == 1), text * 3.9 + lower(true));
+    let [role_y, last_y] = [place % turns, turns].map(|line| text * (2.8 + LINE * line as f64));
     let stale = format!("{epoch} {}", summary.condition).trim_start().to_owned();
     let last = match summary.condition {
         "" => epoch,
