@@ -1,0 +1,156 @@
+//! Phrases that name marks of the diagram. Pointing at one lights the other, and a click makes the phrase the scene's focus.
+
+use std::rc::Rc;
+
+use lightcone_diagram::Focus;
+use lightcone_diagram::focus::find;
+use lightcone_formats::link::Document;
+use lightcone_labs::{Block, Inline, Target};
+use lightcone_sim::order::Key;
+use lightcone_web::lab::stage;
+use lightcone_web::pointing;
+use lightcone_web::store::look::Look;
+use lightcone_web::store::run::Run;
+use yew::prelude::*;
+
+use crate::course::Known;
+use crate::lab::frame::Frame;
+
+/// The phrase that is the scene's focus, and the document that it has replaced.
+pub type Chosen = Option<(usize, Rc<Document>)>;
+
+/// The phrases of a step, by their places in [`Phrases::all`].
+#[derive(Clone, PartialEq)]
+pub struct Phrases {
+    /// What each names, and the subjects that this comes to.
+    all: Rc<Vec<(Target, Vec<String>)>>,
+    /// The one whose mark the pointer is on.
+    lit: Option<usize>,
+    chosen: Option<usize>,
+    onpoint: Callback<Option<usize>>,
+    onchoose: Callback<usize>,
+}
+
+/// The phrases of a step. `node` is the frame's element.
+#[hook]
+pub fn use_phrases(
+    frame: &Frame,
+    node: &NodeRef,
+    known: &Known,
+    step: usize,
+    chosen: &UseStateHandle<Chosen>,
+) -> Phrases {
+    let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
+    // A phrase that goes with its step never says that the pointer has left it.
+    let pointed = use_state_eq(|| None::<(usize, usize)>);
+    let onpoint = use_callback((pointed.setter(), step), |phrase: Option<usize>, (set, step)| {
+        set.set(phrase.map(|phrase| (*step, phrase)));
+    });
+    let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
+    let pointed = pointed.filter(|pointed| pointed.0 == step).map(|pointed| pointed.1);
+    let lit = pointing::use_phrases(node.clone(), subjects, pointed);
+    let onchoose = use_callback((frame.clone(), all.clone(), chosen.clone()), |phrase: usize, (frame, all, chosen)| {
+        let (Some(now), Some((target, subjects))) = (frame.document(), all.get(phrase)) else { return };
+        let earlier = chosen.as_ref().filter(|(_, scene)| scene.scenario == now.scenario);
+        let scene = earlier.map_or_else(|| Rc::new(now), |(_, scene)| scene.clone());
+        if earlier.is_some_and(|earlier| earlier.0 == phrase) {
+            frame.show(&scene);
+            chosen.set(None);
+        } else if let Some(document) = focused(&scene, target, subjects) {
+            frame.show(&document);
+            chosen.set(Some((phrase, scene)));
+        }
+    });
+    Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
+}
+
+/// A step's phrases, each once.
+fn of_step(known: &Known, step: usize) -> Vec<(Target, Vec<String>)> {
+    let lab = &known.lab;
+    let Some(of) = lab.steps.get(step) else { return Vec::new() };
+    let intro = lab.intro.iter().filter(|_| step == 0);
+    let mut all: Vec<(Target, Vec<String>)> = Vec::new();
+    for target in intro.chain(&of.prose).chain(&of.after).flat_map(in_block) {
+        let subjects = match target {
+            _ if all.iter().any(|(other, _)| other == target) => continue,
+            Target::Event(event) => vec![event.to_string()],
+            Target::Focus(subjects) => stage::phrase(lab, step, subjects),
+            _ => continue,
+        };
+        all.push((target.clone(), subjects));
+    }
+    all
+}
+
+fn in_block(block: &Block) -> Vec<&Target> {
+    match block {
+        Block::Paragraph(content) | Block::Heading(content) => content.iter().flat_map(in_inline).collect(),
+        Block::Quote(blocks) => blocks.iter().flat_map(in_block).collect(),
+        Block::List { items, .. } => items.iter().flatten().flat_map(in_block).collect(),
+        Block::Code(_) => Vec::new(),
+    }
+}
+
+fn in_inline(inline: &Inline) -> Vec<&Target> {
+    match inline {
+        Inline::Link { to, .. } => vec![to],
+        Inline::Emphasis(content) | Inline::Strong(content) => content.iter().flat_map(in_inline).collect(),
+        Inline::Text(_) | Inline::Code(_) => Vec::new(),
+    }
+}
+
+/// A scene with a phrase as its focus, or `None` if its run has no such marks. They are sought in the scene's span first.
+fn focused(scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
+    let run = Run::whole(&scene.scenario).ok()?;
+    let session = run.session();
+    let near = Focus { on: subjects.to_vec(), ..Look::from_map(&scene.view).view.focus.unwrap_or_default() };
+    let (focus, end) = match find(&*session, &near) {
+        Ok(marks) => (near, marks.span.1),
+        Err(_) => {
+            let (from, to) = find(&*session, &Focus { from: None, to: None, ..near.clone() }).ok()?.span;
+            (Focus { from: Some(from), to: Some(to), ..near }, to)
+        }
+    };
+    let now = scene.playhead.unwrap_or(Key::START);
+    let mut document = match target {
+        Target::Event(event) => stage::at(scene, session.trace().event(*event)?.key, Some(*event)),
+        // To go on would answer the question.
+        _ if scene.quiz => stage::at(scene, now, None),
+        _ => stage::at(scene, now.max(Key::end_of(end)).min(Key::end_of(focus.to.unwrap_or(now.at).max(end))), None),
+    };
+    document.view.retain(|name, _| !matches!(name.as_str(), "zoom" | "fit"));
+    document.view.insert("focus".to_owned(), serde_json::to_value(focus).ok()?);
+    Some(document)
+}
+
+/// Properties of [`Phrase`].
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// What it names.
+    pub to: Target,
+    /// Its words.
+    pub children: Html,
+}
+
+/// A phrase in the text, among the [`Phrases`] of its context. It is no `button`, which could not wrap with its sentence.
+#[component]
+pub fn Phrase(props: &Props) -> Html {
+    let phrases = use_context::<Phrases>();
+    let place = phrases.as_ref().and_then(|phrases| phrases.all.iter().position(|(to, _)| *to == props.to));
+    let (Some(phrases), Some(place)) = (phrases, place) else { return props.children.clone() };
+    let Phrases { lit, chosen, onpoint, onchoose, .. } = phrases;
+    let is_chosen = chosen == Some(place);
+    let title = if is_chosen { "Back to the whole scene" } else { "Show this in the diagram" };
+    let onclick = onchoose.reform(move |_: MouseEvent| place);
+    let onkeydown = move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            onchoose.emit(place);
+        }
+    };
+    html! {
+        <span role="button" tabindex="0" class={classes!("spot", "phrase", (lit == Some(place)).then_some("lit"))} aria-pressed={is_chosen.to_string()} {title} {onclick} {onkeydown}
+            onpointerenter={onpoint.reform(move |_| Some(place))} onpointerleave={onpoint.reform(|_| None)}
+            onfocus={onpoint.reform(move |_| Some(place))} onblur={onpoint.reform(|_| None)}>{ props.children.clone() }</span>
+    }
+}
