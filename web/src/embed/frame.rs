@@ -192,7 +192,7 @@ fn use_opening(
             if superseded() {
                 return fail(SUPERSEDED.to_owned());
             }
-            match content.open(number, step, window_size(), options.view) {
+            match content.open(number, step, options.view) {
                 Ok(first) => {
                     is_here.set(true);
                     let id = id.clone();

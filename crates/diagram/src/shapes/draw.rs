@@ -19,7 +19,8 @@ use crate::shapes::annotations::{Depth, Present};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
-    arrows, axis, bands, cones, describe, flaws, heads, intervals, lengths, marks, ops, through, worldlines,
+    arrows, axis, bands, cones, describe, flaws, heads, intervals, lengths, marks, ops, state, through,
+    worldlines,
 };
 
 impl Layout {
@@ -43,7 +44,8 @@ impl Layout {
         }
         let mut painter = Painter { layout: self, moment: &moment, frame, window, layers: Vec::new() };
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
-        let heads = painter.layers;
+        let mut heads = painter.layers;
+        heads.extend(self.state_of(session, frame));
         let (width, height) = self.view.flow.xy(at(self.weave.length, self.lanes.size));
         Scene {
             width: width.ceil(),
@@ -95,6 +97,8 @@ impl Painter<'_> {
             });
         }
         self.glow();
+        let window = self.window;
+        self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
         for chunk in weave.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
             let arrows = &weave.chunks[chunk];
@@ -117,6 +121,7 @@ impl Painter<'_> {
         self.now("current", &|pen| current(pen, layout, moment));
         self.now("selection", &|pen| selection(pen, layout, moment));
         self.now("now", &|pen| axis::now(pen, layout, moment));
+        self.now("reasons", &|pen| state::lanes::reasons(pen, layout, moment));
         self.now("said", &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {
                 present.faults(pen, chunk, Depth::Above);

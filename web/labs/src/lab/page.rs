@@ -315,7 +315,7 @@ fn use_stage(
             if let Some((home, made)) = home.filter(|_| !is_controlled) {
                 remember(&known.id, home, &made, *helped);
             }
-            return frame.open(&stage::before_audience(lab, *step, *beat, frame.size()));
+            return frame.open(&stage::before_audience(lab, *step, *beat));
         }
         let before = before.replace(Some(*step));
         let (done, today) = (progress.of(&known.id), today());
@@ -333,7 +333,7 @@ fn use_stage(
             helped.set(false);
         }
         let hides = question.is_some() && !knows;
-        let mut document = stage::document(lab, *step, mine.as_ref(), hides, frame.size());
+        let mut document = stage::document(lab, *step, mine.as_ref(), hides);
         document.quiz = hides;
         frame.open(&document);
     });
