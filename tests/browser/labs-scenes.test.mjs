@@ -4,13 +4,63 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { toNode, until } from "./hands.mjs";
-import { at, atStep, LAPTOP, names, next, own, PHONE, verdict } from "./in-labs.mjs";
+import { at, atStep, LAPTOP, names, next, own, PHONE } from "./in-labs.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
 
 const TOUCH = { viewport: PHONE, context: { hasTouch: true, isMobile: true } };
 const now = (sandbox) => sandbox.evaluate(() => Number(document.querySelector("[data-now]").dataset.now) / 1e6);
-/** The diagram has an event of this name, or has none. */
-const drawn = (sandbox, event, state = "attached") => sandbox.locator(`svg.body [data-target="event ${event}"]`).first().waitFor({ state });
+
+test("on a laptop the diagram has more than half of the screen, with only the panels that a step asks for", async (t) => {
+  const { page, sandbox } = await own(t, 5, { viewport: LAPTOP });
+  const panels = () => sandbox.locator("[data-panel]:visible").evaluateAll((all) => all.map((panel) => panel.dataset.panel));
+  await until(async () => `${await panels()}` === "script", "the panel of this step");
+  for (const step of [1, 7]) {
+    await page.evaluate((step) => (location.hash = `#raft/election/${step}`), step);
+    await at(sandbox, step === 1 ? 100 : 2000);
+    assert.deepEqual(await panels(), []);
+    const { width, height } = await sandbox.locator(".scroll").boundingBox();
+    assert.ok(width * height > (LAPTOP.width * LAPTOP.height) / 2, `step ${step}: ${width} × ${height} px`);
+  }
+});
+
+test("an answer plays to the event that decides it, stops and marks it", async (t) => {
+  const { page, sandbox, shot } = await own(t, 1, { viewport: LAPTOP });
+  const marked = sandbox.locator('svg.body .selected[data-target="event C:2"]');
+  await at(sandbox, 100);
+  await page.getByRole("button", { name: "Server A" }).click();
+  await until(async () => (await now(sandbox)) > 100, "a run that plays");
+  await marked.waitFor();
+  await sandbox.getByRole("button", { name: "Play", exact: true }).waitFor();
+  assert.equal(Math.floor(await now(sandbox)), 165);
+  await shot("lab-answer");
+  await page.getByRole("button", { name: "Play the answer again" }).click();
+  await until(async () => (await now(sandbox)) < 165, "the question's moment");
+});
+
+test("a phrase lights its marks, a mark lights its phrase, and a press makes the phrase the focus", async (t) => {
+  const { page, sandbox, shot } = await own(t, 3, { viewport: LAPTOP });
+  const phrase = (name) => page.getByRole("button", { name, exact: true });
+  const are = (selector, pattern) => {
+    const marks = () => sandbox.locator(`svg.body ${selector}`).evaluateAll((all) => [...new Set(all.map((mark) => mark.dataset.target))].sort());
+    return until(async () => pattern.test(`${await marks()}`), `${selector} to be ${pattern}`);
+  };
+  const [REQUESTS, MESSAGES] = [/^message C#1,message C#2,message C#3,message C#4$/, "[data-target^=message]"];
+  await phrase("its requests").hover();
+  await are(`[data-pointed]${MESSAGES}`, REQUESTS);
+  await shot("lab-phrase");
+  await page.locator("h2").first().hover();
+  await are("[data-pointed]", /^$/);
+  await phrase("C stands").focus();
+  await are("[data-pointed]", /^event C:2$/);
+  await sandbox.locator('svg.body [data-target="event C:2"]').first().hover({ force: true });
+  await page.locator(".phrase.lit", { hasText: "C stands" }).waitFor();
+
+  await phrase("its requests").press("Enter");
+  await are(`.in-focus${MESSAGES}`, REQUESTS);
+  await page.getByRole("button", { name: "its requests", pressed: true }).click();
+  await are(`.in-focus${MESSAGES}`, /message [^C]#/);
+  await at(sandbox, 201.7);
+});
 
 test("on a phone, the question comes before Next, the diagram has room, and the list of labs is short", async (t) => {
   const { page, sandbox, shot } = await own(t, 1, TOUCH);

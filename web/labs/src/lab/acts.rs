@@ -2,16 +2,17 @@
 
 use std::rc::Rc;
 
-use lightcone_labs::{Choice, moment_of};
+use lightcone_formats::link::Document;
+use lightcone_labs::{Choice, Lab};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::lab::{code, stage};
+use lightcone_web::lab::stage;
 use yew::prelude::*;
 
 use crate::course::Known;
 use crate::lab::frame::Frame;
 use crate::lab::prose::Spot;
-use crate::progress::{Did, Progress};
+use crate::progress::{Did, Progress, today};
 
 /// What the reader can do in a step.
 pub struct Acts {
@@ -19,12 +20,14 @@ pub struct Acts {
     pub again: u32,
     /// Begins again.
     pub onagain: Callback<()>,
-    /// Plays the run from the reader's first change on.
+    /// Plays the reader's run, or the solution that was shown, to its goal.
     pub onplay: Callback<()>,
     /// Shows the solution.
     pub onsolution: Callback<()>,
     /// Has answered the step's question: with what, and whether that is right.
     pub onanswer: Callback<(String, bool)>,
+    /// Plays the answer to it once more.
+    pub onreplay: Callback<()>,
     /// Shows the run that a choice of it speaks of.
     pub onif: Callback<Choice>,
     /// Shows another run, to its end.
@@ -43,20 +46,23 @@ pub fn use_acts(
     helped: &UseStateHandle<bool>,
 ) -> Acts {
     let again = use_state_eq(|| 0);
+    let asks = known.lab.steps.get(step).is_some_and(|step| step.prediction.is_some());
+    let is_asked = asks && !progress.of(&known.id).knows(step, today());
     let onagain = {
         let (frame, known, helped, again) = (frame.clone(), known.clone(), helped.setter(), again.clone());
         Callback::from(move |()| {
             helped.set(false);
             again.set(*again + 1);
-            frame.open(&stage::document(&known.lab, step, None, false));
+            frame.open(&stage::document(&known.lab, step, None, is_asked));
         })
     };
     let onplay = {
-        let (frame, lab) = (frame.clone(), Rc::clone(&known.lab));
+        let (frame, lab, helped) = (frame.clone(), Rc::clone(&known.lab), **helped);
         Callback::from(move |()| {
-            if let Some(document) = frame.document() {
-                frame.show(&stage::mended(&lab, step, &document));
-            }
+            let Some(made) = frame.document() else { return };
+            let shown = helped.then(|| stage::solution(&lab, step));
+            let shown = shown.filter(|shown| shown.scenario == made.scenario);
+            frame.show(&shown.unwrap_or_else(|| own_solution(&lab, step, &made)));
         })
     };
     let onsolution = {
@@ -68,12 +74,21 @@ pub fn use_acts(
             frame.open(&stage::solution(&known.lab, step));
         })
     };
+    let onreplay = {
+        let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
+        Callback::from(move |()| {
+            let answer = stage::answered(&known.lab, step);
+            // An answer's own entries may do what the step's task asks.
+            helped.set(answer.scenario != *known.lab.scenario_of(step));
+            frame.open(&answer);
+        })
+    };
     let onanswer = {
-        let (frame, known, progress) = (frame.clone(), known.clone(), progress.dispatcher());
+        let (id, progress, onreplay) = (known.id.clone(), progress.dispatcher(), onreplay.clone());
         Callback::from(move |(answer, is_right)| {
-            progress.dispatch(Did::Answer(known.id.clone(), step, answer, is_right));
-            if frame.document().is_none_or(|document| document.quiz) {
-                frame.open(&stage::answered(&known.lab, step));
+            progress.dispatch(Did::Answer(id.clone(), step, answer, is_right));
+            if is_asked {
+                onreplay.emit(());
             }
         })
     };
@@ -97,6 +112,7 @@ pub fn use_acts(
         onplay,
         onsolution,
         onanswer,
+        onreplay,
         onif,
         onrun,
         onspot: going_to(frame, known, step),
@@ -108,13 +124,22 @@ fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
     let (frame, lab) = (frame.clone(), Rc::clone(&known.lab));
     Callback::from(move |spot: Spot| {
         let document = frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false));
-        let (moment, pick) = match spot {
-            Spot::Moment(at) => (Some(Key::end_of(at)), None),
-            Spot::Event(event) => (moment_of(&document.scenario, event, &code::loaded()), Some(event)),
-            Spot::Search(question) => return frame.show(&stage::searching(&document, &question)),
-        };
-        if let Some(moment) = moment {
-            frame.show(&stage::at(&document, moment, pick));
-        }
+        frame.show(&match spot {
+            Spot::Moment(at) => stage::at(&document, Key::end_of(at), None),
+            Spot::Search(question) => stage::searching(&document, &question),
+        });
     })
+}
+
+/// The reader's own solution, played to the event that reaches the goal: "what if" with their entries.
+fn own_solution(lab: &Lab, step: usize, made: &Document) -> Document {
+    let (given, script) = (&lab.scenario_of(step).script, &made.scenario.script);
+    let task = lab.steps.get(step).and_then(|step| step.task.as_ref());
+    // Who has changed one of the step's own entries has made a run that no added entries make.
+    let Some(task) = task.filter(|_| given.iter().all(|entry| script.contains(entry))) else {
+        return stage::mended(lab, step, made);
+    };
+    let given = script.iter().filter(|entry| !given.contains(entry)).cloned().collect();
+    let choice = Choice { text: String::new(), given, when: task.when.clone(), because: String::new() };
+    Document { scenario: made.scenario.clone(), ..stage::what_if(lab, step, &choice) }
 }

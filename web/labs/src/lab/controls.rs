@@ -4,9 +4,11 @@ use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
 use lightcone_formats::link::Document;
-use lightcone_labs::Control;
+use lightcone_labs::{Control, Lab};
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::lab::{code, stage};
+use lightcone_web::store::look::Look;
 use lightcone_web::store::run::Run;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -66,8 +68,7 @@ pub fn use_controls(
             let timer = wanted.clone().map(|Moved { settings, last, .. }| {
                 Timeout::new(REST, move || match lab.controlled(step, &settings, &code::loaded()) {
                     Ok(scenario) => {
-                        let scene =
-                            stage::document(&lab, step, Some(&Document::from(scenario.clone())), is_asked);
+                        let scene = scene(&lab, step, &scenario, is_asked);
                         frame.replace(&Document { quiz: is_asked || is_presented, ..scene });
                         last_good.set(Some(scenario));
                         refusal.set(None);
@@ -95,6 +96,16 @@ pub fn use_controls(
             set.set(Some(Moved { step: *step, settings: settings.collect(), last }));
         });
     Controls { known: known.clone(), step, settings, reports, refusal, onset, are_moved: scenario != own }
+}
+
+/// The step's scene over a run of its controls. After a question or a task, what matters is how the scene ends.
+fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool) -> Document {
+    let opening = stage::document(lab, step, Some(&Document::from(scenario.clone())), is_asked);
+    let is_after = lab.steps.get(step).is_some_and(|of| of.controls.iter().any(|control| control.is_after));
+    match Look::from_map(&opening.view).view.focus.and_then(|focus| focus.to) {
+        Some(end) if is_after && !is_asked => stage::at(&opening, Key::end_of(end), None),
+        _ => opening,
+    }
 }
 
 fn controls_of(known: &Known, step: usize) -> &[Control] {

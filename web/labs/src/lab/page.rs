@@ -13,14 +13,16 @@ use yew::prelude::*;
 use crate::course::{Known, summary_of};
 use crate::lab::acts::{Acts, use_acts};
 use crate::lab::controls::use_controls;
-use crate::lab::frame::{Frame, is_same_run, use_document, use_frame, use_ready};
+use crate::lab::frame::{use_document, use_frame, use_ready};
 use crate::lab::inside::use_drops;
 use crate::lab::keys::use_keys;
 use crate::lab::mine::{recall, remember};
 use crate::lab::parts::{Parts, choose_parts};
+use crate::lab::phrases::{Phrases, use_phrases};
 use crate::lab::prediction::Prediction;
 use crate::lab::prose::{ProseRenderer, Spot, marked};
 use crate::lab::share::Share;
+use crate::lab::staging::{differs, use_edited, use_stage};
 use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
@@ -54,9 +56,12 @@ pub fn Page(props: &Props) -> Html {
     let lab = &known.lab;
     // The address may ask for more steps than there are.
     let step = props.step.min(lab.steps.len().saturating_sub(1));
-    // Whatever else the lab opens puts the controls back.
-    let moved = use_state_eq(|| None);
-    let onopen = use_callback(moved.setter(), |(), moved| moved.set(None));
+    // Whatever else the lab opens puts the controls and the phrases back.
+    let (moved, chosen) = (use_state_eq(|| None), use_state_eq(|| None));
+    let onopen = use_callback((moved.setter(), chosen.setter()), |(), (moved, chosen)| {
+        moved.set(None);
+        chosen.set(None);
+    });
     let frame = use_frame(&node, onopen);
     let lecturing = use_lecture(known, step, &frame);
     let shown = lecturing.shown(known, step);
@@ -75,6 +80,7 @@ pub fn Page(props: &Props) -> Html {
     // What is shown to an audience, or made by the controls, is nobody's own.
     let made = made.filter(|_| shown.is_none() && !controls.are_moved);
     use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped, moved.is_some());
+    let phrases = use_phrases(&frame, &node, known, step, &chosen);
     let is_edited = use_edited(known, step, shown.is_some());
     use_keys(&frame, shown.is_some(), lecturing.obey.clone());
     use_drops(&frame, open.clone());
@@ -83,7 +89,7 @@ pub fn Page(props: &Props) -> Html {
     let verdict = use_verdict(known, step, made.as_deref());
     let verdict = if controls.are_moved { Verdict::Controlled } else { verdict };
     use_solved(known, step, verdict == Verdict::Done && !*helped, progress);
-    use_mended(&acts, (step, acts.again), verdict == Verdict::Done, made.is_some());
+    use_mended(&acts, (step, acts.again), verdict == Verdict::Done && !*helped, made.is_some());
     use_effect_with((known.id.clone(), step, made.clone(), *helped), |(id, step, made, helped)| {
         if let Some(made) = made {
             remember(id, *step, made, *helped);
@@ -113,23 +119,25 @@ pub fn Page(props: &Props) -> Html {
                     { present(&lecturing) }
                     { choose_parts(&parts) }
                 </header>
-                <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
-                    <h1 ref={title} class={(step > 0).then_some("known")} tabindex="-1">{ &lab.title }</h1>
-                    <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
-                    <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
-                    <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
-                    { render(&of.prose, &terms.prose, false) }
-                    <div class="tables">{ tables(known, step, &acts.onrun) }</div>
-                    { below(done.open_at(step), &asks_node) }
-                    <div ref={asks_node.clone()} class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
-                    <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
-                    <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
-                    <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
-                    <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
-                    <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
-                    { keys_line() }
-                    <div class="way-in-text">{ is_way_in_text.then(|| steps(known, step, &done)) }</div>
-                </div>
+                <ContextProvider<Phrases> context={phrases}>
+                    <div class="text-scroll" key={step.to_string()} tabindex="0" role="group" aria-label="Step">
+                        <h1 ref={title} class={(step > 0).then_some("known")} tabindex="-1">{ &lab.title }</h1>
+                        <div class="intro">{ (step == 0).then(|| intro(known, &acts.onspot, &terms, progress)) }</div>
+                        <p class="small step-count">{ format!("{} · Step {} of {}", lab.chapter, step + 1, lab.steps.len()) }</p>
+                        <h2 ref={heading} tabindex="-1">{ &of.title }</h2>
+                        { render(&of.prose, &terms.prose, false) }
+                        <div class="tables">{ tables(known, step, &acts.onrun) }</div>
+                        { below(done.open_at(step), &asks_node) }
+                        <div ref={asks_node.clone()} class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
+                        <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
+                        <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
+                        <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
+                        <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
+                        <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
+                        { keys_line() }
+                        <div class="way-in-text">{ is_way_in_text.then(|| steps(known, step, &done)) }</div>
+                    </div>
+                </ContextProvider<Phrases>>
                 <div>{ (!is_way_in_text).then(|| steps(known, step, &done)) }</div>
             </section>
             <section class="stage-frame" aria-label="Sandbox">
@@ -168,7 +176,7 @@ fn asks(
         <>
             <div>
                 if of.prediction.is_some() {
-                    <Prediction key={format!("prediction {step}")} known={known.clone()} {step} terms={terms.question.clone()} done={done.clone()} left={way::due(progress, today()).len()} onanswer={acts.onanswer.clone()} onif={acts.onif.clone()} />
+                    <Prediction key={format!("prediction {step}")} known={known.clone()} {step} terms={terms.question.clone()} done={done.clone()} left={way::due(progress, today()).len()} onanswer={acts.onanswer.clone()} onreplay={acts.onreplay.clone()} onif={acts.onif.clone()} />
                 }
             </div>
             <div>
@@ -265,11 +273,6 @@ fn source(source: &str) -> Html {
     html! { <>{ "After " }{ renderer.inlines(&linked(source)) }{ "." }</> }
 }
 
-/// Whether a run differs from the step's own.
-fn differs(known: &Known, step: usize, made: &Document) -> bool {
-    !is_same_run(&made.scenario, known.lab.scenario_of(step))
-}
-
 /// A word where the text tells of another run than the one in the sandbox.
 fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callback<()>) -> Option<Html> {
     let of = known.lab.steps.get(step)?;
@@ -287,68 +290,6 @@ fn changed(known: &Known, step: usize, made: Option<&Document>, onagain: &Callba
             </div>
         }
     })
-}
-
-/// Puts a step into the sandbox whenever one is come to, or what is shown of it to an audience. The reader's own run is kept
-/// where the step before had the same scenario, and found again after a lecture. `place` ends with the number of returns from
-/// a detour.
-#[hook]
-fn use_stage(
-    frame: &Frame,
-    known: &Known,
-    place: (usize, Option<Beat>, u32),
-    progress: &UseReducerHandle<Progress>,
-    helped: &UseStateHandle<bool>,
-    is_controlled: bool,
-) {
-    let before = use_mut_ref(|| None::<usize>);
-    let (frame, progress, helped) = (frame.clone(), progress.clone(), helped.clone());
-    use_effect_with((known.clone(), place), move |(known, (step, shown, _))| {
-        let lab = &known.lab;
-        let of = lab.steps.get(*step);
-        let question = of.and_then(|of| of.prediction.as_ref()).map(|_| Ask::Question);
-        let task = of.and_then(|of| of.task.as_ref()).map(|_| Ask::Task);
-        progress.dispatch(Did::See(known.id.clone(), *step, question.into_iter().chain(task).collect()));
-        if let Some(beat) = shown {
-            // What the reader did a moment ago is kept before anything else takes its place.
-            let home = before.take().zip(frame.document());
-            if let Some((home, made)) = home.filter(|_| !is_controlled) {
-                remember(&known.id, home, &made, *helped);
-            }
-            return frame.open(&stage::before_audience(lab, *step, *beat));
-        }
-        let before = before.replace(Some(*step));
-        let (done, today) = (progress.of(&known.id), today());
-        let (knows, is_due) = (done.knows(*step, today), done.is_due(*step, today));
-        // Who is asked once more has not seen what comes.
-        if let Some(mine) = (before.is_none() && !is_due).then(|| recall(known, *step)).flatten() {
-            helped.set(mine.helped);
-            return frame.open(&mine.made);
-        }
-        let goes_on =
-            !is_controlled && before.is_some_and(|before| lab.scenario_of(before) == lab.scenario_of(*step));
-        let mine =
-            frame.document().filter(|mine| goes_on && mine.scenario.is_same_world(lab.scenario_of(*step)));
-        if mine.is_none() {
-            helped.set(false);
-        }
-        let hides = question.is_some() && !knows;
-        let mut document = stage::document(lab, *step, mine.as_ref(), hides);
-        document.quiz = hides;
-        frame.open(&document);
-    });
-}
-
-/// Whether the lecture has set aside a run that the reader edited in this step. Call it after [`use_stage`], which keeps
-/// that run.
-#[hook]
-fn use_edited(known: &Known, step: usize, is_presented: bool) -> bool {
-    let is_edited = use_state_eq(|| false);
-    let set = is_edited.setter();
-    use_effect_with((known.clone(), step, is_presented), move |(known, step, is_presented)| {
-        set.set(*is_presented && recall(known, *step).is_some_and(|mine| differs(known, *step, &mine.made)));
-    });
-    *is_edited
 }
 
 /// The lab's title and the step's heading. One of them takes the focus when the reader arrives, so that reading starts
@@ -382,7 +323,7 @@ fn use_verdict(known: &Known, step: usize, made: Option<&Document>) -> Verdict {
     (*verdict).clone()
 }
 
-/// Plays the run as soon as the reader has mended it; not when they come back to one that was mended before.
+/// Plays the run as soon as the reader has mended it by their own hand; not when they come back to one that was mended before.
 #[hook]
 fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: bool) {
     let onplay = acts.onplay.clone();

@@ -49,18 +49,19 @@ pub fn use_phrases(
     let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
     let pointed = pointed.filter(|pointed| pointed.0 == step).map(|pointed| pointed.1);
     let lit = pointing::use_phrases(node.clone(), subjects, pointed);
-    let onchoose = use_callback((frame.clone(), all.clone(), chosen.clone()), |phrase: usize, (frame, all, chosen)| {
-        let (Some(now), Some((target, subjects))) = (frame.document(), all.get(phrase)) else { return };
-        let earlier = chosen.as_ref().filter(|(_, scene)| scene.scenario == now.scenario);
-        let scene = earlier.map_or_else(|| Rc::new(now), |(_, scene)| scene.clone());
-        if earlier.is_some_and(|earlier| earlier.0 == phrase) {
-            frame.show(&scene);
-            chosen.set(None);
-        } else if let Some(document) = focused(&scene, target, subjects) {
-            frame.show(&document);
-            chosen.set(Some((phrase, scene)));
-        }
-    });
+    let onchoose =
+        use_callback((frame.clone(), all.clone(), chosen.clone()), |phrase: usize, (frame, all, chosen)| {
+            let (Some(now), Some((target, subjects))) = (frame.document(), all.get(phrase)) else { return };
+            let earlier = chosen.as_ref().filter(|(_, scene)| scene.scenario == now.scenario);
+            let scene = earlier.map_or_else(|| Rc::new(now), |(_, scene)| scene.clone());
+            if earlier.is_some_and(|earlier| earlier.0 == phrase) {
+                frame.show(&scene);
+                chosen.set(None);
+            } else if let Some(document) = focused(&scene, target, subjects) {
+                frame.show(&document);
+                chosen.set(Some((phrase, scene)));
+            }
+        });
     Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
@@ -114,10 +115,13 @@ fn focused(scene: &Document, target: &Target, subjects: &[String]) -> Option<Doc
     let now = scene.playhead.unwrap_or(Key::START);
     let mut document = match target {
         Target::Event(event) => stage::at(scene, session.trace().event(*event)?.key, Some(*event)),
-        // To go on would answer the question.
+        // Going on would answer the question.
         _ if scene.quiz => stage::at(scene, now, None),
-        _ => stage::at(scene, now.max(Key::end_of(end)).min(Key::end_of(focus.to.unwrap_or(now.at).max(end))), None),
+        _ => stage::at(scene, Key::end_of(now.at.min(focus.to.unwrap_or(now.at)).max(end)), None),
     };
+    if !matches!(target, Target::Event(_)) {
+        document.view.remove("pick");
+    }
     document.view.retain(|name, _| !matches!(name.as_str(), "zoom" | "fit"));
     document.view.insert("focus".to_owned(), serde_json::to_value(focus).ok()?);
     Some(document)

@@ -28,6 +28,8 @@ pub struct Props {
     pub left: usize,
     /// The reader has given an answer, which is right or not.
     pub onanswer: Callback<(String, bool)>,
+    /// The reader wants to see the answer play out once more.
+    pub onreplay: Callback<()>,
     /// The reader wants to see the run that a choice speaks of.
     pub onif: Callback<Choice>,
 }
@@ -38,6 +40,7 @@ pub fn Prediction(props: &Props) -> Html {
     let (known, step, today) = (&props.known, props.step, today());
     // The runs that answer are computed once somebody wants to know.
     let answers = use_memo((known.clone(), step), |_| OnceCell::<Option<Vec<bool>>>::new());
+    let knows = props.done.knows(step, today);
     let is_due = props.done.is_due(step, today);
     // Whether the answer that stands here belongs to a review.
     let reviewed = use_state_eq(|| is_due);
@@ -74,7 +77,8 @@ pub fn Prediction(props: &Props) -> Html {
                 }) }
             </ol>
             <p class="unseen" role="status">{ spoken_answer(question, &chosen, &*right) }</p>
-            <p class="small">{ if props.done.knows(step, today) { "The run goes on: play it, or step through it." } else if is_due { "You got this wrong a few days ago. The rest of the run is hidden until you answer or step forward." } else { "The rest of the run is hidden until you answer or step forward." } }</p>
+            <button type="button" class="button" hidden={!knows} onclick={props.onreplay.reform(|_| ())}>{ icon(Sign::Play) }<span>{ "Play the answer again" }</span></button>
+            <p class="small" hidden={knows}>{ if is_due { "You got this wrong a few days ago. The rest of the run is hidden until you answer or step forward." } else { "The rest of the run is hidden until you answer or step forward." } }</p>
             { (*reviewed && !is_due).then(|| html! { <a class="button review-on" href="#">{ left(props.left) }</a> }) }
         </section>
     }

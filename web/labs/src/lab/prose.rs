@@ -4,18 +4,17 @@ use std::cell::RefCell;
 use std::cmp::Reverse;
 
 use lightcone_labs::{Block, Inline, Target, Term};
-use lightcone_sim::ids::EventId;
 use lightcone_sim::time::Ns;
 use lightcone_web::lab::place::Place;
 use yew::prelude::*;
+
+use crate::lab::phrases::Phrase;
 
 /// Where a link leads within the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Spot {
     /// A time.
     Moment(Ns),
-    /// An event.
-    Event(EventId),
     /// The answer of the explorer to this question, written as after [`EXPLORE`].
     Search(String),
 }
@@ -138,14 +137,12 @@ fn term(word: &str, term: &'static Term) -> Html {
 }
 
 fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
-    let spot = |spot: Spot, content: Html| {
-        let onclick = onspot.reform(move |_: MouseEvent| spot.clone());
-        html! { <button type="button" class="spot" title="Move the playhead there" {onclick}>{ content }</button> }
-    };
     match to {
-        Target::Moment(at) => spot(Spot::Moment(*at), content),
-        Target::Event(event) => spot(Spot::Event(*event), content),
-        Target::Focus(_) => content,
+        &Target::Moment(at) => {
+            let onclick = onspot.reform(move |_: MouseEvent| Spot::Moment(at));
+            html! { <button type="button" class="spot" title="Move the playhead there" {onclick}>{ content }</button> }
+        }
+        Target::Event(_) | Target::Focus(_) => html! { <Phrase to={to.clone()}>{ content }</Phrase> },
         Target::Lab(id) => {
             let href = Place::Lab { id: id.clone(), step: 0 }.fragment();
             html! { <a {href}>{ content }</a> }

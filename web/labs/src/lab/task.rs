@@ -21,7 +21,7 @@ pub struct Props {
     pub shown: bool,
     /// Whether the reader has done it before.
     pub solved: bool,
-    /// Plays the run from the reader's first change on.
+    /// Plays the run to its goal.
     pub onplay: Callback<()>,
     /// Shows the solution.
     pub onsolution: Callback<()>,
