@@ -40,7 +40,7 @@ test("“c” crashes the node of the event that is looked into; with nothing se
   await page.keyboard.press("c");
   const asked = page.locator('[data-sheet="crash"]');
   await asked.waitFor();
-  assert.deepEqual(await asked.locator(".menu-life button").allTextContents(), ["Crash A", "Crash B", "Crash C", "Crash D", "Crash E"]);
+  assert.deepEqual(await asked.locator(".crash-list button").allTextContents(), ["Crash A", "Crash B", "Crash C", "Crash D", "Crash E"]);
   await shot("crash-which");
   await telling(page, () => asked.getByRole("button", { name: "Crash E" }).click());
   await asked.waitFor({ state: "detached" });
