@@ -165,9 +165,8 @@ fn why_not_found(run: &dyn Session, focus: &Focus) -> Option<String> {
 fn unknown_state(scene: &Scene) -> Option<String> {
     let wanted = scene.view.state.as_ref().filter(|wanted| !wanted.is_empty())?;
     let names = state_names(&*scene.run);
-    let known = || names.pictures.iter().chain(&names.fields).copied();
-    let name = wanted.iter().find(|&name| !known().any(|known| known == name))?;
-    Some(format!("the state has no `{name}` in this run: {}", instead(name, known())))
+    let name = wanted.iter().find(|&name| !names.all().any(|known| known == name))?;
+    Some(format!("the state has no `{name}` in this run: {}", instead(name, names.all())))
 }
 
 fn crowd(scene: &Scene) -> Option<String> {

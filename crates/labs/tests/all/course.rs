@@ -1,7 +1,7 @@
 //! The labs of the course tell the truth, start to finish.
 
 use lightcone_labs::{
-    CHAPTERS, Judge, TaskKind, catalog, check, course, end, find, paragraphs, read, summed_up,
+    CHAPTERS, Judge, TaskKind, catalog, check_strictly, course, end, find, paragraphs, read, summed_up,
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::MsgId;
@@ -18,19 +18,19 @@ fn run(scenario: lightcone_sim::scenario::Scenario) -> Box<dyn Session> {
 }
 
 #[test]
-fn every_claim_of_every_lab_holds() {
+fn every_claim_of_every_lab_holds_and_every_step_is_a_scene() {
     let labs = catalog();
     assert!(labs.len() >= 7);
+    let mut failures = Vec::new();
     for (id, text) in labs {
         let lab = read(&id, text, all()).unwrap_or_else(|error| panic!("{error}"));
-        let checked = check(&lab, all());
-        for claim in &checked.claims {
-            assert!(claim.holds, "{id}:{}: {}: {}", claim.line, claim.step, claim.text);
-        }
+        let failed = check_strictly(&lab, all()).claims.into_iter().filter(|claim| !claim.holds);
+        failures.extend(failed.map(|claim| format!("{id}:{}: {}: {}", claim.line, claim.step, claim.text)));
         let asks = lab.steps.iter().filter(|step| step.prediction.is_some()).count();
         let tasks = lab.steps.iter().filter(|step| step.task.is_some()).count();
         assert!(asks >= 1 && tasks >= 1, "{id} has something to predict and something to do");
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Whatever was agreed on, there is a messenger whose loss parts the generals; and it is the last one, always.

@@ -1,6 +1,8 @@
 //! Lab errors give the file, the line and the expected form.
 
-use lightcone_labs::{Beat, Block, Inline, TEMPLATE, Target, check, linked, paragraphs, read, summed_up};
+use lightcone_labs::{
+    Beat, Block, Inline, TEMPLATE, Target, check, check_strictly, linked, paragraphs, read, summed_up,
+};
 use lightcone_protocols::all;
 use lightcone_sim::time::Ns;
 
@@ -26,7 +28,7 @@ fn line(text: &str) -> usize {
 fn the_template_is_a_lab_and_true() {
     let lab = read("my.md", TEMPLATE, all()).unwrap_or_else(|bad| panic!("{bad}"));
     assert_eq!((lab.title.as_str(), lab.steps.len()), ("My first lab", 3));
-    let checked = check(&lab, all());
+    let checked = check_strictly(&lab, all());
     assert!(checked.holds(), "{checked:?}");
 }
 

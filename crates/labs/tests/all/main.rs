@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod causality;
+mod controls;
 mod course;
 mod format;
 mod glossary;
@@ -10,3 +11,4 @@ mod lessons;
 mod missing;
 mod network;
 mod order;
+mod scenes;
