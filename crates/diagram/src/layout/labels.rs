@@ -149,7 +149,7 @@ const CLEAR: f64 = 2.0;
 const AIR: (f64, f64) = (0.5, 0.25);
 
 /// Another arrow is near a label within so much of its ends and of its sides, in parts of its size.
-const NEAR: (f64, f64) = (0.6, 0.3);
+const NEAR: (f64, f64) = (0.9, 0.3);
 
 /// The side of a cell in px.
 const CELL: f64 = 56.0;
@@ -250,12 +250,22 @@ impl Ground {
                 return None;
             }
         }
-        // Among other arrows, a label that only stands beside its own could be any one's.
-        Some(cost + if lines.is_empty() || area.is_crossed(own.from, own.to) { 0 } else { 2 })
+        // Among other arrows, a label that neither runs along its own nor lies on it could be any one's.
+        let is_bound = lines.is_empty() || words.rotate != 0.0 || area.is_crossed(own.from, own.to);
+        Some(cost + if is_bound { 0 } else { 2 })
     }
 
     /// Whether an area is free, and how many lines cross it.
     pub fn crossings(&self, area: &Area) -> Option<usize> {
+        self.crossings_over(area, &[])
+    }
+
+    /// The same for what may lie over lanes.
+    pub fn crossings_over_lanes(&self, area: &Area) -> Option<usize> {
+        self.crossings_over(area, &self.lanes)
+    }
+
+    fn crossings_over(&self, area: &Area, ignored: &[u32]) -> Option<usize> {
         if !self.holds(area) {
             return None;
         }
@@ -263,7 +273,8 @@ impl Ground {
         let near = area.padded(CLEAR, 0.0);
         for cell in self.cells_of(area) {
             let cell = &self.cells[cell];
-            if cell.areas.iter().any(|&index| self.areas[index as usize].overlaps(area)) {
+            let mut under = cell.areas.iter().filter(|&&index| self.areas[index as usize].overlaps(area));
+            if under.any(|index| !ignored.contains(index)) {
                 return None;
             }
             let crossing = |index: &&u32| {
@@ -299,7 +310,11 @@ impl Ground {
 
     /// Places several lines of text as one block, all or none: the first place that is free and that the fewest
     /// arrows cross, at most `most`.
-    pub fn place_block(&mut self, blocks: &[Vec<Words>], most: usize) -> Option<Vec<Words>> {
+    pub fn place_block<'a>(
+        &mut self,
+        blocks: impl IntoIterator<Item = &'a Vec<Words>>,
+        most: usize,
+    ) -> Option<Vec<Words>> {
         let mut best: Option<(usize, &Vec<Words>)> = None;
         for block in blocks {
             let crossings: Option<usize> = block.iter().map(|words| self.crossings(&Area::of(words))).sum();

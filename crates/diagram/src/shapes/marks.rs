@@ -82,6 +82,7 @@ pub(crate) fn event_mark(
     u: f64,
     more: &str,
 ) {
+    let u = if moment.focus.is_some_and(|focus| focus.events.contains(&id)) { u * 1.2 } else { u };
     let key = id.to_string();
     let status = moment.trace.status(id.node, event.key);
     let epoch = status.and_then(|status| status.epoch).map(hue).or(host_hue(moment.session, id.node));
@@ -141,7 +142,9 @@ pub(crate) fn pulse_mark(pen: &mut Pen, moment: &Moment<'_>, pulse: &Pulse, plac
     let (class, glyph) = if pulse.is_retry { ("pulse again", AGAIN) } else { ("pulse", HEART) };
     let way = pen.way().glyph(place, glyph, u);
     let aside = if moment.focus.is_some() { ASIDE } else { "" };
-    pen.circle(format!("{}-ground", stretch.first), format!("pulse-ground{aside}"), place, 8.0 * u);
+    if aside.is_empty() {
+        pen.circle(format!("{}-ground", stretch.first), "pulse-ground", place, 8.0 * u);
+    }
     let client = if stretch.node.is_client() { " client" } else { "" };
     pen.path(stretch.first.to_string(), format!("{class}{client}{aside}"), way)
         .hue(stretch.epoch.map(hue))
