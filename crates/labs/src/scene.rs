@@ -260,8 +260,9 @@ impl<'a> Scenes<'a> {
             );
         }
         let state = outcome.state.clone().or(opening.view.state);
-        let view = View { focus: Some(within(on, span)), state, ..opening.view };
-        let select = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| Selection::Event(id));
+        let marked = decisive.filter(|&(_, key)| key <= stop).map(|(id, _)| id);
+        let view = View { focus: Some(within(on, span)), state, marked, ..opening.view };
+        let select = marked.map(Selection::Event);
         Ok(Scene {
             run,
             view,

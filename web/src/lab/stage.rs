@@ -23,7 +23,8 @@ pub fn document(lab: &Lab, step: usize, kept: Option<&Document>, hides: bool) ->
     let kept = kept.filter(|kept| !(0..lab.steps.len()).any(|step| is_what_if(lab, step, &kept.scenario)));
     let scenario = kept.map_or_else(|| lab.scenario_of(step), |kept| &kept.scenario);
     let mut document = staged(lab, step, scenario, |scenes| scenes.opening(step, scenario, hides));
-    let is_aim = |name: &str| [PICK, PLAYS, "focus", "state", "zoom", "from", "fit"].contains(&name);
+    let is_aim =
+        |name: &str| [PICK, PLAYS, "focus", "marked", "state", "zoom", "from", "fit"].contains(&name);
     for (name, value) in kept.iter().flat_map(|kept| &kept.view).filter(|(name, _)| !is_aim(name)) {
         document.view.entry(name.as_str()).or_insert_with(|| value.clone());
     }
@@ -81,6 +82,7 @@ fn staged(
         ("stamps", of.look.clocks.clone().map(Value::from)),
         ("as", of.look.view.clone().map(Value::from)),
         ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
+        ("marked", scene.view.marked.map(|event| Value::from(event.to_string()))),
         ("state", scene.view.state.map(Value::from)),
         (PANELS, Some(Value::from(of.panels()))),
         (PICK, scene.select.map(|select| Value::from(select.to_string()))),

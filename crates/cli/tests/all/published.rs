@@ -60,6 +60,33 @@ fn each_step_of_each_lab_has_a_figure() {
 }
 
 #[test]
+fn an_author_checks_a_file_strictly_and_draws_it_for_a_phone() {
+    let folder = Folder::new("own");
+    let file = format!("{}/mine.md", folder.path());
+    fs::create_dir_all(folder.path()).expect("a folder");
+    fs::write(&file, printed(&["lab", "new"]).replace("at = \"2.9s\"", "at = \"3.1s\"")).expect("a file");
+    printed(&["lab", "check", &file]);
+    let said = lightcone(&["lab", "check", "--strict", "--quiet", &file]);
+    assert_eq!(said.code, 1);
+    assert!(said.out.starts_with(&format!("{file}:")), "{}", said.out);
+    assert!(
+        said.out.contains(": Your turn\n") && said.out.contains("the challenge opens at 3.1 s"),
+        "{}",
+        said.out
+    );
+
+    printed(&["lab", "figures", folder.path(), &file, "--size", "phone", "--answers", "--no-caption"]);
+    for name in ["cover", "1", "2-answer", "3-solution"] {
+        let svg = folder.read(&format!("mine/{name}.svg"));
+        assert!(svg.contains("width=\"390\"") && !svg.contains("id=\"caption\""), "{name}");
+    }
+    assert!(
+        !folder.read("mine/2.svg").contains("vote?") && folder.read("mine/2-answer.svg").contains("vote?")
+    );
+    assert!(!Path::new(folder.path()).join("raft").exists(), "only the file is drawn");
+}
+
+#[test]
 fn a_card_tells_other_sites_what_a_link_to_a_lab_leads_to() {
     let folder = Folder::new("cards");
     printed(&["lab", "cards", folder.path()]);

@@ -39,6 +39,9 @@ pub struct View {
     /// What the picture is about; `None`: all of the run alike.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub focus: Option<Focus>,
+    /// An event whose selection draws no light cones: the one that decides a lab's question.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub marked: Option<EventId>,
     /// The pictures of state that stand at the lanes' ends, by name. A field of a node's view can be named, too. `None`: the
     /// usual ones in a picture with a focus, and otherwise none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -95,6 +98,7 @@ impl Default for View {
             stamps: Stamps::default(),
             request: None,
             focus: None,
+            marked: None,
             state: None,
             hide_future: false,
             text_px: MIN_TEXT_PX,

@@ -82,8 +82,9 @@ impl Painter<'_> {
         let present = Present::new(layout, moment);
         // How far along the picture is drawn.
         let known = if hides { weave.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
+        let marked = self.layout.view.marked.map(Selected::Event);
         self.still("cones", 0, false, true, &|pen| {
-            if let Some(related) = moment.related {
+            if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
                 cones::cones(pen, moment, lanes, weave, related);
             }
         });

@@ -1,7 +1,9 @@
 //! Each step is a scene. A strict check tells the author where it is not, and a reader learns why an attempt failed.
 
 use lightcone_diagram::focus;
-use lightcone_labs::{Beat, Checked, Judge, Lab, Scene, Scenes, Selection, check, check_strictly, read};
+use lightcone_labs::{
+    Beat, Checked, Judge, Lab, Room, Scene, Scenes, Selection, check, check_strictly, read,
+};
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
@@ -38,7 +40,7 @@ solution = [{ at = "500ms", do = "amnesia", node = "D" }]
 "#;
 
 /// Five Raft servers answer a busy client.
-const BUSY: &str = "protocol = \"raft\"\nuntil = \"3s\"";
+const BUSY: &str = "protocol = 'raft'\nuntil = '3s'\nworkload = { every = '20ms' }";
 
 const NIL: &str = r#"{ operation = { is = "get x", answer = "nil" } }"#;
 const ONE: &str = r#"{ operation = { is = "get x", answer = "1" } }"#;
@@ -83,7 +85,7 @@ fn answer(scenario: &str, step: String) -> Scene {
 #[test]
 fn a_crowd_of_messages_fails_unless_the_step_narrows_its_focus_or_says_why() {
     let crowd = "from = '1s'; to = '2s'; focus = ['all']";
-    let narrow = [step("from = '1s'; to = '2s'; focus = ['call put x 3']", "")];
+    let narrow = [step("from = '1s'; to = '2s'; focus = ['call put x 9']", "")];
     assert_mended(BUSY, &[step(crowd, "")], "groups of messages are in focus", &narrow);
     let excused = lab(BUSY, &[step(&format!("{crowd}; crowded = 'The load is the point.'"), "")]);
     assert!(!failures(check_strictly(&excused, all())).contains("groups of messages"));
@@ -96,14 +98,17 @@ fn a_focus_that_does_not_fit_its_frame_fails() {
 }
 
 #[test]
-fn a_label_that_cannot_be_read_whole_fails() {
-    let call = |value: &str| {
-        let script =
-            format!("[{{ at = '500ms', do = 'op', client = 'c1', op = 'put x {value}', node = 'A' }}]");
-        format!("```scenario\nscript = {script}\n```")
+fn a_label_without_room_fails() {
+    let at_once = |clients: u32| {
+        let call =
+            |n| format!("{{ at = '500ms', do = 'op', client = 'c{n}', op = 'put x {n}', node = 'A' }}, ");
+        let script: String = (1..=clients).map(call).collect();
+        let scenario = format!(
+            "```scenario\nnetwork.latency.constant = '10ms'\nworkload.clients = {clients}\nscript = [{script}]\n```"
+        );
+        [step("to = '600ms'; focus = ['to A']", &scenario)]
     };
-    let steps = |value: &str| [step("to = '600ms'; focus = ['call c1']; state = []", &call(value))];
-    assert_mended(AMNESIA, &steps(&"w".repeat(60)), "www", &steps("1"));
+    assert_mended(AMNESIA, &at_once(12), "has no room for its label", &at_once(2));
 }
 
 #[test]
@@ -165,6 +170,12 @@ fn an_answer_plays_to_the_event_that_decides_it_and_marks_it() {
     assert_eq!(scene.plays_from.map(|key| key.at), Some(Ns::ms(1_600)));
     let marks = focus::find(&*scene.run, scene.view.focus.as_ref().unwrap()).unwrap();
     assert!(marks.ops.iter().eq([&read.id]), "the read, and not the write before it");
+    let shapes = |name: &str| {
+        let (layout, frame) = scene.framed(Room::DESK);
+        let layers = layout.scene(&*scene.run, &frame).layers;
+        layers.iter().filter(|layer| layer.name == name).map(|layer| layer.shapes.len()).sum::<usize>()
+    };
+    assert!(shapes("selection") > 0 && shapes("cones") == 0, "a mark, and no light cones over the scene");
 }
 
 #[test]
