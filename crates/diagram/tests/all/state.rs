@@ -19,9 +19,9 @@ fn minority_with(groups: &str) -> Scenario {
     let text = format!(
         r#"{{"version": 1, "protocol": "raft", "nodes": 5, "seed": 10, "until": "2.5s",
         "workload": {{"clients": 2, "ops": []}}, "script": [
-        {{"at": "1s", "do": "partition", "groups": {groups}, "until": "2s"}},
-        {{"at": "1.22s", "do": "op", "client": "c2", "op": "put x 2", "node": "B"}},
-        {{"at": "1.22s", "do": "op", "client": "c1", "op": "put x 1", "node": "E"}}]}}"#
+        {{"id": 1, "at": "1s", "do": "partition", "groups": {groups}, "until": "2s"}},
+        {{"id": 2, "at": "1.22s", "do": "op", "client": "c2", "op": "put x 2", "node": "B"}},
+        {{"id": 3, "at": "1.22s", "do": "op", "client": "c1", "op": "put x 1", "node": "E"}}]}}"#
     );
     serde_json::from_str(&text).unwrap()
 }

@@ -1,0 +1,59 @@
+// State as pictures: they are chosen among the options, stay in sight while the diagram scrolls, and travel in links.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { copyLink, painted, pause, ready, until } from "./hands.mjs";
+import { open } from "./harness.mjs";
+
+/**
+ * What the pictures say to a screen reader.
+ * @param {import("playwright-core").Page} page
+ * @param {string} within
+ * @returns {Promise<string[]>}
+ */
+function pictures(page, within) {
+  return page.locator(`${within} .state-cell title`).allTextContents();
+}
+
+test("a reader chooses the logs: they stay at the lanes' ends, follow the playhead, and come with the link", async (t) => {
+  const context = { permissions: ["clipboard-read", "clipboard-write"] };
+  const { page, shot } = await open(t, { url: "#raft?t=900ms", viewport: { width: 1280, height: 720 }, context });
+  await ready(page);
+  await pause(page);
+  const tail = page.locator("svg.tail");
+  assert.equal(await tail.count(), 0);
+
+  await page.getByRole("button", { name: "Diagram options" }).click();
+  const choice = page.getByRole("group", { name: "State at the lanes' ends" });
+  await choice.getByLabel("log", { exact: true }).check();
+  await choice.getByLabel("election timer").check();
+  await page.keyboard.press("Escape");
+  await until(async () => (await tail.locator(".state-ring").count()) === 4, "a ring for each follower");
+  const said = await pictures(page, "svg.tail");
+  assert.equal(said.filter((title) => /^[A-E], log: no-op/.test(title)).length, 5, said.join("\n"));
+  await shot("state-tail");
+
+  const [before, pane] = [await tail.boundingBox(), await page.locator(".scroll").boundingBox()];
+  assert.ok(Math.abs(before.x + before.width - pane.x - pane.width) < 20, "it stands at the end of the pane");
+  const now = await page.locator("svg.body .now-line").boundingBox();
+  assert.ok(now.x < before.x, "it does not cover the playhead");
+
+  const linked = await open(t, { url: await copyLink(page), viewport: { width: 390, height: 844 }, colorScheme: "dark" });
+  await linked.page.locator("svg.tail").waitFor();
+  assert.deepEqual(await pictures(linked.page, "svg.tail"), said);
+  await linked.shot("state-phone");
+
+  await page.locator(".scroll").evaluate((scroll) => scroll.scrollBy(300, 0));
+  await painted(page);
+  assert.deepEqual(await tail.boundingBox(), before);
+  await page.keyboard.press("ArrowRight");
+  await until(async () => (await pictures(page, "svg.tail")).join() !== said.join(), "the timers to run down");
+  assert.deepEqual(await tail.boundingBox(), before);
+
+  const later = await pictures(page, "svg.tail");
+  await page.getByRole("button", { name: "Cluster" }).click();
+  await until(async () => (await pictures(page, ".cluster-picture")).length > 0, "the cluster's pictures");
+  assert.deepEqual((await pictures(page, ".cluster-picture")).sort(), later.sort());
+  await shot("state-cluster");
+});
