@@ -21,6 +21,7 @@ mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stills;
+mod stretch;
 pub(crate) mod strips;
 pub(crate) mod tail;
 pub(crate) mod through;
@@ -292,6 +293,11 @@ impl Layout {
     /// How much room the pictures of state take at the lanes' ends, in px along the time axis.
     pub fn tail(&self) -> f64 {
         self.tail.size
+    }
+
+    /// The room that heads and pictures of state take together, in px along the time axis. Neither scrolls.
+    pub fn pinned(&self) -> f64 {
+        self.gutter() + self.tail()
     }
 
     /// The view that it was made for, with sizes made sane.

@@ -13,7 +13,6 @@ use gloo::utils::window;
 use js_sys::{Array, Function, Object, Reflect};
 use lightcone_formats::link::Document;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::lab::fit;
 use lightcone_web::link;
 use serde_json::Value;
 use wasm_bindgen::{JsCast, JsValue};
@@ -71,13 +70,6 @@ impl Frame {
     /// The sandbox's own window.
     pub fn window(&self) -> Option<Window> {
         self.element()?.content_window()
-    }
-
-    /// Its size, and what there is room for in it.
-    pub fn size(&self) -> Option<fit::Window> {
-        let element = self.element()?;
-        let size = (f64::from(element.client_width()), f64::from(element.client_height()));
-        Some(fit::Window::new(size, self.bare))
     }
 
     /// Opens a document in it. The place of the one before is taken: Back leads to the step before, not through every run.
