@@ -57,7 +57,7 @@ pub fn Tail(props: &TailProps) -> Html {
     let onpointerdown = Callback::from(|event: PointerEvent| event.stop_propagation());
     html! {
         <svg ref={node} class="tail" width={width.to_string()} height={height.to_string()} viewBox={format!("{x} {y} {width} {height}")}
-            role="group" aria-label="State of the nodes" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
+            preserveAspectRatio="xMinYMin slice" role="group" aria-label="State of the nodes" oncontextmenu={onclick.clone()} {onclick} {onpointerdown}>
             <Layer {layer} />
         </svg>
     }

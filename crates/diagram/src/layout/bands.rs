@@ -1,16 +1,22 @@
 //! Places partitions as walls between tinted islands, and single cuts as small bands at the receiver.
 
 use lightcone_sim::ids::{EntryId, NodeId};
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, FateKind, Instant, Trace};
 
+use crate::base::palette::hue;
 use crate::base::place::{Place, at};
 use crate::base::view::View;
 use crate::content::names::name_of_cut;
 use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, talks};
 use crate::layout::lanes::Lanes;
 use crate::layout::weave::{Arrow, Weave};
+
+/// The hues of sides that no epoch tells apart. The first two are not those of the first epochs.
+const PLAIN: [usize; 4] = [3, 4, 6, 5];
 
 /// A script entry that cuts links, with its place across.
 #[derive(Clone, Debug)]
@@ -23,7 +29,7 @@ pub(crate) struct Band {
     pub name: String,
     pub is_partition: bool,
     pub strips: Vec<Strip>,
-    /// The lanes of its sides, each with the side's number.
+    /// The lanes of its sides, each with the side's hue.
     pub islands: Vec<(usize, Strip)>,
     pub gates: Vec<Gate>,
 }
@@ -54,7 +60,7 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
         .filter_map(|entry| {
             let &(from, to) = spans.get(&entry.id)?;
             let name = name_of_cut(scenario, &entry.action)?;
-            let (strips, islands) = match &entry.action {
+            let (strips, mut islands) = match &entry.action {
                 Action::Partition { groups, .. } => parted(
                     trace,
                     lanes,
@@ -66,10 +72,29 @@ pub(crate) fn bands(scenario: &Scenario, trace: &Trace, lanes: &Lanes, view: &Vi
                 }
                 _ => return None,
             };
+            if let Action::Partition { groups, .. } = &entry.action {
+                let hues = hues(trace, groups, to, view);
+                islands.iter_mut().for_each(|(side, _)| *side = hues[*side]);
+            }
             let is_partition = matches!(entry.action, Action::Partition { .. });
             Some(Band { entry: entry.id, from, to, name, is_partition, strips, islands, gates: Vec::new() })
         })
         .collect()
+}
+
+/// The hue of each side. Colour means the epoch, so sides that have come to different epochs get those.
+fn hues(trace: &Trace, groups: &[Vec<NodeId>], healed: Instant, view: &View) -> Vec<usize> {
+    let end = view.focus.as_ref().and_then(|focus| focus.to).or((!view.hide_future).then_some(Ns::NEVER));
+    let epoch = |group: &Vec<NodeId>| {
+        let now = Key::end_of(end?.min(healed.0.since(Ns(1))));
+        let servers = group.iter().filter(|node| !node.is_client());
+        servers.filter_map(|&node| trace.status(node, now)?.epoch).max().map(|epoch| usize::from(hue(epoch)))
+    };
+    let own: Set<usize> = groups.iter().filter_map(epoch).collect();
+    if own.len() == groups.len() {
+        return groups.iter().filter_map(epoch).collect();
+    }
+    (0..groups.len()).map(|side| PLAIN[side % PLAIN.len()]).collect()
 }
 
 /// Neighbouring lanes on one side: that side, and the places of the first and the last among the shown lanes.

@@ -10,9 +10,6 @@ use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
 
-/// How many tints sides have before they repeat.
-const TINTS: usize = 4;
-
 /// Half the width of a gate, in px.
 const GATE: f64 = 8.0;
 
@@ -30,14 +27,10 @@ pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &W
             let [near, far] = spans;
             (near.0.min(far.0) < to && near.1.max(far.1) > from).then_some(spans)
         };
-        for (place, (side, island)) in band.islands.iter().enumerate() {
+        for (place, (hue, island)) in band.islands.iter().enumerate() {
             if let Some(spans) = in_sight(island) {
                 let way = outline(pen, island, spans, (from, to));
-                pen.path(
-                    format!("{}-island-{place}", band.entry),
-                    format!("island side-{}", side % TINTS),
-                    way,
-                );
+                pen.path(format!("{}-island-{place}", band.entry), "island", way).hue(Some(*hue as u8));
             }
         }
         for (place, strip) in band.strips.iter().enumerate() {

@@ -247,7 +247,14 @@ fn the_sides_of_a_partition_are_islands_with_one_wall_between_them() {
     let y = |name: &str| layout.lane_y(name.parse().unwrap()).unwrap();
     let whole = scene(&*session, &view, Ns::ms(2_500));
     assert!(matches!(walls(&whole)[..], [(near, far)] if y("C") < near && far < y("D")));
-    assert!(count(&whole, "island side-0") > 0 && count(&whole, "island side-1") > 0);
+    let tints = |scene: &Scene| -> Vec<_> {
+        shapes(scene).filter(|shape| is(shape, "island")).filter_map(|shape| shape.epoch).take(2).collect()
+    };
+    assert_eq!(
+        tints(&framed(&*session, &about(&["all"], 1_200, 1_290), SPACE, 1_290)),
+        [2, 1],
+        "the terms of B and E"
+    );
     assert_eq!(count(&whole, "gate"), 0);
     let quiz = scene(&*session, &View { hide_future: true, ..view }, Ns::ms(900));
     assert_eq!(count(&quiz, "island") + count(&quiz, "band"), 0);

@@ -92,6 +92,10 @@ pub(crate) fn after(trace: &Trace, node: NodeId, count: u32) -> Key {
 pub(crate) fn described(session: &dyn Session, node: NodeId, count: u32, with_log: bool) -> Vec<Picture> {
     let now = after(session.trace(), node, count);
     let mut pictures = session.pictures(node, now);
+    // That a client holds nothing says less than its call.
+    pictures.retain(|picture| {
+        !node.is_client() || !matches!(&picture.form, Form::Set(items) if items.is_empty())
+    });
     pictures.retain_mut(|picture| {
         let Form::Countdown(Deadline::Timer(timer)) = &picture.form else { return true };
         let deadline = deadline_of(session, EventId { node, index: count }, timer);

@@ -29,7 +29,7 @@ pub(crate) struct Survey {
     /// The nodes that were read and had none of the subjects.
     pub blank: Set<NodeId>,
     /// How the clients' calls stood.
-    pub calls: Vec<Cell>,
+    pub calls: Vec<(NodeId, Cell)>,
     /// Whether each server's log is its own, so that an index means nothing to another.
     pub own_logs: bool,
 }
@@ -119,7 +119,9 @@ impl Survey {
             survey.subjects.push(subject);
         }
         let within = samples.iter().filter(|&&(.., is_within)| is_within);
-        survey.calls = within.filter_map(|&(node, count, _)| call(session, node, (count, count))).collect();
+        survey.calls = within
+            .filter_map(|&(node, count, _)| Some((node, call(session, node, (count, count))?)))
+            .collect();
         let log =
             |&(node, count, _): &(NodeId, u32, bool)| session.log(node, after(trace, node, count), 0, 0);
         survey.own_logs = samples.iter().take(1).filter_map(log).any(|log| log.shared.is_none());

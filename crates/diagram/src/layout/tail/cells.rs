@@ -23,6 +23,8 @@ pub(crate) const LINE: (f64, f64) = (1.85, 1.35);
 const MORE: f64 = 2.6;
 /// A longer row of pieces rather takes several lines.
 const LONG: f64 = 15.0;
+/// A longer log rather shows its end.
+const LOG: f64 = 19.0;
 /// No cell has room for more pieces.
 const MOST: usize = 48;
 
@@ -86,7 +88,8 @@ pub(crate) fn needs(subject: &Subject, height: f64) -> (f64, f64) {
     };
     let entry = widest(subject.within.iter().flat_map(|cell| &cell.pieces).map(wide)) + GAP;
     let whole = |cell: &Cell| match cell.order {
-        Order::Log(_, before) => entry * cell.pieces.len() as f64 + if before > 0 { MORE } else { 0.0 },
+        Order::Log(_, before) => (entry * cell.pieces.len() as f64 + if before > 0 { MORE } else { 0.0 })
+            .min(LOG.max(entry * 2.0 + MORE)),
         Order::Table(_) => 0.0,
         // The words of a countdown are longest between two events.
         Order::Figure(_) if matches!(cell.pieces[0].sign, Sign::Ring(_)) => BOX + GAP + width("88.8 ms", 1.0),

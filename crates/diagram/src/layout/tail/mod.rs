@@ -34,6 +34,8 @@ const USEFUL: f64 = 11.0;
 const SHARE: (f64, f64) = (0.28, 0.42);
 /// So many rows stand below lanes that run down, however little room there is.
 const ROWS: usize = 5;
+/// At most so many of them stand side by side.
+const ABREAST: usize = 3;
 
 /// Where the pictures of state stand. Lengths are in heights of the text, from the tail's top left corner.
 #[derive(Debug, Default)]
@@ -130,7 +132,8 @@ impl Tail {
         let height = (layout.lanes.gap / text - 0.3).min(8.0);
         let room = layout.space.along_px / text * share(&layout.view) - 2.0 * EDGE;
         let wide = self.divide(&layout.view, (room, height));
-        let calls = self.survey.calls.iter().map(|call| wanted(&call.pieces, height)).fold(0.0, f64::max);
+        let calls =
+            self.survey.calls.iter().map(|(_, call)| wanted(&call.pieces, height)).fold(0.0, f64::max);
         self.room = (wide.max(calls.min(room)), height);
         self.size = ((self.room.0 + 2.0 * EDGE) * text).ceil();
         self.blocks = vec![EDGE];
@@ -141,47 +144,45 @@ impl Tail {
     /// Lanes that run down are too narrow for pictures. So the rows stand below them, each after its node's name.
     fn below(&mut self, layout: &Layout, session: &dyn Session) {
         let (text, survey) = (layout.view.text_px, self.survey.clone());
-        let has_calls = |node| session.trace().lane(node).is_some_and(|lane| !lane.ops.is_empty());
-        let (mut nodes, callers): (Vec<NodeId>, Vec<NodeId>) =
+        let (mut nodes, mut callers): (Vec<NodeId>, Vec<NodeId>) =
             layout.single_lanes().partition(|node| !survey.blank.contains(node));
-        let callers: Vec<NodeId> = callers.into_iter().filter(|&node| has_calls(node)).collect();
+        callers.retain(|node| survey.calls.iter().any(|(client, _)| client == node));
         let name = |&node: &NodeId| bold_width(&name_of(session.scenario(), node), 1.0) + 0.7;
         self.name = nodes.iter().chain(&callers).map(name).fold(1.0, f64::max);
         let across = layout.lanes.size.min(layout.space.across_px.max(text * 24.0)) / text - 2.0 * EDGE;
         let wide = self.divide(&layout.view, (across - self.name, LINE.0));
-        let abreast = (((across + APART) / (self.name + wide + APART)) as usize)
-            .clamp(1, nodes.len().div_ceil(2).max(1));
-        let step = (across + APART) / abreast as f64;
-        let cells = || {
-            survey
-                .subjects
-                .iter()
-                .zip(&self.columns)
-                .flat_map(|(subject, &(_, room))| subject.within.iter().map(move |cell| (cell, room)))
-        };
-        let has_second_line = cells().any(|(cell, _)| matches!(cell.order, Order::Table(_)));
-        let top = if has_second_line { 3.0 } else { 1.7 };
+        let abreast = (((across + APART) / (self.name + wide + APART)) as usize).clamp(1, ABREAST);
+        let columns = || survey.subjects.iter().zip(&self.columns);
+        let cells =
+            || columns().flat_map(|(subject, column)| subject.within.iter().map(|cell| (cell, column.1)));
+        let top = if cells().any(|(cell, _)| matches!(cell.order, Order::Table(_))) { 3.0 } else { 1.7 };
         let room = layout.space.along_px / text * share(&layout.view) - top;
         let most = ((room / LINE.0) as usize).max(ROWS) * abreast;
         if nodes.len() > most {
             self.more = nodes.len() - (most - 1);
             nodes.truncate(most - 1);
-        } else if (nodes.len() + callers.len()).div_ceil(abreast) as f64 * LINE.0 <= room {
-            // A client's bar shows its call too, so its row is the first to go.
-            nodes.extend(callers);
         }
-        let lines = (nodes.len() + self.more.min(1)).div_ceil(abreast).max(1);
+        // Logs are compared index by index, so they stand one below the other.
+        let has_logs = cells().any(|(cell, _)| matches!(cell.order, Order::Log(..))) && nodes.len() <= ROWS;
+        let lines = if has_logs { nodes.len() } else { (nodes.len() + self.more.min(1)).div_ceil(abreast) };
+        // A client's bar shows its call too, so its row is the first to go.
+        let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
+        let has_callers = self.more == 0 && with_callers <= lines.max(ROWS - 1);
+        let lines = if has_callers { with_callers } else { lines }.max(1);
+        let headed = nodes.len().div_ceil(lines);
+        nodes.extend(callers.into_iter().filter(|_| has_callers));
+        let step = (across + APART) / (nodes.len() + self.more.min(1)).div_ceil(lines).max(1) as f64;
         let whole = cells().map(|(cell, room)| height_of(cell, room)).fold(0.0, f64::max);
         let height = whole.min(room / lines as f64).max(LINE.0);
-        self.room = (step - APART - self.name, height);
-        self.blocks =
-            (0..nodes.len().div_ceil(lines)).map(|block| EDGE + self.name + step * block as f64).collect();
+        let left = EDGE + self.name;
         let row = |(place, &node): (usize, &NodeId)| Row {
             node,
-            x: self.blocks[place / lines],
+            x: left + step * (place / lines) as f64,
             y: top + height * ((place % lines) as f64 + 0.5),
         };
         self.rows = nodes.iter().enumerate().map(row).collect();
+        self.room = (step - APART - self.name, height);
+        self.blocks = (0..headed).map(|block| left + step * block as f64).collect();
         self.size = ((top + height * lines as f64 + 0.3) * text).ceil();
     }
 
