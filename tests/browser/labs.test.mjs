@@ -68,10 +68,10 @@ test("a lab from start to end, with a wrong and a right prediction and a challen
   const { page, sandbox, shot } = await own(t);
   await heading(page, "Everybody waits");
   await at(sandbox, 100);
-  const future = sandbox.getByText("The rest of this run is hidden.");
-  assert.ok(await future.isVisible(), "what comes is hidden");
+  const future = sandbox.locator('svg.body [data-target="event C:2"]');
+  assert.equal(await future.count(), 0, "what comes is hidden");
   assert.match(await predict(page, "Server A"), /^Not so\. Names and places/);
-  await future.waitFor({ state: "hidden" });
+  await future.first().waitFor({ state: "attached" });
   assert.match(await predict(page, "Server C"), /^Right\. Its timer fires/);
   await shot("lab-predicted");
 

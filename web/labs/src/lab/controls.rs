@@ -68,8 +68,7 @@ pub fn use_controls(
             let timer = wanted.clone().map(|Moved { settings, last, .. }| {
                 Timeout::new(REST, move || match lab.controlled(step, &settings, &code::loaded()) {
                     Ok(scenario) => {
-                        let scene = scene(&lab, step, &scenario, is_asked);
-                        frame.replace(&Document { quiz: is_asked || is_presented, ..scene });
+                        frame.replace(&scene(&lab, step, &scenario, is_asked, is_presented));
                         last_good.set(Some(scenario));
                         refusal.set(None);
                     }
@@ -98,14 +97,16 @@ pub fn use_controls(
     Controls { known: known.clone(), step, settings, reports, refusal, onset, are_moved: scenario != own }
 }
 
-/// The step's scene over a run of its controls. After a question or a task, what matters is how the scene ends.
-fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool) -> Document {
+/// The step's scene over a run of its controls. It stands at its end after a question or a task, where the result matters, and
+/// before an audience, who do not see the future.
+fn scene(lab: &Lab, step: usize, scenario: &Scenario, is_asked: bool, is_presented: bool) -> Document {
     let opening = stage::document(lab, step, Some(&Document::from(scenario.clone())), is_asked);
     let is_after = lab.steps.get(step).is_some_and(|of| of.controls.iter().any(|control| control.is_after));
-    match Look::from_map(&opening.view).view.focus.and_then(|focus| focus.to) {
-        Some(end) if is_after && !is_asked => stage::at(&opening, Key::end_of(end), None),
+    let scene = match Look::from_map(&opening.view).view.focus.and_then(|focus| focus.to) {
+        Some(end) if !is_asked && (is_after || is_presented) => stage::at(&opening, Key::end_of(end), None),
         _ => opening,
-    }
+    };
+    Document { quiz: is_asked || is_presented, ..scene }
 }
 
 fn controls_of(known: &Known, step: usize) -> &[Control] {

@@ -1,8 +1,13 @@
 //! Decides which run the sandbox shows when the reader comes to a step, or the lecture to a beat.
 
+use lightcone_diagram::Focus;
+use lightcone_diagram::focus::find;
 use lightcone_formats::link::Document;
-use lightcone_labs::Beat;
+use lightcone_labs::{Beat, Lab};
+use lightcone_sim::order::Key;
 use lightcone_web::lab::stage;
+use lightcone_web::store::look::Look;
+use lightcone_web::store::run::Run;
 use yew::prelude::*;
 
 use crate::course::Known;
@@ -41,7 +46,7 @@ pub fn use_stage(
             if let Some((home, made)) = home.filter(|_| !is_controlled) {
                 remember(&known.id, home, &made, *helped);
             }
-            return frame.open(&stage::before_audience(lab, *step, *beat));
+            return frame.open(&before_audience(lab, *step, *beat));
         }
         let before = before.replace(Some(*step));
         let (done, today) = (progress.of(&known.id), today());
@@ -80,4 +85,31 @@ pub fn use_edited(known: &Known, step: usize, is_presented: bool) -> bool {
         set.set(*is_presented && recall(known, *step).is_some_and(|mine| differs(known, *step, &mine.made)));
     });
     *is_edited
+}
+
+/// A beat's scene for an audience, who never see the future. A step that tells of later marks plays on to them. Any other
+/// frame ends at the playhead, so that no room is kept for what is hidden.
+fn before_audience(lab: &Lab, step: usize, beat: Beat) -> Document {
+    let mut document = stage::before_audience(lab, step, beat);
+    let look = Look::from_map(&document.view);
+    let now = document.playhead.unwrap_or(Key::START).at;
+    let reaches_on = |focus: &Focus| !look.opens.plays && focus.to.is_some_and(|to| to > now);
+    let Some(mut focus) = look.view.focus.clone().filter(reaches_on) else { return document };
+    let Ok(run) = Run::whole(&document.scenario) else { return document };
+    let session = run.session();
+    let tells = lab.steps.get(step).is_some_and(|of| of.prediction.is_none() && of.task.is_none());
+    let last =
+        find(&*session, &focus).ok().filter(|_| tells && !focus.on.is_empty()).map(|marks| marks.span.1);
+    if let Some(last) = last.filter(|&last| last > now) {
+        document.view.insert("plays".to_owned(), Key::end_of(last).to_string().into());
+    } else if focus.from.is_none_or(|from| from < now) {
+        let past = Focus { on: Vec::new(), to: Some(now), ..focus };
+        focus
+            .on
+            .retain(|subject| find(&*session, &Focus { on: vec![subject.clone()], ..past.clone() }).is_ok());
+        document.view.extend(
+            serde_json::to_value(Focus { on: focus.on, ..past }).map(|focus| ("focus".to_owned(), focus)),
+        );
+    }
+    document
 }
