@@ -106,6 +106,16 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64) -> Vec<String> {
     lines
 }
 
+/// The same with lines of about one length, so that no word stands alone at the end.
+pub(crate) fn wrap_evenly(text: &str, size: f64, room: f64) -> Vec<String> {
+    let widest = wrap(text, size, room);
+    let narrower = (6..10).map(|tenths| wrap(text, size, room * f64::from(tenths) / 10.0));
+    narrower
+        .into_iter()
+        .find(|lines| lines.len() == widest.len() && lines.join(" ") == widest.join(" "))
+        .unwrap_or(widest)
+}
+
 /// A length of time with at most three digits that count: `412 ms`, `3.05 ms`.
 pub fn brief(time: Ns) -> String {
     let (unit, scale) = match time.0 {

@@ -9,6 +9,8 @@ use lightcone_sim::trace::{EventKind, EventRecord, Lane, Trace};
 
 use crate::base::text::brief;
 
+use crate::base::view::View;
+
 /// What to say of a node's clock at a moment; empty for one that runs true. Where the node sets its clock for itself, that
 /// clock is told, and not its machine's.
 pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
@@ -20,6 +22,14 @@ pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
         (beyond + beyond.signum() * step / 2) / step * step
     });
     words_of(clock.segment(now.at, now.rank), now.at, corrected)
+}
+
+/// Whether the picture tells what the nodes' clocks show. Where many clocks are off, a scene does so only if its state has them.
+pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
+    let is_off = |segment: &Segment| !words_of(segment, segment.from, None).is_empty();
+    let mut off = trace.lanes().filter(|(_, lane)| lane.clock.segments().iter().any(is_off));
+    let is_named = view.state.as_ref().is_none_or(|names| names.iter().any(|name| name == "clock"));
+    view.focus.is_none() || is_named || off.nth(3).is_none()
 }
 
 /// A time with more signs is told in short: nobody wrote it.

@@ -6,10 +6,12 @@
 use std::rc::Rc;
 
 use lightcone_sim::ids::{EventId, MsgId};
+use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_sim::trace::Trace;
+use lightcone_sim::trace::{Instant, Trace};
 
+use crate::base::scene::Target;
 use crate::base::view::{Flow, Space, TimeScale, View};
 use crate::content::flights::ending;
 use crate::content::focus::Marks as InFocus;
@@ -100,17 +102,17 @@ impl<'a> Framing<'a> {
         let soon = (to + Ns(usual.saturating_mul(3))).min(trace.reached());
         let end = records().map(|record| record.fate.at.0).filter(|&at| at <= soon).fold(to, Ns::max);
         let span = (focus.span.0, if view.hide_future { to } else { end });
-        let slots = slots(trace, plain, focus, span, end);
-        let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
-        Framing {
-            session,
-            view,
-            space: plain.space,
-            focus,
-            span,
-            px_per_s: USUAL / usual.max(1) as f64,
-            marks,
+        // A span of the state, such as a commit wait, is no idle time: it gets the room of a few messages, unbroken.
+        let busy = busy(session, plain, span);
+        let usual = busy.iter().map(|(from, to)| to.since(*from).0 / 3).fold(usual.max(1), u64::max);
+        let mut slots = slots(trace, plain, focus, span, end);
+        for (from, to) in busy {
+            let steps = from.0.div_ceil(usual)..=to.0 / usual;
+            slots.extend(steps.map(|step| free((Ns(step * usual), 0), None)));
         }
+        slots.sort_by_key(|slot| slot.at);
+        let marks = Marks::of_slots(trace, view, &plain.lanes, slots);
+        Framing { session, view, space: plain.space, focus, span, px_per_s: USUAL / usual as f64, marks }
     }
 
     fn zoom(&self, factor: f64) -> f64 {
@@ -214,6 +216,24 @@ impl<'a> Framing<'a> {
     }
 }
 
+/// From when to when the spans of the state last that begin in the frame at an event in focus.
+fn busy(session: &dyn Session, plain: &Layout, (from, to): (Ns, Ns)) -> Vec<(Ns, Ns)> {
+    let time = |id: EventId| session.trace().event(id).map(|event| event.at());
+    let window = (plain.x_of((from, 0)) - 1.0, plain.x_of((to, u32::MAX)));
+    let spans = plain.spans(session, window, plain.hidden_after().map(Key::end_of));
+    let in_focus = spans.iter().filter(|span| !plain.folds.is_aside(Target::Event(span.begin)));
+    let lasts = in_focus.filter_map(|span| {
+        let end = span.end.and_then(|index| time(EventId { index, ..span.begin }));
+        Some((time(span.begin)?, end.map_or(to, |end| end.min(to))))
+    });
+    lasts.collect()
+}
+
+/// A place on the axis that belongs to no lane.
+fn free(at: Instant, cause: Option<MsgId>) -> Slot {
+    Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause }
+}
+
 /// Whether an event has a place of its own within the frame.
 fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
     focus.events.contains(&id) || trace.event(id).is_some_and(|event| !event.kind.is_activation())
@@ -224,7 +244,6 @@ fn has_place(trace: &Trace, focus: &InFocus, id: EventId) -> bool {
 fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed: Ns) -> Vec<Slot> {
     let mut slots = collect_slots(trace, &plain.view, &plain.lanes, &plain.folds);
     let is_logical = plain.view.scale == TimeScale::Logical;
-    let free = |at, cause| Slot { at, lane: usize::MAX, owner: None, room: 0.0, drawn: true, cause };
     slots.retain_mut(|slot| {
         if !(span.0..=span.1).contains(&slot.at.0) {
             return is_logical || !(span.0..=landed).contains(&slot.at.0);
@@ -253,6 +272,5 @@ fn slots(trace: &Trace, plain: &Layout, focus: &InFocus, span: (Ns, Ns), landed:
             slots.push(free((at, 0), None));
         }
     }
-    slots.sort_by_key(|slot| slot.at);
     slots
 }

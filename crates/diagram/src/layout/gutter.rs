@@ -4,9 +4,9 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::session::Session;
 
 use crate::base::text::{bold_width, width};
-use crate::base::view::Flow;
+use crate::base::view::{Flow, View};
 use crate::content::names::name_of;
-use crate::content::status::words_of;
+use crate::content::status::{tells_clocks, words_of};
 use crate::layout::lanes::Lanes;
 
 /// The least and the most width of a gutter, by the size of text.
@@ -28,17 +28,18 @@ const MOST_LINES: f64 = 4.0;
 pub(crate) const APART: f64 = 0.5;
 
 /// Width (left to right) or height (top to bottom) of the heads.
-pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, flow: Flow, text: f64) -> f64 {
-    let shown = lanes.shown();
+pub(crate) fn gutter(session: &dyn Session, lanes: &Lanes, view: &View) -> f64 {
+    let (shown, flow, text) = (lanes.shown(), view.flow, view.text_px);
     if flow == Flow::TopToBottom {
         let roles = shown.iter().flat_map(|&node| roles(session, node));
         let lines = roles.map(|role| lines_for(&role, lanes.gap, text)).fold(1.0, f64::max);
         return text * (ABOVE + LINE * (lines.min(MOST_LINES) - 1.0));
     }
     let scenario = session.scenario();
+    let has_clocks = tells_clocks(session.trace(), view);
     let widest = shown.iter().map(|&node| {
         let name = bold_width(&name_of(scenario, node), text * 1.25);
-        let clock = session.trace().lane(node).map_or(0.0, |lane| {
+        let clock = session.trace().lane(node).filter(|_| has_clocks).map_or(0.0, |lane| {
             // Room for any number, so that nothing moves while it changes.
             let corrected = lane.corrections.first().map(|_| 888_800_000);
             let states =

@@ -7,6 +7,8 @@ use lightcone_sim::trace::Instant;
 
 use crate::base::place::Words;
 use crate::base::scene::{Anchor, Target};
+use crate::base::text::wrap_evenly;
+use crate::base::view::MIN_TEXT_PX;
 
 /// Sine and cosine of an angle of no more than a right angle, in degrees. As near as text needs, and the same everywhere.
 pub(crate) fn turn(degrees: f64) -> (f64, f64) {
@@ -306,6 +308,42 @@ impl Ground {
         let (_, words) = best?;
         self.take_text(&words);
         Some(words)
+    }
+
+    /// Places a sentence where no arrow crosses it, as near to a point as can be: in any width, and large text smaller if need be.
+    pub fn place_sentence(&mut self, words: &Words, near: (f64, f64)) -> Option<Vec<Words>> {
+        let (left, top, right, bottom) = self.bounds;
+        let steps = |from: f64, to: f64, step: f64| {
+            (0..((to - from) / step) as u32).map(move |n| from + f64::from(n) * step)
+        };
+        let mut middles: Vec<(f64, f64)> = steps(left, right, words.size * 1.5)
+            .flat_map(|x| steps(top, bottom, words.size * 0.4).map(move |y| (x, y)))
+            .collect();
+        let away = |(x, y): (f64, f64)| (x - near.0).hypot(y - near.1);
+        middles.sort_by(|&one, &other| away(one).total_cmp(&away(other)));
+        let nearest = |size: f64, column: f64| {
+            let lines = wrap_evenly(&words.content, size * words.weight(), column * size);
+            let line = |(content, place): (String, u32)| Words {
+                x: 0.0,
+                y: f64::from(place) * size * 1.2,
+                anchor: Anchor::Middle,
+                size,
+                content,
+                ..*words
+            };
+            let lines: Vec<Words> = lines.into_iter().zip(0..).map(line).collect();
+            let area = Area::around(&lines).padded(size * 0.3, 0.0);
+            let &(x, y) =
+                middles.iter().find(|&&(x, y)| self.crossings(&Area { x, y, ..area }) == Some(0))?;
+            let moved = |line: Words| Words { x, y: line.y + y - area.y, ..line };
+            Some((away((x, y)), lines.into_iter().map(moved).collect::<Vec<Words>>()))
+        };
+        let (_, block) = [words.size, (words.size * 0.75).max(MIN_TEXT_PX)].into_iter().find_map(|size| {
+            let blocks = [24.0, 16.0, 34.0, 52.0].into_iter().filter_map(|column| nearest(size, column));
+            blocks.min_by(|one, other| one.0.total_cmp(&other.0))
+        })?;
+        block.iter().for_each(|line| self.take_text(line));
+        Some(block)
     }
 
     /// Places several lines of text as one block, all or none: the first place that is free and that the fewest

@@ -24,7 +24,7 @@ pub(crate) fn scaled(session: &dyn Session, view: &View, factor: f64) -> (Gaps, 
         slant: usual.slant * by,
         // Idle time is cut short sooner, where that gains room.
         idle: usual.idle * (by / 2.0).max(0.75).min(by),
-        broken: usual.broken * by.clamp(0.4, 1.25),
+        broken: usual.broken * (by * 0.4).clamp(0.35, 1.2),
     };
     with_words(session, view, by.min(1.0), (gaps, column(view, 1.0) * by))
 }

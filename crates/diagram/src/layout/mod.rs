@@ -141,7 +141,7 @@ impl Layout {
         let pulses = pulses(&folds, trace, &lanes, &weave);
         let stills = stills(trace, &weave);
         let throughs = throughs(session, &lanes, &weave, &folds);
-        let gutter = gutter(session, &lanes, view.flow, view.text_px);
+        let gutter = gutter(session, &lanes, &view);
         let numbers = Numbers::new(trace, &weave.axis, (&view, space.px_per_s), weave.end);
         Layout {
             view,
@@ -180,7 +180,7 @@ impl Layout {
         let heads = |view: &View| (view.order.clone(), view.hidden_nodes.clone(), view.flow, view.text_px);
         let gutter = match known.filter(|known| heads(&known.view) == heads(&view)) {
             Some(known) => known.gutter,
-            None => gutter(session, &lanes, view.flow, view.text_px),
+            None => gutter(session, &lanes, &view),
         };
         let numbers = Numbers::new(trace, &weave.axis, (&view, space.px_per_s), weave.end);
         let folds = known.filter(|known| known.folds_as(&view)).map(|known| known.folds.clone());

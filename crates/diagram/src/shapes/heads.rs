@@ -14,7 +14,7 @@ use crate::base::view::{Flow, Stamps};
 use crate::content::groups::name_of_group;
 use crate::content::names::name_of;
 use crate::content::stale::Stale;
-use crate::content::status::{clock_words, condition};
+use crate::content::status::{clock_words, condition, tells_clocks};
 use crate::layout::Layout;
 use crate::layout::gutter::{APART, LINE, parts, role_lines};
 use crate::shapes::pen::Pen;
@@ -104,7 +104,7 @@ fn summary(layout: &Layout, session: &dyn Session, node: NodeId, now: Key) -> Su
         role,
         hue: status.and_then(|status| status.epoch).map(hue),
         condition,
-        clock: clock_words(trace, node, now),
+        clock: if tells_clocks(trace, &layout.view) { clock_words(trace, node, now) } else { String::new() },
     }
 }
 

@@ -14,6 +14,7 @@ use crate::base::place::{Place, Words, at};
 use crate::base::scene::Target;
 use crate::base::text::grouped;
 use crate::base::view::Flow;
+use crate::content::status::tells_clocks;
 use crate::layout::labels::{About, Area, Caption, Ground, Line};
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::{digits_of, seconds_text};
@@ -123,9 +124,9 @@ impl<'a> Writer<'a> {
             let (long, high) = ((other.along - one.along) / 2.0, (other.across - one.across) / 2.0);
             self.ground.take(self.area(one.along + long, one.across + high, long, high));
         }
-        for gap in
-            layout.weave.axis.breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon))
-        {
+        // In a frame the words matter more than the zigzag of a break, and lie over it.
+        let breaks = if layout.window().is_some() { &[][..] } else { &layout.weave.axis.breaks };
+        for gap in breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon)) {
             let middle = (gap.from + gap.to) / 2.0;
             let half = (layout.lanes.to - layout.lanes.from) / 2.0;
             self.ground.take_lane(self.area(middle, layout.lanes.from + half, 7.0, half));
@@ -244,12 +245,15 @@ impl<'a> Writer<'a> {
         let event_at = self.flow().xy(at(x, across));
         let is_near = |block: &&Vec<Words>| {
             let area = Area::around(block);
-            let is_in_sight = self.layout.window().is_some()
-                || (area.x - event_at.0).abs() + area.half.0 <= self.text * 16.0;
-            is_in_sight && block.iter().all(|line| !line.content.ends_with('…'))
+            (area.x - event_at.0).abs() + area.half.0 <= self.text * 16.0
+                && block.iter().all(|line| !line.content.ends_with('…'))
         };
-        let clear =
-            attempts.iter().find_map(|blocks| self.ground.place_block(blocks.iter().filter(is_near), 0));
+        let clear = match self.layout.window() {
+            Some(_) => self.ground.place_sentence(&words, event_at),
+            None => {
+                attempts.iter().find_map(|blocks| self.ground.place_block(blocks.iter().filter(is_near), 0))
+            }
+        };
         let placed =
             clear.or_else(|| attempts.iter().find_map(|blocks| self.ground.place_block(blocks, usize::MAX)));
         let Some(placed) = placed else { return };
@@ -296,6 +300,9 @@ impl<'a> Writer<'a> {
     /// What clocks show that do not run true, at some of their ticks.
     pub fn clocks(&mut self) {
         let layout = self.layout;
+        if !tells_clocks(self.session.trace(), &layout.view) {
+            return;
+        }
         let view = (&layout.view, layout.space.px_per_s);
         for (node, line) in self.session.trace().lanes() {
             let Some(across) = layout.lanes.across(node) else { continue };
