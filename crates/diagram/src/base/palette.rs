@@ -53,6 +53,7 @@ const PROPERTIES: &[Property] = &[
     ("lc-plain", "#7b8794", "#8492a2"),
     ("lc-gold", "#f5c518", "#ffd54a"),
     ("lc-gold-ink", "#14202e", "#10161f"),
+    ("lc-changed", "#ffeda0", "#40360e"),
     ("lc-alarm", "#c93c00", "#ff7a3d"),
     ("lc-alarm-text", "#a83200", "#ff9a6b"),
     ("lc-alarm-wash", "#fbe6dc", "#3b2218"),
