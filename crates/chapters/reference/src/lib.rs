@@ -183,7 +183,12 @@ impl<P: Managed> Monitor<P> for Consistent {
             return;
         }
         if let Some((other, decided, at)) = self.decided.iter().find(|(_, decided, _)| *decided != state) {
-            let text = format!("{node} has {}, and {other} has {}.", state.word(), decided.word());
+            let (now, before) = (state.word(), decided.word());
+            let text = if *other == node {
+                format!("{node} has {now}, although it had {before} before.")
+            } else {
+                format!("{node} has {now}, and {other} has {before}.")
+            };
             report.violated(text, [*at]);
         }
         self.decided.push((node, state, seen.event));

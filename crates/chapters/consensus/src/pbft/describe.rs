@@ -5,7 +5,7 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::replicated::{Index, Outcome, command_text as text};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::pictures::{Form, Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
 use super::messages::Msg;
@@ -114,6 +114,10 @@ pub(super) fn pictures(pbft: &Pbft, state: Option<&State>, stable: &Stable) -> V
         let backups = votes(&replica.prepares, n, what).filter(|&node| node != pbft.primary(proposal.view));
         pictures.push(count("prepares", 1 + backups.count()));
         pictures.push(count("commits", votes(&replica.commits, n, what).count()));
+    }
+    if let Some((n, proposal)) = open().next() {
+        let phase = if is_prepared(n, proposal) { "commit" } else { "prepare" };
+        pictures.push(Picture::new("phases", Form::Span(phase.to_owned())).of_epoch(proposal.view + 1));
     }
     pictures.push(drawn::store(&replica.machine));
     pictures

@@ -84,8 +84,14 @@ fn server_view(raft: &Raft, server: &Server, stable: &Stable) -> View {
             list(waiting.map(|read| format!("{}'s {}", read.request.client, read.request.serial))),
         )
     };
-    let before = stable.log.last_index().0.saturating_sub(LOG_SHOWN).max(stable.log.discarded().0);
-    View { log: items(&stable.log, server.commit_index, before, LOG_SHOWN), log_before: before, ..view }
+    let (log, log_before) = last_items(&stable.log, server.commit_index);
+    View { log, log_before, ..view }
+}
+
+/// The end of a log, and how many entries stand before it.
+pub(super) fn last_items(log: &Log, commit_index: Index) -> (Vec<LogItem>, u64) {
+    let before = log.last_index().0.saturating_sub(LOG_SHOWN).max(log.discarded().0);
+    (items(log, commit_index, before, LOG_SHOWN), before)
 }
 
 /// A stretch of a server's log. What it knows to be committed is in memory, and lost in a crash.

@@ -6,9 +6,9 @@ use lightcone_sim::pictures::{Deadline, Form, Picture};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::time::Ns;
 
-use super::Raft;
 use super::messages::Timer;
 use super::state::{Role, Server, Stable};
+use super::{Raft, describe};
 use crate::drawn;
 
 pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Picture> {
@@ -50,5 +50,11 @@ pub(super) fn of_server(raft: &Raft, server: &Server, stable: &Stable) -> Vec<Pi
         picture.epoch = Some(stable.current_term.0);
     }
     pictures.push(drawn::store(&server.machine));
+    // The log as the paper's Figure 7 draws it: each entry shows its term.
+    let (mut items, before) = describe::last_items(&stable.log, server.commit_index);
+    for item in &mut items {
+        item.text = item.epoch.unwrap_or_default().to_string();
+    }
+    pictures.push(Picture::new("terms", Form::Log { items, before }));
     pictures
 }

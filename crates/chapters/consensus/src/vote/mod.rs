@@ -461,7 +461,7 @@ impl Protocol for Vote {
             .votes
             .iter()
             .map(|(from, value)| Item::new(value).version(from).standing(Standing::Tentative));
-        let mut pictures = vec![Picture::set("votes", votes)];
+        let mut pictures = Vec::from_iter((!client.votes.is_empty()).then(|| Picture::set("votes", votes)));
         pictures.extend(
             client
                 .learned

@@ -69,6 +69,7 @@ fn a_pbft_backup_goes_through_the_phases() {
     assert_eq!(form(&story, B, 525, "phase"), phase("pre-prepared"));
     assert_eq!(form(&story, B, 525, "prepares"), Some(Form::Count { have: 2, need: 3, of: 4 }));
     assert_eq!(form(&story, B, 535, "phase"), phase("prepared"));
+    assert_eq!(form(&story, B, 535, "phases"), Some(Form::Span("commit".to_owned())));
     assert_eq!(form(&story, B, 535, "commits"), Some(Form::Count { have: 1, need: 3, of: 4 }));
     assert_eq!(form(&story, B, 545, "store"), Some(Form::Set(vec![Item::new("x=1")])));
 }
