@@ -46,7 +46,7 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   await shows(page, "Everybody waits", "answer");
   assert.match(await page.locator(".caption-choices .right").innerText(), /Server C/);
   await page.locator(".caption-because").getByText("Its timer fires at 165 ms.").waitFor();
-  await at(sandbox, 450);
+  await at(sandbox, 200);
   await until(async () => (await events()) > before, "the run");
   await shot("lab-lecture-answer");
 
@@ -152,7 +152,7 @@ test("an audience has not rehearsed: a question is asked again; and nothing show
   await page.getByRole("button", { name: "Next part" }).click();
   await page.keyboard.press("PageDown");
   await shows(page, "Undo the split", "solution");
-  await at(sandbox, 2500);
+  await at(sandbox, 2190);
   await page.keyboard.press("v");
   await page.locator('[data-verdict="not-yet"]').waitFor();
   await until(async () => (await script()) === 2, "the reader's own run");
