@@ -68,9 +68,10 @@ pub fn view(view: View, disk: &Received) -> View {
     disk.messages.keys().fold(view, |view, text| view.durable("message", text))
 }
 
-/// A server's messages, and after them others that it has only heard of.
-pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Picture {
-    Picture::set("messages", disk.messages.keys().map(Item::new).chain(announced))
+/// A server's messages, and after them others that it has only heard of. Without any, nothing is drawn.
+pub(crate) fn picture(disk: &Received, announced: impl Iterator<Item = Item>) -> Option<Picture> {
+    let items = disk.messages.keys().map(Item::new).chain(announced).collect_vec();
+    (!items.is_empty()).then(|| Picture::set("messages", items))
 }
 
 /// The messages that a server has taken: two that speak of one message and two arrivals break [`ONCE`].

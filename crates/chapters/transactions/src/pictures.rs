@@ -1,4 +1,4 @@
-//! The picture that most protocols of this chapter have: a node's items.
+//! The parts of pictures that this chapter's protocols share.
 
 use std::fmt::Display;
 
@@ -20,4 +20,10 @@ pub(crate) fn pending(key: &Key, value: Option<&Value>) -> Item {
 /// Items that have one version each.
 pub(crate) fn items(items: &TreeMap<Key, Value>) -> Picture {
     Picture::set("items", items.iter().map(|(key, value)| committed(key, value)))
+}
+
+/// A set that is not worth drawing while it is empty, such as locks.
+pub(crate) fn if_any(name: &'static str, items: impl Iterator<Item = Item>) -> Option<Picture> {
+    let mut items = items.peekable();
+    items.peek().is_some().then(|| Picture::set(name, items))
 }

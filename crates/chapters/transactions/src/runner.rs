@@ -8,14 +8,12 @@ use lightcone_kit::txn::items::{Items, Seen};
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::{Outcome, Ret, Why, shown};
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{Ctx, Protocol, Status, View, Weight};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::groups::Grouped;
 use crate::groups::asking::{self, Asking, GroupMsg};
-use crate::pictures::pending;
 use crate::program::{Next, Program};
 
 /// A client's memory, but for what its protocol adds.
@@ -70,12 +68,6 @@ impl<Q> Runner<Q> {
             Some(_) => Status { role: "active", weight: Weight::Thick, epoch: Some(asking::colour(self.me)) },
             None => Status { role: "client", weight: Weight::Thin, epoch: None },
         }
-    }
-
-    /// What the transaction under way will write.
-    pub(crate) fn picture(&self) -> Picture {
-        let writes = self.program.iter().flat_map(|program| program.writes.iter());
-        Picture::set("items", writes.map(|(key, value)| pending(key, value.as_ref())))
     }
 
     /// Its state for the inspector.

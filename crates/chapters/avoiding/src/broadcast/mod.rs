@@ -111,7 +111,7 @@ impl Protocol for Broadcast {
     }
 
     fn pictures(&self, _: Option<&()>, disk: &Received) -> Vec<Picture> {
-        vec![received::picture(disk, std::iter::empty())]
+        received::picture(disk, std::iter::empty()).into_iter().collect()
     }
 
     fn view(&self, (): &(), disk: &Received) -> View {

@@ -22,7 +22,8 @@ impl Explored for Crdt {
         let Some(replica) = &local.stable else { return Vec::new() };
         let value = replica.data.read(self.params.kind);
         let seen = &replica.seen;
-        let text = format!("{me} has seen {} updates and has the value {value}", seen.len());
+        let plural = if seen.len() == 1 { "" } else { "s" };
+        let text = format!("{me} has the value {value} after {} update{plural}", seen.len());
         vec![Milestone { property: CONVERGENCE, about: digest(seen), is: digest(&value), text }]
     }
 

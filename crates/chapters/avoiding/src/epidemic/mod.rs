@@ -249,9 +249,12 @@ impl Protocol for Epidemic {
     }
 
     fn pictures(&self, site: Option<&Site>, items: &Items) -> Vec<Picture> {
+        if items.is_empty() {
+            return Vec::new();
+        }
         let known = items.iter().map(|(key, item)| match &item.value {
             Some(value) => pictures::Item::new(format!("{key}={value}")),
-            None => pictures::Item::new(key).standing(Standing::Gone),
+            None => pictures::Item::new(key).version("deleted").standing(Standing::Gone),
         });
         let picture = Picture::set("knows", known);
         vec![if site.is_some_and(Site::is_hot) { picture.of_epoch(1) } else { picture }]

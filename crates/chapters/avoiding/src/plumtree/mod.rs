@@ -328,11 +328,11 @@ impl Protocol for Plumtree {
     fn pictures(&self, server: Option<&Server>, disk: &Received) -> Vec<Picture> {
         let tentative = |item: Item| item.standing(Standing::Tentative);
         let announced = server.into_iter().flat_map(|server| server.missing.keys().map(Item::new));
-        let links = server.map(|server| {
+        let links = server.filter(|server| server.eager.len() + server.lazy.len() > 0).map(|server| {
             let lazy = server.lazy.iter().map(Item::new).map(tentative);
             Picture::set("links", server.eager.iter().map(Item::new).chain(lazy))
         });
-        [received::picture(disk, announced.map(tentative))].into_iter().chain(links).collect()
+        received::picture(disk, announced.map(tentative)).into_iter().chain(links).collect()
     }
 
     fn view(&self, server: &Server, disk: &Received) -> View {

@@ -7,7 +7,6 @@ use lightcone_kit::txn::items::{Items, Key};
 use lightcone_kit::txn::whole::{Did, Ret};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
 
@@ -288,13 +287,5 @@ impl Client {
         let view = View::default().field("call", call).field("phase", phase);
         let read = self.read.iter().filter_map(|(key, version)| Some((key, version.as_ref()?)));
         read.fold(view, |view, (key, version)| view.field("has read", format!("{key}={}", version.value)))
-    }
-
-    /// What it has read.
-    pub(super) fn picture(&self) -> Picture {
-        let read = |(key, version): (&Key, &Option<Version>)| {
-            Item::new(format!("{key}={}", version.as_ref().map(|version| &version.value).text_or("nil")))
-        };
-        Picture::set("items", self.read.iter().map(read))
     }
 }

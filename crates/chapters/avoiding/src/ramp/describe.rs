@@ -24,12 +24,12 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         }
         Msg::Ask(_, key, Ask::Get(Wanted::Exactly(_))) => {
             let sentence = format!("I need the {key} of this transaction, committed or not.");
-            ("get again", format!("{key}!"), sentence)
+            ("get again", format!("this {key}!"), sentence)
         }
         Msg::Ask(_, key, Ask::Get(Wanted::OneOf(stamps))) => {
             let sentence =
                 format!("I have seen {} time stamps. Send me the latest {key} of these.", stamps.len());
-            ("get again", format!("{key}!"), sentence)
+            ("get again", format!("this {key}!"), sentence)
         }
         Msg::Answer(_, Answer::Done) => ("done", "ok".to_owned(), "It is done.".to_owned()),
         Msg::Answer(_, Answer::Found(None)) => ("found", "nil".to_owned(), "I have nothing.".to_owned()),

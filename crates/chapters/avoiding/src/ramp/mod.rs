@@ -308,10 +308,7 @@ impl Protocol for Ramp {
     }
 
     fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
-        vec![match state {
-            Some(State::Client(client)) => client.picture(),
-            _ => disk.picture(),
-        }]
+        if let Some(State::Client(_)) = state { Vec::new() } else { vec![disk.picture()] }
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

@@ -107,7 +107,10 @@ impl TxnStore {
     /// How the committed data break the constraint, in a sentence.
     fn broken(&self, disk: &Disk) -> Option<String> {
         let constraint = self.constraint.as_ref().filter(|constraint| !constraint.holds(disk.now()))?;
-        Some(format!("What is committed is not {constraint}: the sum is {}.", constraint.sum(disk.now())))
+        Some(format!(
+            "The committed data breaks the rule {constraint}: the sum is {}.",
+            constraint.sum(disk.now())
+        ))
     }
 }
 

@@ -10,6 +10,7 @@ use super::schedule::Waiting;
 use super::server::{Answer, Question};
 use super::{Disk, State};
 use crate::groups::asking::Words;
+use crate::pictures;
 use crate::shards::items;
 
 pub(super) fn status(state: &State) -> Status {
@@ -49,10 +50,8 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
         return Vec::new();
     }
     let waiting = |waiting: &Waiting| Item::new(waiting.task.call.client).standing(Standing::Tentative);
-    vec![
-        crate::pictures::items(&disk.schedule.items),
-        Picture::set("schedule", disk.schedule.queue.iter().map(waiting)),
-    ]
+    let schedule = pictures::if_any("schedule", disk.schedule.queue.iter().map(waiting));
+    [pictures::items(&disk.schedule.items)].into_iter().chain(schedule).collect_vec()
 }
 
 pub(super) fn question(question: &Question) -> Words {

@@ -10,6 +10,7 @@ use super::State;
 use super::server::{Answer, Question, Store, Vector};
 use crate::groups::Disk;
 use crate::groups::asking::Words;
+use crate::pictures::{committed, if_any};
 use crate::shards::items;
 
 pub(super) fn view(state: &State, disk: &Disk) -> View {
@@ -40,14 +41,15 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
         None => Vec::new(),
         Some(State::Client(client)) => {
             let known = client.txn.known.iter().filter(|_| client.runner.program.is_some());
-            vec![client.runner.picture(), Picture::set("vectors", known.map(Item::new))]
+            if_any("vectors", known.map(Item::new)).into_iter().collect()
         }
         Some(State::Server(server)) => {
             let Store { global, items, update, read, .. } = &server.items;
-            let vectors = [("GVV", global), ("UVV", update), ("RVV", read)].into_iter();
+            let vectors = [("", global), ("writer", update), ("readers", read)].into_iter();
             let vectors = vectors
                 .flat_map(|(name, all)| all.values().map(move |vector| Item::new(vector).version(name)));
-            vec![crate::pictures::items(items), Picture::set("vectors", vectors)]
+            let items = items.iter().map(|(key, value)| committed(key, value));
+            [if_any("items", items), if_any("vectors", vectors)].into_iter().flatten().collect()
         }
     }
 }

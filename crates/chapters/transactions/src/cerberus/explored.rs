@@ -33,7 +33,7 @@ impl Explored for Cerberus {
                     let read = &client.txn.read;
                     let missed = read.iter().flat_map(|(effect, knew)| {
                         read.iter().filter(|(cause, last)| knew.count(**cause) > last.count(**cause)).map(
-                            move |(cause, _)| format!("{node} has read in store {effect} what was written by somebody who knew more of store {cause} than it has read there."),
+                            move |(cause, _)| format!("{node} sees an effect in store {effect}, but has missed its cause in store {cause}."),
                         )
                     }).next();
                     if let Some(text) = missed {

@@ -48,7 +48,7 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
         None => return Vec::new(),
         Some(State::Client(client)) => {
             let at = client.runner.program.iter().map(|_| Item::new(client.txn.at));
-            vec![client.runner.picture(), Picture::set("timestamp", at)]
+            at.map(|at| Picture::value("timestamp", at)).collect_vec()
         }
         Some(State::Server(server)) => {
             let store = &server.store;

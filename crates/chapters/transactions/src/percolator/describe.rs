@@ -8,6 +8,7 @@ use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
 use super::messages::{Answer, Body, Fate, Lock, Msg, Request};
 use super::{Cell, Client, Disk, Phase, State};
+use crate::pictures::if_any;
 
 /// How many committed versions of an item are shown.
 const SHOWN: usize = 3;
@@ -93,7 +94,7 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
         }
     };
     let given = timestamps.into_iter().filter(|(_, at)| *at > 0);
-    vec![Picture::set("timestamps", given.map(|(name, at)| Item::new(format!("{name} {at}"))))]
+    if_any("timestamps", given.map(|(name, at)| Item::new(format!("{name} {at}")))).into_iter().collect()
 }
 
 /// The value that waits under a lock, and the last one that was committed.
@@ -135,7 +136,7 @@ fn request(request: &Request) -> (&'static str, String, String) {
         }
         Request::Status(key, start) => (
             "status",
-            format!("{start} ended?"),
+            format!("txn {start} ended?"),
             format!(
                 "I have met a lock of the transaction that began at {start}. Its primary lock is on {key}: how did it end?"
             ),

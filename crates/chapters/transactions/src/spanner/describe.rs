@@ -12,7 +12,7 @@ use super::messages::{Answer, Commit, Fate, Question, Timestamp, Writes};
 use super::server::Server;
 use super::{Disk, State};
 use crate::groups::asking::Words;
-use crate::pictures::{committed, pending};
+use crate::pictures::{committed, if_any, pending};
 
 /// How many versions are shown.
 const SHOWN: usize = 6;
@@ -67,11 +67,7 @@ fn client_view(client: &Client) -> View {
 
 /// Versions and prepared writes with their timestamps, a leader's locks and its commit wait, and the clock.
 pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
-    let server = match state {
-        None => return Vec::new(),
-        Some(State::Client(client)) => return vec![client.runner.picture()],
-        Some(State::Server(server)) => server,
-    };
+    let Some(State::Server(server)) = state else { return Vec::new() };
     let Server { store, office, .. } = &**server;
     let versions = store.versions.newest().map(|(key, at, value)| committed(key, value).version(ms(at)));
     let prepared = store.prepared.values().flat_map(|prepared| prepared.writes.iter());
@@ -80,7 +76,8 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
         let items = held.writes.iter().chain(held.reads.iter().filter(|read| !held.writes.contains(read)));
         items.map(|items| Item::new(items).version(txn.client).standing(Standing::Tentative))
     });
-    let mut pictures = vec![Picture::set("items", versions.chain(prepared)), Picture::set("locks", locks)];
+    let mut pictures = vec![Picture::set("items", versions.chain(prepared))];
+    pictures.extend(if_any("locks", locks));
     if server.is_in_commit_wait() {
         pictures.push(Picture::new("commit wait", Form::Span("commit wait".to_owned())));
     }

@@ -14,6 +14,7 @@ use super::coordinator::{Coordinator, Open};
 use super::messages::{Msg, Record, Txn};
 use super::participant::{Participant, Uncertain};
 use super::{Stable, State};
+use crate::pictures::if_any;
 
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
     match state {
@@ -77,7 +78,7 @@ pub(super) fn pictures(state: Option<&State>, stable: &Stable, participants: usi
         }
     };
     let lock = |txn: &Txn| Item::new("locked").version(txn).standing(Standing::Tentative);
-    let locks = (!locked.is_empty()).then(|| Picture::set("locks", locked.iter().map(lock)));
+    let locks = if_any("locks", locked.iter().map(lock));
     let decision = decided
         .get_max()
         .map(|(txn, decision)| Picture::value("decision", Item::new(decision).version(txn)).of_epoch(txn.0));
