@@ -132,7 +132,6 @@ pub fn Stage(props: &Props) -> Html {
     let page = use_node_ref();
     let measured = use_size(&page);
     let size = measured.unwrap_or_else(window_size);
-    use_resized(opened, *lab_step, measured, &actions, options.view);
 
     let first = opened.first.0.now;
     let until = work.origin.until.max(first.at);
@@ -188,7 +187,7 @@ pub fn Stage(props: &Props) -> Html {
     use_swipes(props.keys, wire, held);
 
     let (text_px, narrow) = (text_px(size), is_narrow(size));
-    let lanes = order(&look, work.run.nodes().iter());
+    let lanes = order(&look, &work);
     let sight = offered(look.sight, &*work.run.session());
     let picture = if sight == ViewKind::SpaceTime {
         html! {
@@ -262,24 +261,6 @@ fn wanted_height(width: f64, lanes: usize) -> u32 {
 fn use_wanting(wire: &Wire, width: f64, height: u32) {
     use_effect_with((wire.clone(), width.round() as u32, height), |(wire, width, height)| {
         wire.say(&Notice::Resize { width: *width, height: *height }, None);
-    });
-}
-
-/// In a frame of another size a step is looked at anew.
-#[hook]
-fn use_resized(
-    opened: &Rc<Opened>,
-    step: usize,
-    size: Option<(f64, f64)>,
-    actions: &Actions,
-    view: Option<ViewKind>,
-) {
-    let before = use_mut_ref(window_size);
-    let (opened, look) = (opened.clone(), actions.look.clone());
-    use_effect_with(size, move |size| {
-        if let Some(size) = size.filter(|&size| before.replace(size) != size) {
-            look.dispatch(LookAction::Replace(Box::new(opened.content.look(step, size, view))));
-        }
     });
 }
 
@@ -366,7 +347,7 @@ fn use_obeying(
                     *heading.borrow_mut() = to;
                     *sent.borrow_mut() += 1;
                     // The lab's own run, whatever was done to it before: that is what its words tell of.
-                    match content.open(*sent.borrow(), to - 1, window_size(), view) {
+                    match content.open(*sent.borrow(), to - 1, view) {
                         Ok((work, look)) => {
                             actions.pick.set(picked(&work, &look));
                             actions.look.dispatch(LookAction::Replace(Box::new(look)));

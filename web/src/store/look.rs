@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
-use lightcone_diagram::{Flow, Labels, Stamps, TimeScale, View};
+use lightcone_diagram::{Flow, Focus, Labels, Stamps, TimeScale, View};
 use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
@@ -51,6 +52,8 @@ const BARE: &str = "bare";
 const FIND: &str = "find";
 /// The request whose critical path is shown.
 const REQUEST: &str = "request";
+/// The name of [`Look::panels`] there.
+const PANELS: &str = "panels";
 /// The name of [`Look::lesson`] there.
 pub const LESSON: &str = "lesson";
 
@@ -71,6 +74,10 @@ pub struct Look {
     pub cramped: bool,
     /// Whether a page that shows this one in a frame, such as a lab before an audience, wants the diagram alone.
     pub bare: bool,
+    /// The panels that the document asks for, by name. `None`: as the reader prefers.
+    pub panels: Option<Vec<String>>,
+    /// Whether the reader has asked for all panels where the document has few, or for none where a frame has all.
+    pub other_panels: bool,
     /// The classic lesson that it tells, by name: its notes stand above the diagram.
     pub lesson: Option<String>,
     /// What it opened with, if the link said: where the part in sight begins, what is picked, and whether it plays. None of it travels further.
@@ -94,6 +101,8 @@ pub struct Opens {
     pub pick: Option<Pick>,
     /// Whether it plays at once.
     pub plays: bool,
+    /// Where it then stops. What is picked is picked there.
+    pub stop: Option<Key>,
 }
 
 impl Default for Look {
@@ -106,6 +115,8 @@ impl Default for Look {
             fitted: None,
             cramped: false,
             bare: false,
+            panels: None,
+            other_panels: false,
             lesson: None,
             opens: Opens::default(),
             written: None,
@@ -130,6 +141,8 @@ pub enum LookAction {
     Labels(Labels),
     /// What stands at events.
     Stamps(Stamps),
+    /// The pictures of state at the lanes' ends, by name.
+    State(Vec<String>),
     /// Whether routine messages fold.
     Fold(bool),
     /// A kind of message is hidden, or shown again.
@@ -158,6 +171,10 @@ pub enum LookAction {
     Show(Ns, Ns),
     /// The zoom at which it is, as the window was measured.
     Shown(f64),
+    /// A lesson has come to a scene with this focus and these pictures of state, or has left its scenes.
+    Scene(Option<Focus>, Option<Vec<String>>),
+    /// All panels come, or go.
+    OtherPanels,
     /// Its lesson is over.
     EndLesson,
     /// The reader has picked something, so the pick of the link no longer counts.
@@ -189,6 +206,9 @@ impl Look {
         }
         if self.bare {
             map.insert(BARE.to_owned(), Value::Bool(true));
+        }
+        if let Some(panels) = &self.panels {
+            map.insert(PANELS.to_owned(), Value::from(panels.as_slice()));
         }
         if let Some(lesson) = &self.lesson {
             map.insert(LESSON.to_owned(), Value::from(lesson.as_str()));
@@ -231,6 +251,8 @@ impl Look {
         let fits = map.get("fit").and_then(Value::as_bool).unwrap_or(false);
         let text = |name: &str| map.get(name).and_then(Value::as_str);
         let view_name = text(SIGHT);
+        let stop =
+            text("plays").and_then(|stop| stop.parse().ok().or_else(|| stop.parse().ok().map(Key::end_of)));
         let sight = ViewKind::ALL.into_iter().find(|sight| Some(sight.name()) == view_name);
         Look {
             sight: sight.unwrap_or_default(),
@@ -240,12 +262,16 @@ impl Look {
             fitted: fits.then_some(1.0),
             cramped: false,
             bare: map.get(BARE).and_then(Value::as_bool).unwrap_or(false),
+            panels: (map.get(PANELS).and_then(Value::as_array))
+                .map(|names| names.iter().filter_map(Value::as_str).map(str::to_owned).collect()),
+            other_panels: false,
             lesson: text(LESSON).map(str::to_owned),
             opens: Opens {
                 from: text("from").and_then(|from| from.parse().ok()),
                 to: text("to").and_then(|to| to.parse().ok()),
                 pick: text("pick").and_then(Pick::parse),
-                plays: map.get("plays").and_then(Value::as_bool).unwrap_or(false),
+                plays: stop.is_some() || map.get("plays").and_then(Value::as_bool).unwrap_or(false),
+                stop,
             },
             written: text("explore").map(Rc::from),
             search: Search {
@@ -265,7 +291,8 @@ impl Reducible for Look {
         let mut look = (*self).clone();
         match action {
             LookAction::Replace(other) => {
-                look = Look { replaced: self.replaced + 1, ..*other };
+                let other_panels = self.other_panels && self.panels == other.panels;
+                look = Look { replaced: self.replaced + 1, other_panels, ..*other };
             }
             LookAction::See(sight) => look.sight = sight,
             LookAction::Scale(scale) => look.view.scale = scale,
@@ -275,6 +302,10 @@ impl Reducible for Look {
             }
             LookAction::Labels(labels) => look.view.labels = labels,
             LookAction::Stamps(stamps) => look.view.stamps = stamps,
+            // Without a focus, no pictures are the usual ones: the link need not say so.
+            LookAction::State(names) => {
+                look.view.state = Some(names).filter(|names| !names.is_empty() || look.view.focus.is_some());
+            }
             LookAction::Fold(fold) => look.view.fold_routine = fold,
             LookAction::Kind(kind, true) => drop(look.view.hidden_kinds.insert(kind)),
             LookAction::Kind(kind, false) => drop(look.view.hidden_kinds.remove(&kind)),
@@ -319,6 +350,10 @@ impl Reducible for Look {
                 look.opens.to = None;
             }
             LookAction::Picked if look.opens.pick.is_some() => look.opens.pick = None,
+            LookAction::Scene(focus, state) => {
+                (look.view.focus, look.view.state, look.zoom) = (focus, state, 1.0);
+            }
+            LookAction::OtherPanels => look.other_panels = !look.other_panels,
             LookAction::EndLesson => look.lesson = None,
             LookAction::Fitted(zoom, fits) if look.fitted.is_some() => {
                 look.zoom = zoom;

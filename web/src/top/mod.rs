@@ -2,9 +2,12 @@
 
 pub mod banner;
 pub mod bar;
+pub mod chrome;
 pub mod help;
 pub mod legend;
+pub mod more;
 pub mod options;
 pub mod share;
+pub mod state;
 pub mod teach;
 pub mod topics;

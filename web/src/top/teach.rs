@@ -7,7 +7,6 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Lesson, OFFERED, lessons};
 use lightcone_protocols::{all, chunk, find};
 use lightcone_sim::order::Key;
-use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use serde_json::{Map, Value};
@@ -20,8 +19,7 @@ use crate::lazy::{self, NotFetched};
 use crate::parts::button::Button;
 use crate::store::look::{LESSON, LookAction};
 use crate::store::opening::Opening;
-use crate::store::preferences::PreferencesAction;
-use crate::store::work::{Story, Work, WorkAction};
+use crate::store::work::{Scene, Story, Work, WorkAction};
 
 /// What the notes of a lesson are.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
@@ -68,7 +66,10 @@ impl Taught for Lesson {
         // What led there is in sight.
         let from = ("from".to_owned(), text(format!("{}ns", Lesson::at(self).0)));
         let mut view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
-        view.extend(self.zoom.map(|zoom| ("zoom".to_owned(), Value::from(zoom))));
+        if let Some(first) = self.stops.first() {
+            view.extend(serde_json::to_value(first.focus()).map(|focus| ("focus".to_owned(), focus)));
+            view.extend(first.state.clone().map(|state| ("state".to_owned(), Value::from(state))));
+        }
         let scenario = self.scenario(&here)?;
         Ok(Document { playhead: Some(Taught::at(self)), view, ..Document::from(scenario) })
     }
@@ -76,7 +77,8 @@ impl Taught for Lesson {
     fn story(&self) -> Option<Story> {
         let stops = self.stops.iter().map(|stop| (Key::end_of(stop.at), stop.says.clone())).collect();
         let answered = Key::end_of(self.stops.iter().find(|stop| stop.answers)?.at);
-        Some(Story { scenario: self.document().ok()?.scenario, stops, answered })
+        let scenes = self.stops.iter().map(|stop| Scene { focus: stop.focus(), state: stop.state.clone() });
+        Some(Story { scenario: self.document().ok()?.scenario, stops, scenes: scenes.collect(), answered })
     }
 }
 
@@ -128,22 +130,24 @@ pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Tau
     (*lesson).clone().filter(|_| name.is_some())
 }
 
-/// A row with every lesson, and below it the notes of the one that is open. The log of a real system needs that room.
-pub fn teach(
-    actions: &Actions,
-    put_away: bool,
-    open: &Option<String>,
-    lesson: &Option<Rc<dyn Taught>>,
-    work: &Work,
-) -> Html {
-    let close = if open.is_some() {
-        Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson))
-    } else {
-        Button::new(Sign::Cross, "Put the lessons away", actions.preferring(PreferencesAction::Taught))
-            .hint("they stay in the list of examples")
-    };
+/// Keeps the look at the lesson's scene, so that links and exported pictures show it, too.
+#[hook]
+pub fn use_scenes(actions: &Actions, work: &Work) {
+    let had_scene = use_mut_ref(|| false);
+    let look = actions.look.clone();
+    use_effect_with(work.scene().cloned(), move |scene| {
+        if had_scene.replace(scene.is_some()) || scene.is_some() {
+            let (focus, state) = scene.clone().map(|scene| (scene.focus, scene.state)).unzip();
+            look.dispatch(LookAction::Scene(focus, state.flatten()));
+        }
+    });
+}
+
+/// While a lesson is open: a row with every lesson, and below it the notes.
+pub fn teach(actions: &Actions, open: &Option<String>, lesson: &Option<Rc<dyn Taught>>, work: &Work) -> Html {
+    let close = Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson));
     html! {
-        <section class="teach" aria-label="Teach this" hidden={(put_away || is_recorded(&work.scenario)) && open.is_none()}>
+        <section class="teach" aria-label="Teach this" hidden={open.is_none()}>
             <div class="lessons">
                 <span class="teach-title">{ "Teach this" }</span>
                 { choices(actions, open) }

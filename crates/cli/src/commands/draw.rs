@@ -4,6 +4,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use lightcone_diagram::{Focus, focus};
 use lightcone_formats::link::Document;
 use lightcone_formats::picture::{FRAMES_PER_S, Laid, Picture as Drawing, Size};
 use lightcone_raster::Painter;
@@ -149,7 +150,37 @@ fn drawing(simulation: &Simulation<'_>, picture: &Picture) -> Result<Drawing, Fa
     view.labels = picture.labels.unwrap_or(view.labels);
     view.stamps = picture.stamps.unwrap_or(view.stamps);
     view.overview = picture.overview;
+    if let Some(names) = &picture.state {
+        view.state = Some(offered(simulation.session.as_ref(), names)?);
+    }
+    if !picture.focus.is_empty() {
+        let on = picture.focus.iter().filter(|subject| *subject != "auto").cloned().collect();
+        let named = Focus { on, from: picture.from, to: picture.to.or(picture.at) };
+        focus::find(simulation.session.as_ref(), &named)
+            .map_err(|error| Failure::BadInput(error.to_string()))?;
+        view.focus = Some(named);
+    } else if picture.from.or(picture.to).is_some() {
+        // The part that was asked for takes the place of a link's focus.
+        view.focus = None;
+    }
     Ok(drawing)
+}
+
+/// The names of `--state`, if the run has all of them.
+fn offered(session: &dyn Session, names: &[String]) -> Result<Vec<String>, Failure> {
+    let names: Vec<String> =
+        names.iter().map(|name| name.trim().to_owned()).filter(|name| !name.is_empty()).collect();
+    let offered: Vec<&str> = lightcone_diagram::state_names(session).all().collect();
+    match names.iter().find(|name| !offered.contains(&name.as_str())) {
+        None => Ok(names),
+        Some(name) if offered.is_empty() => {
+            Failure::bad(format!("--state {name}: the nodes of this run show no state"))
+        }
+        Some(name) => Failure::bad(format!(
+            "--state {name}: this run has no such picture. It has: {}",
+            offered.join(", ")
+        )),
+    }
 }
 
 fn write_one(path: &Path, kind: Kind, svg: &str, density: f32) -> Result<(), Failure> {

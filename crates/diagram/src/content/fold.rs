@@ -14,8 +14,11 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{Cause, EventKind, FateKind, Instant, Lane, MessageRecord};
 
 use crate::base::palette::host_hue;
+use crate::base::scene::Target;
 use crate::base::view::View;
+use crate::content::focus::Marks;
 use crate::content::locals::{Bunch, bunches};
+use crate::content::meshes::inked_kinds;
 
 /// What the layout needs to know of a message, asked of the session once.
 #[derive(Clone, Copy, Debug)]
@@ -26,6 +29,8 @@ pub(crate) struct MessageSummary {
     pub hidden: bool,
     /// It folds.
     pub folded: bool,
+    /// See [`inked_kinds`].
+    pub inked: bool,
 }
 
 /// The epoch that colours a message. In a log, the sender's hue stands for it.
@@ -51,8 +56,10 @@ pub(crate) struct Stretch {
 }
 
 /// All that folds, by lane in node order.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Folds {
+    /// What is in focus. That never folds.
+    pub focus: Option<Marks>,
     /// By sender, then by message.
     pub messages: Vec<Vec<MessageSummary>>,
     /// Summaries of rewritten messages, which differ from those sent.
@@ -67,11 +74,12 @@ pub(crate) struct Folds {
 }
 
 /// Looks at every message of a run once.
-pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
+pub(crate) fn fold(session: &dyn Session, view: &View, focus: Option<Marks>) -> Folds {
     let trace = session.trace();
-    let mut folds = Folds::default();
+    let mut folds = Folds { focus, ..Folds::default() };
+    let inked = inked_kinds(session);
     for (node, lane) in trace.lanes() {
-        folds.messages.push(summaries(session, view, node, lane));
+        folds.messages.push(summaries(session, view, &inked, node, lane));
         folds.forged.extend(forged(session, view, node, lane));
     }
     let end = |&id: &EventId| Some((trace.event(id)?.key.at + session.lasted(id)?, 0));
@@ -79,7 +87,13 @@ pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
     folds.quiet = trace.lanes().map(|(_, lane)| vec![false; lane.events.len()]).collect();
     if view.fold_routine {
         unfold(session, &mut folds);
-        let pinned = pinned(session);
+        for id in folds.focus.iter().flat_map(|focus| &focus.messages) {
+            let sent = trace.nodes().index(id.node).map(|sender| &mut folds.messages[sender]);
+            if let Some(summary) = sent.and_then(|sent| sent.get_mut(id.seq as usize - 1)) {
+                summary.folded = false;
+            }
+        }
+        let pinned = pinned(session, &folds);
         for (index, (node, lane)) in trace.lanes().enumerate() {
             folds.quiet[index] = quiet(session, &folds, node, lane, &pinned);
             stretches(&mut folds, index, node, lane, u32::MAX);
@@ -91,7 +105,7 @@ pub(crate) fn fold(session: &dyn Session, view: &View) -> Folds {
 
 /// Folds what a log tells between two messages. The first of such events stands for all.
 fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
-    let pinned = pinned(session);
+    let pinned = pinned(session, folds);
     for (index, (node, lane)) in session.trace().lanes().enumerate() {
         let bunches = bunches(session, view, (node, lane), &pinned);
         for bunch in &bunches {
@@ -115,6 +129,11 @@ impl Folds {
         self.messages.get(sender)?.get(id.seq.checked_sub(1)? as usize).copied()
     }
 
+    /// Whether there is a focus, and a mark is not in it.
+    pub fn is_aside(&self, target: Target) -> bool {
+        self.focus.as_ref().is_some_and(|focus| !focus.contains(target))
+    }
+
     pub fn is_quiet(&self, lane: usize, event: u32) -> bool {
         event > 0 && self.quiet[lane].get(event as usize - 1).copied().unwrap_or(false)
     }
@@ -134,12 +153,27 @@ fn forged(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<
     let summary_of = |id| {
         let MsgView { kind, epoch, routine, .. } = session.message(id)?;
         let hidden = view.hidden_kinds.contains(kind);
-        Some((id, MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded: false }))
+        Some((
+            id,
+            MessageSummary {
+                epoch: colour(session, node, epoch),
+                routine,
+                hidden,
+                folded: false,
+                inked: false,
+            },
+        ))
     };
     forms.filter(|&id| session.is_forged(id)).filter_map(summary_of).collect()
 }
 
-fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> Vec<MessageSummary> {
+fn summaries(
+    session: &dyn Session,
+    view: &View,
+    inked: &[&str],
+    node: NodeId,
+    lane: &Lane,
+) -> Vec<MessageSummary> {
     let nodes = session.trace().nodes();
     let mut last: Vec<Option<LastMessage>> = vec![None; nodes.len()];
     let mut summaries = Vec::with_capacity(lane.messages.len());
@@ -159,7 +193,13 @@ fn summaries(session: &dyn Session, view: &View, node: NodeId, lane: &Lane) -> V
             }
             !news && !message.by_hand && !changes_receiver(session, message)
         });
-        summaries.push(MessageSummary { epoch: colour(session, node, epoch), routine, hidden, folded });
+        summaries.push(MessageSummary {
+            epoch: colour(session, node, epoch),
+            routine,
+            hidden,
+            folded,
+            inked: inked.contains(&kind),
+        });
     }
     summaries
 }
@@ -184,13 +224,14 @@ fn changes_status(lane: &Lane, event: u32) -> bool {
     lane.statuses.binary_search_by_key(&event, |&(from, _)| from).is_ok()
 }
 
-/// Events that carry a violation or a remark: never quiet.
-fn pinned(session: &dyn Session) -> Vec<EventId> {
+/// Events that carry a violation or a remark, or are in focus: never quiet.
+fn pinned(session: &dyn Session, folds: &Folds) -> Vec<EventId> {
     let mut pinned: Vec<_> = session.trace().violations().iter().map(|violation| violation.event).collect();
     pinned.extend(session.scenario().script.iter().filter_map(|entry| match entry.action {
         Action::Note { event, .. } | Action::CrashInside { event, .. } => Some(event),
         _ => None,
     }));
+    pinned.extend(folds.focus.iter().flat_map(|focus| &focus.events));
     pinned.sort();
     pinned
 }

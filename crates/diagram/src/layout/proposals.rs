@@ -170,6 +170,20 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<W
     along
 }
 
+/// Places for an upright label on an arrow, which passes behind it.
+pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<Words> {
+    let parts = FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]);
+    let places = parts.flat_map(|part| {
+        [0.0, -0.35, 0.35].map(|aside| Words {
+            x: from.0 + (to.0 - from.0) * part + aside * words.width(),
+            y: from.1 + (to.1 - from.1) * part + words.size * 0.34,
+            anchor: Anchor::Middle,
+            ..words.clone()
+        })
+    });
+    places.collect()
+}
+
 /// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last cut
 /// short. When time runs to the right, prefer above or below the point to beside it: the viewport may end on either side,
 /// and the whole sentence must be readable whenever the point is visible.

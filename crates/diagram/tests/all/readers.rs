@@ -189,7 +189,7 @@ fn a_long_operation_says_what_it_is_wherever_one_looks() {
         let scene = layout.scene(&*session, &Frame { window, ..Frame::at(Key::end_of(Ns::s(10))) });
         let bars = lightcone_diagram::shapes(&scene).filter(|shape| shape.target == Some(Target::Op(op.id)));
         assert_eq!(bars.count(), 1, "the bar itself, from {begin}");
-        let mut words = layer(&scene, "ops").filter_map(level);
+        let mut words = layer(&scene, "op-words").filter_map(level);
         assert!(
             words.any(|(left, right, ..)| left >= begin && right <= begin + 700.0),
             "no words from {begin}"
@@ -333,6 +333,28 @@ fn on_a_phone_no_head_touches_another() {
 }
 
 #[test]
+fn on_a_phone_roles_are_whole_and_within_the_picture() {
+    let view = View { flow: Flow::TopToBottom, ..View::default() };
+    for entry in lightcone_protocols::all() {
+        let session = run(Scenario { until: Ns::ms(600), ..(entry.scenario)(None) });
+        let space = Space { across_px: 390.0, along_px: 844.0, px_per_s: 2_400.0 };
+        let layout = Layout::new(&*session, &view, space);
+        for now in [100, 250, 600].map(|ms| Key::end_of(Ns::ms(ms))) {
+            let scene = layout.scene(&*session, &Frame::at(now));
+            let heads = scene.heads.iter().flat_map(|layer| layer.shapes.iter());
+            let roles: Vec<_> = heads.filter(|shape| is(shape, "head-role")).filter_map(level).collect();
+            for (place, one) in roles.iter().enumerate() {
+                assert!(!one.3.ends_with(['.', '…']) && !one.3.contains('’'), "{}: {one:?}", entry.name);
+                assert!(one.0 >= -0.01 && one.1 <= layout.across() + 0.01, "{}: {one:?}", entry.name);
+                for other in roles[place + 1..].iter().filter(|other| other.2 == one.2) {
+                    assert!(one.1 + 3.0 <= other.0, "{}: {one:?} and {other:?}", entry.name);
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn on_a_phone_every_lane_has_a_name_even_a_long_one() {
     let mut scenario = raft(1);
     for (node, name) in
@@ -421,7 +443,9 @@ fn most_messages_say_what_they_are_where_there_is_room() {
             _ => false,
         };
         let whole = labels.iter().filter(is_whole).count();
-        let sent = session.trace().messages().count();
+        // A broadcast has one label.
+        let broadcast = |(id, _)| (session.trace().sender(id), session.message(id).map(|told| told.label));
+        let sent = session.trace().messages().map(broadcast).collect::<std::collections::BTreeSet<_>>().len();
         assert!(labels.len() * 10 >= sent * 8, "{protocol}: {} of {sent}", labels.len());
         assert!(whole * 10 >= sent * 6, "{protocol}: {whole} of {sent} in whole");
     }

@@ -248,7 +248,7 @@ fn a_wall_clock_set_back_makes_a_lease_longer_than_it_was_granted() {
 fn a_lock_service_that_was_down_waits_until_what_it_granted_is_over() {
     let crash = [(Ns::ms(300), Action::Crash { node: A }), (Ns::ms(350), Action::Recover { node: A })];
     let story = lease("monotonic", false, crash.into_iter().chain(pause(false)));
-    assert!(story.noted(A, "I was down"));
+    assert!(story.noted(A, "a lease from before its crash"));
     assert_eq!(story.role(C2, Ns::ms(900)), Some("wants"));
 }
 
@@ -289,5 +289,25 @@ fn replicas_come_to_agree_though_messages_are_lost() {
         let story = play::<LastWriteWins>(scenario);
         let last = [A, B, C].map(|node| story.field(node, Ns::s(30), "register"));
         assert!(last[0] == last[1] && last[1] == last[2] && last[0].len() == 1, "seed {seed}: {last:?}");
+    }
+}
+
+#[test]
+fn a_commit_wait_is_drawn_as_a_span_until_the_client_is_answered() {
+    let mut scenario = with_script(quiet::<TrueTime>(), [op(100, C1, "commit T1", A)]);
+    scenario.clocks = TrueTime::scenario(None).clocks;
+    let story = play::<TrueTime>(scenario);
+    let waits = |ms| !story.drawn(A, Ns::ms(ms), "commit wait").is_empty();
+    assert_eq!([109, 110, 189, 191].map(waits), [false, true, true, false]);
+    assert_eq!(story.drawn(A, Ns::ms(150), "timestamp"), ["[T1 180 ms]"]);
+    assert_eq!(story.drawn(C1, Ns::ms(250), "timestamp"), ["T1 180 ms"]);
+}
+
+#[test]
+fn a_holder_counts_its_lease_down_by_the_clock_that_it_trusts() {
+    for (clock, deadline) in [("wall", "Countdown(Wall("), ("monotonic", "Countdown(Monotonic(")] {
+        let story = lease(clock, false, pause(false));
+        assert!(story.drawn(C1, Ns::s(1), "lease")[0].starts_with(deadline), "{clock}");
+        assert_eq!([C1, C2].map(|client| story.drawn(client, Ns::s(1), "token")), [["1"], ["2"]]);
     }
 }
