@@ -21,6 +21,7 @@ mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stills;
+mod stretch;
 pub(crate) mod strips;
 pub(crate) mod tail;
 pub(crate) mod through;
@@ -133,8 +134,8 @@ impl Layout {
         mut weave: Weave,
     ) -> Layout {
         let trace = session.trace();
-        let bands = bands(session.scenario(), trace, &lanes, view.text_px);
-        stop_at_bands(&bands, trace, &lanes, &mut weave);
+        let mut bands = bands(session.scenario(), trace, &lanes, &view);
+        stop_at_bands(&mut bands, trace, &lanes, &mut weave);
         let bars = bars(trace, &lanes, &weave, &folds, view.text_px);
         let strips = strips(session, &lanes, &weave, view.text_px);
         let pulses = pulses(&folds, trace, &lanes, &weave);
@@ -174,7 +175,7 @@ impl Layout {
     ) -> Layout {
         let trace = session.trace();
         let weave = Weave::bare(trace, space.px_per_s);
-        let bands = bands(session.scenario(), trace, &lanes, view.text_px);
+        let bands = bands(session.scenario(), trace, &lanes, &view);
         let index = known.and_then(|known| known.index.clone()).unwrap_or_else(|| Rc::new(Index::new(trace)));
         let heads = |view: &View| (view.order.clone(), view.hidden_nodes.clone(), view.flow, view.text_px);
         let gutter = match known.filter(|known| heads(&known.view) == heads(&view)) {
