@@ -226,9 +226,9 @@ impl<P: Protocol> Protocol for Switched<P> {
         let Some(queues) = port.and_then(|port| port.queues.as_ref()) else {
             return self.inside.pictures(port.map(|port| &port.inside), disk);
         };
-        let (longest, room) = (queues.waiting.values().map(List::len).max(), self.options.queue as usize);
+        let longest = queues.waiting.values().map(List::len).max().unwrap_or(0);
         vec![
-            Picture::count("queue", longest.unwrap_or(0), room, room),
+            Picture::value("queue", Item::new(format!("{longest} of {}", self.options.queue))),
             Picture::value("dropped", Item::new(queues.dropped)),
         ]
     }

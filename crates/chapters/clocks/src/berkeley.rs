@@ -211,7 +211,10 @@ impl Protocol for Berkeley {
 
     fn status(&self, state: &State, _: &u32) -> Status {
         match state {
-            State { rounds: 1.., .. } => Status { role: "master", weight: Weight::Thick, epoch: None },
+            // The others know the number of the round too, but only the master collects readings.
+            _ if state.round.is_some() || !state.counted.is_empty() => {
+                Status { role: "master", weight: Weight::Thick, epoch: None }
+            }
             State { adjusted: Some(_), .. } => {
                 Status { role: "corrected", weight: Weight::Thin, epoch: None }
             }

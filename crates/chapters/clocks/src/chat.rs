@@ -140,6 +140,9 @@ impl Protocol for Chat {
     }
 
     fn pictures(&self, _: Option<&()>, lines: &List<Line>) -> Vec<Picture> {
+        if lines.is_empty() {
+            return Vec::new();
+        }
         vec![Picture::set("screen", lines.iter().map(|line| Item::new(&line.text).version(line.which.0)))]
     }
 

@@ -244,8 +244,10 @@ impl Protocol for Cristian {
 
     fn pictures(&self, state: Option<&State>, _: &u32) -> Vec<Picture> {
         let Some(state) = state else { return Vec::new() };
-        let error = state.set.map(|(_, error)| Item::new(format!("±{}", ms(error.0 as i64))));
-        vec![Picture::new("clock", Form::Clock), Picture::set("error when set", error)]
+        let error = state.set.map(|(_, error)| {
+            Picture::value("error when set", Item::new(format!("±{}", ms(error.0 as i64))))
+        });
+        [Picture::new("clock", Form::Clock)].into_iter().chain(error).collect()
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -208,7 +208,7 @@ impl Protocol for LastWriteWins {
             return Vec::new();
         }
         let register = |(key, (stamp, value)): (&String, &Stamped)| {
-            Item::new(format!("{key}={value}")).version(ms(stamp.0))
+            Item::new(format!("{key}={value}")).version(ms(stamp.0 - stamp.0 % 1_000_000))
         };
         vec![Picture::set("store", disk.registers.iter().map(register)), Picture::new("clock", Form::Clock)]
     }
@@ -384,8 +384,7 @@ impl Monitor<LastWriteWins> for LaterWriteKept {
             let before = times.acknowledged(seen.event, *count, &(*stamp, value.clone()));
             if let Some(((earlier, first), event)) = before.filter(|((earlier, _), _)| earlier > stamp) {
                 let text = format!(
-                    "{key}={first} was acknowledged before {key}={value} was asked for, and is stamped {}, later than {}: \
-                     every replica keeps {first}.",
+                    "The later write {key}={value} is lost: {key}={first} has the timestamp {}, and {key}={value} only {}.",
                     ms(earlier.0),
                     ms(stamp.0)
                 );

@@ -292,32 +292,27 @@ impl Protocol for Lease {
     }
 
     fn pictures(&self, state: Option<&State>, &greatest: &u32) -> Vec<Picture> {
-        let token = |token: u32| {
-            Picture::set("token", (token > 0).then(|| Item::new(token))).of_epoch(u64::from(token))
-        };
-        let clock = Picture::new("clock", Form::Clock);
-        match state {
+        let (end, token) = match state {
             Some(State::LockService(_)) => {
-                let lease = Picture::timer("lease", self.describe_timer(&Timer::End));
-                vec![lease.of_epoch(u64::from(greatest)), token(greatest), clock]
+                (Some(Deadline::Timer(self.describe_timer(&Timer::End))), greatest)
             }
+            // The holder counts down by its own clock, which the lock service knows nothing of.
             Some(State::Client(Client { held: Some(held), .. })) => {
-                // The holder counts down by its own clock, which the lock service knows nothing of.
                 let end = match self.params.clock {
                     Measure::Wall => Deadline::Wall(held.until, self.params.lease),
                     Measure::Monotonic => {
                         Deadline::Monotonic(Ns(held.until.unsigned_abs()), self.params.lease)
                     }
                 };
-                let lease = Picture::new("lease", Form::Countdown(end));
-                vec![lease.of_epoch(u64::from(held.token)), token(held.token), clock]
+                (Some(end), held.token)
             }
-            Some(State::Client(_)) => {
-                vec![Picture::timer("lease", self.describe_timer(&Timer::End)), token(0), clock]
-            }
-            Some(State::Storage(..)) | None => vec![token(greatest)],
-            Some(State::Idle) => Vec::new(),
-        }
+            _ => (None, greatest),
+        };
+        let lease = end.map(|end| Picture::new("lease", Form::Countdown(end)));
+        let number = (token > 0).then(|| Picture::value("token", Item::new(token)));
+        let coloured = lease.into_iter().chain(number).map(|picture| picture.of_epoch(u64::from(token)));
+        let has_clock = matches!(state, Some(State::LockService(_) | State::Client(_)));
+        coloured.chain(has_clock.then(|| Picture::new("clock", Form::Clock))).collect()
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -219,23 +219,16 @@ impl Protocol for TrueTime {
     }
 
     fn pictures(&self, state: Option<&State>, _: &Disk) -> Vec<Picture> {
-        let stamped = |s: &Timestamp, commit: &Commit| Item::new(&commit.0).version(ms(s.0));
-        match state {
-            Some(State::Server(Server { waiting, .. })) => {
-                let stamps =
-                    waiting.iter().map(|(s, _, commit)| stamped(s, commit).standing(Standing::Tentative));
-                let mut pictures =
-                    vec![Picture::new("clock", Form::Clock), Picture::set("timestamp", stamps)];
-                if !waiting.is_empty() {
-                    pictures.push(Picture::new("commit wait", Form::Span("commit wait".to_owned())));
-                }
-                pictures
-            }
-            Some(State::Client(Client { last, .. })) => {
-                vec![Picture::set("timestamp", last.iter().map(|(s, commit)| stamped(s, commit)))]
-            }
-            None => Vec::new(),
+        let Some(State::Server(Server { waiting, .. })) = state else { return Vec::new() };
+        let mut pictures = vec![Picture::new("clock", Form::Clock)];
+        if !waiting.is_empty() {
+            let stamps = waiting
+                .iter()
+                .map(|(s, _, commit)| Item::new(&commit.0).version(ms(s.0)).standing(Standing::Tentative));
+            pictures.push(Picture::new("commit wait", Form::Span("commit wait".to_owned())));
+            pictures.push(Picture::set("timestamp", stamps));
         }
+        pictures
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {
@@ -411,7 +404,7 @@ impl Monitor<TrueTime> for HonestBound {
         let now = seen.at.0 as LocalNs;
         if !(earliest..=latest).contains(&now) && self.broken.insert(node) {
             let text = format!(
-                "{node} believes it to be between {} and {}, and it is {}.",
+                "{node}'s TT.now() is [{}, {}], but the true time is {}.",
                 ms(earliest),
                 ms(latest),
                 ms(now)

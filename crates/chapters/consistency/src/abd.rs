@@ -226,6 +226,9 @@ impl Protocol for Abd {
     }
 
     fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_))) {
+            return Vec::new();
+        }
         let register = |(key, ((number, id), value)): (&EcoString, &Tagged)| {
             Item::new(format!("{key}={value}")).version(format!("{number}.{}", id.client))
         };

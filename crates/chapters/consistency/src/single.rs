@@ -162,7 +162,10 @@ impl Protocol for Single {
         }
     }
 
-    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_) | State::Other)) {
+            return Vec::new();
+        }
         let store = disk.registers.iter().map(|(key, (_, value))| Item::new(format!("{key}={value}")));
         vec![Picture::set("store", store)]
     }

@@ -167,8 +167,8 @@ impl Protocol for FloodMin {
     fn status(&self, process: &Process, _: &bool) -> Status {
         let (role, weight) = match (process.is_out, process.decision) {
             (true, _) => ("out", Weight::Thin),
-            (false, Some(_)) => ("decided", Weight::Thick),
-            (false, None) => ("undecided", Weight::Thin),
+            (false, Some(_)) => ("decided", Weight::Thin),
+            (false, None) => ("undecided", Weight::Dashed),
         };
         Status { role, weight, epoch: (!process.is_out).then_some(process.decision.unwrap_or(process.min)) }
     }

@@ -252,7 +252,7 @@ impl Protocol for Oral {
     }
 
     fn pictures(&self, general: Option<&General>, (): &()) -> Vec<Picture> {
-        let Some(general) = general else { return Vec::new() };
+        let Some(general) = general.filter(|general| !general.has_ordered) else { return Vec::new() };
         let heard =
             general.heard.iter().map(|(path, order)| Item::new(order).version(path.last().text_or("")));
         vec![Picture::set("heard", heard)]

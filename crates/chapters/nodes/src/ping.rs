@@ -229,6 +229,8 @@ impl Protocol for Ping {
         let Some(measured) = measured.filter(|measured| !measured.is_empty()) else { return Vec::new() };
         let (mut echoes, mut p50, mut p99) = (Vec::new(), Vec::new(), Vec::new());
         for (node, probe) in measured {
+            // A node is named only where there are several.
+            let node = &if measured.len() > 1 { node.to_string() } else { String::new() };
             echoes.push(Item::new(format!("{} of {}", probe.came, probe.sent)).version(node));
             for (count, what) in [(probe.again, "twice"), (probe.overtaken, "overtaken")] {
                 if count > 0 {

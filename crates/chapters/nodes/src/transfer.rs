@@ -22,7 +22,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
-use lightcone_sim::pictures::{Item, Picture, Standing};
+use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogItem, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
@@ -347,11 +347,12 @@ impl Protocol for Transfer {
     }
 
     fn pictures(&self, state: Option<&Option<Client>>, books: &Books) -> Vec<Picture> {
-        let item = |order: &Order| Item::new(format!("{} to {}", order.amount, order.account));
-        let paid = books.paid.values().map(item);
-        let open = state.and_then(|client| client.as_ref()?.order);
-        let open = open.map(|order| item(&order).standing(Standing::Tentative));
-        vec![Picture::set("orders", paid.chain(open))]
+        if matches!(state, Some(Some(_))) {
+            return Vec::new();
+        }
+        let paid =
+            books.paid.values().map(|order| Item::new(format!("{} to {}", order.amount, order.account)));
+        vec![Picture::set("paid", paid)]
     }
 
     fn describe(&self, msg: &Msg) -> MsgView {

@@ -257,6 +257,10 @@ impl Protocol for TwoGenerals {
         }
     }
 
+    fn epoch_name(&self, _: u64) -> String {
+        String::new() // The two decisions have a colour each, and roles say which.
+    }
+
     fn view(&self, general: &General, (): &()) -> View {
         let decision = general.decision.map_or("not yet", Decision::word);
         View::default().field("still to come", general.missing).field("decision", decision)

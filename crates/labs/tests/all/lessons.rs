@@ -60,8 +60,14 @@ fn every_stop_is_a_scene_that_fits_a_projector() {
             }
             let (focus, state) = (Some(stop.focus()), stop.state.clone());
             let view = View { focus, state, text_px: 27.0, hide_future: true, ..View::default() };
-            let layout = Layout::framed(&*session, &view, Space { along_px: 1_900.0, across_px: 880.0, px_per_s: 1.0 });
-            flaws(&layout, &*session, &Frame::at(Key::end_of(stop.at))).iter().for_each(|flaw| say(flaw.to_string()));
+            let layout = Layout::framed(
+                &*session,
+                &view,
+                Space { along_px: 1_900.0, across_px: 880.0, px_per_s: 1.0 },
+            );
+            flaws(&layout, &*session, &Frame::at(Key::end_of(stop.at)))
+                .iter()
+                .for_each(|flaw| say(flaw.to_string()));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

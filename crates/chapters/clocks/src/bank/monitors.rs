@@ -98,7 +98,7 @@ impl Monitor<Bank> for Conserved {
             match paid.amount.abs_diff(counted) {
                 0 => None,
                 gap if counted < paid.amount => {
-                    Some(format!(": {gap} that {payer} paid {receiver} are nowhere"))
+                    Some(format!(": {gap} that {payer} paid {receiver} are not counted"))
                 }
                 gap => Some(format!(": {gap} that {payer} paid {receiver} are counted twice")),
             }

@@ -174,7 +174,7 @@ impl Protocol for Itc {
     }
 
     fn epoch_name(&self, _epoch: u64) -> String {
-        "a process".to_owned()
+        String::new() // The epoch only gives a living process its colour.
     }
 
     fn view(&self, state: &State, home: &Home) -> View {

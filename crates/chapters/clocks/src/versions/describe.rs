@@ -56,10 +56,11 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     let named = |key: &str, keys: usize, text: String| {
         Item::new(if keys > 1 { format!("{key}: {text}") } else { text })
     };
-    let (mut values, mut contexts) = (Vec::new(), Vec::new());
     if let Some(State::Client(Client { read, .. })) = state {
-        contexts.extend(read.iter().map(|(key, last)| named(key, read.len(), last.context.to_string())));
+        let contexts = read.iter().map(|(key, last)| named(key, read.len(), last.context.to_string()));
+        return vec![Picture::set("context", contexts)];
     }
+    let (mut values, mut contexts) = (Vec::new(), Vec::new());
     for (key, object) in &disk.store {
         for (written, version) in object.versions() {
             values.push(named(key, disk.store.len(), written.value.to_string()).version(version));

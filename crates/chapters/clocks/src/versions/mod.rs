@@ -199,7 +199,8 @@ impl Protocol for Versions {
     }
 
     fn epoch_name(&self, epoch: u64) -> String {
-        if epoch == 1 { "1 value".to_owned() } else { format!("{epoch} values") }
+        // The number of siblings. The role `single` needs none.
+        if epoch == 1 { String::new() } else { epoch.to_string() }
     }
 
     fn view(&self, state: &State, disk: &Disk) -> View {

@@ -165,7 +165,7 @@ impl Monitor<Versions> for NoLostUpdate {
             let histories = &self.shelves.histories;
             let now = is.iter().map(|id| histories.value(*id)).join_or(", ", "nothing");
             let text = format!(
-                "{node} does not have {} any more, and whoever wrote what it has ({now}) had never read that.",
+                "{node} has lost the value {}: it keeps {now}, written without reading that value.",
                 histories.value(id)
             );
             report.violated(text, histories.first(id));
@@ -202,8 +202,7 @@ impl Monitor<Versions> for NoFalseConflict {
             };
             if self.found.insert((node, newer)) {
                 let text = format!(
-                    "{node} shows a conflict of {key} that is none: it keeps {} beside {}, whose client had read it \
-                     and meant to overwrite it.",
+                    "{node} shows a false conflict of {key}: it keeps {} beside {}, which was written to replace it.",
                     histories.value(old),
                     histories.value(newer)
                 );

@@ -53,7 +53,9 @@ fn balances_alone_hardly_ever_make_up_the_money() {
 fn the_naive_way_miscounts_as_it_opens() {
     let story = play::<Bank>(example::<Bank>("Naive: everybody writes down a balance"));
     assert!(story.broken().contains(&"money is conserved"), "{:?}", story.answers());
-    assert!(story.findings()[0].contains("are nowhere") || story.findings()[0].contains("are counted twice"));
+    assert!(
+        story.findings()[0].contains("are not counted") || story.findings()[0].contains("are counted twice")
+    );
 }
 
 #[test]

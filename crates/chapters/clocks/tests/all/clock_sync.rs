@@ -220,6 +220,14 @@ fn cristian_ignores_an_answer_from_before_a_restart() {
 }
 
 #[test]
+fn berkeley_has_one_master() {
+    let story = play::<Berkeley>(quiet::<Berkeley>());
+    let roles = |ms| [A, B].map(|node| story.role(node, Ns::ms(ms)));
+    assert_eq!(roles(50), [Some("master"), Some("not corrected yet")]);
+    assert_eq!(roles(500), [Some("master"), Some("corrected")]);
+}
+
+#[test]
 fn berkeley_ignores_a_reading_from_before_the_masters_restart() {
     let scenario = Scenario { nodes: 2, ..quiet::<Berkeley>() };
     let script = late(MsgId::new(B, 1), 15, 405).into_iter().chain(restart(A, 400));

@@ -300,7 +300,7 @@ fn a_commit_wait_is_drawn_as_a_span_until_the_client_is_answered() {
     let waits = |ms| !story.drawn(A, Ns::ms(ms), "commit wait").is_empty();
     assert_eq!([109, 110, 189, 191].map(waits), [false, true, true, false]);
     assert_eq!(story.drawn(A, Ns::ms(150), "timestamp"), ["[T1 180 ms]"]);
-    assert_eq!(story.drawn(C1, Ns::ms(250), "timestamp"), ["T1 180 ms"]);
+    assert_eq!(story.drawn(A, Ns::ms(250), "timestamp"), [""; 0]);
 }
 
 #[test]

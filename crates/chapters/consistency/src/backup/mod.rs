@@ -253,7 +253,10 @@ impl Protocol for Backup {
         Some(disk.log.view(committed, before, count))
     }
 
-    fn pictures(&self, _: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    fn pictures(&self, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_))) {
+            return Vec::new();
+        }
         let mut last = Map::new();
         for entry in &disk.log.entries {
             last.insert(&entry.key, entry);

@@ -47,7 +47,7 @@ impl NoLostWrite {
     fn on_acknowledged(&mut self, version: Version, what: String, event: EventId, report: &mut Report<'_>) {
         if version.0 < self.latest.epoch && !self.latest.has(version) {
             let node = event.node;
-            let text = format!("{node} is told that {what} is written, by a primary that is none any more.");
+            let text = format!("{node} is told that {what} is written, but its primary has been replaced.");
             report.violated(text, []);
         } else {
             self.acknowledged.insert(version, (what, event));

@@ -37,7 +37,7 @@ impl Monitor<Causal> for CausesFirst {
             }
             if let Some((cause, missing)) = seen.stable.applied.lacks(&write.after) {
                 let text = format!(
-                    "{node} shows {write}, and not yet the {missing} that whoever wrote it had seen ({cause})."
+                    "{node} shows {write} before the write of {missing} that it depends on ({cause})."
                 );
                 let evidence = [cause, &write.id].map(|id| self.made.get(id).copied());
                 report.violated(text, evidence.into_iter().flatten());

@@ -37,6 +37,9 @@ pub(super) fn view(state: &State, disk: &Disk) -> View {
 }
 
 pub(super) fn pictures(params: &Params, state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    if matches!(state, Some(State::Client(_))) {
+        return Vec::new();
+    }
     let item = |key: &str, written: &Written| Item::new(format!("{key}={}", written.value));
     // Timestamps are drawn to the millisecond.
     let version = |written: &Written| ms(written.stamp.0 - written.stamp.0 % 1_000_000);
@@ -44,11 +47,12 @@ pub(super) fn pictures(params: &Params, state: Option<&State>, disk: &Disk) -> V
     let hints = disk.hints.iter().map(|((home, key), written)| {
         item(key, written).version(format!("for {home}")).standing(Standing::Tentative)
     });
-    let mut pictures = vec![Picture::set("store", store), Picture::set("hints", hints)];
-    if let Some(State::Server(coordinator)) = state
-        && let Some(request) = coordinator.requests.values().last()
-    {
-        pictures.insert(1, request.picture(params));
+    let mut pictures = vec![Picture::set("store", store)];
+    if let Some(State::Server(coordinator)) = state {
+        pictures.extend(coordinator.requests.values().last().map(|request| request.picture(params)));
+    }
+    if !disk.hints.is_empty() {
+        pictures.push(Picture::set("hints", hints));
     }
     pictures
 }

@@ -232,7 +232,10 @@ impl Protocol for Hat {
         }
     }
 
-    fn pictures(&self, _: Option<&State>, replica: &Replica) -> Vec<Picture> {
+    fn pictures(&self, state: Option<&State>, replica: &Replica) -> Vec<Picture> {
+        if matches!(state, Some(State::Client(_))) {
+            return Vec::new();
+        }
         vec![replica.picture()]
     }
 

@@ -75,6 +75,9 @@ fn lock((items, mode): (&Items, &Mode)) -> String {
 }
 
 pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
+    if matches!(state, Some(State::Client(_) | State::Gateway)) {
+        return Vec::new();
+    }
     let item = |key: &Key, value: &Value| Item::new(format!("{key}={value}"));
     let mut values = disk.now().map(|(key, value)| item(key, value)).collect_vec();
     let (mut locks, mut older) = (Vec::new(), Vec::new());
