@@ -19,9 +19,9 @@ fn minority_with(groups: &str) -> Scenario {
     let text = format!(
         r#"{{"version": 1, "protocol": "raft", "nodes": 5, "seed": 10, "until": "2.5s",
         "workload": {{"clients": 2, "ops": []}}, "script": [
-        {{"at": "1s", "do": "partition", "groups": {groups}, "until": "2s"}},
-        {{"at": "1.22s", "do": "op", "client": "c2", "op": "put x 2", "node": "B"}},
-        {{"at": "1.22s", "do": "op", "client": "c1", "op": "put x 1", "node": "E"}}]}}"#
+        {{"id": 1, "at": "1s", "do": "partition", "groups": {groups}, "until": "2s"}},
+        {{"id": 2, "at": "1.22s", "do": "op", "client": "c2", "op": "put x 2", "node": "B"}},
+        {{"id": 3, "at": "1.22s", "do": "op", "client": "c1", "op": "put x 1", "node": "E"}}]}}"#
     );
     serde_json::from_str(&text).unwrap()
 }
@@ -247,7 +247,14 @@ fn the_sides_of_a_partition_are_islands_with_one_wall_between_them() {
     let y = |name: &str| layout.lane_y(name.parse().unwrap()).unwrap();
     let whole = scene(&*session, &view, Ns::ms(2_500));
     assert!(matches!(walls(&whole)[..], [(near, far)] if y("C") < near && far < y("D")));
-    assert!(count(&whole, "island side-0") > 0 && count(&whole, "island side-1") > 0);
+    let tints = |scene: &Scene| -> Vec<_> {
+        shapes(scene).filter(|shape| is(shape, "island")).filter_map(|shape| shape.epoch).take(2).collect()
+    };
+    assert_eq!(
+        tints(&framed(&*session, &about(&["all"], 1_200, 1_290), SPACE, 1_290)),
+        [2, 1],
+        "the terms of B and E"
+    );
     assert_eq!(count(&whole, "gate"), 0);
     let quiz = scene(&*session, &View { hide_future: true, ..view }, Ns::ms(900));
     assert_eq!(count(&quiz, "island") + count(&quiz, "band"), 0);
