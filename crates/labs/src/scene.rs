@@ -69,10 +69,10 @@ pub struct Room {
 impl Room {
     /// The diagram's room in a lab, on a screen of 1280×720.
     pub const DESK: Room =
-        Room { width: 860.0, height: 640.0, flow: Flow::LeftToRight, text_px: MIN_TEXT_PX };
+        Room { width: 850.0, height: 633.0, flow: Flow::LeftToRight, text_px: MIN_TEXT_PX };
     /// The diagram's room in a lab, on a screen of 390×844.
     pub const PHONE: Room =
-        Room { width: 390.0, height: 388.0, flow: Flow::TopToBottom, text_px: MIN_TEXT_PX };
+        Room { width: 390.0, height: 423.0, flow: Flow::TopToBottom, text_px: MIN_TEXT_PX };
 }
 
 impl Scene {

@@ -37,7 +37,7 @@ impl Scenes<'_> {
                 let aimed = &self.lab.steps[self.aimed(place)];
                 let may_be_crowded = step.look.crowded.is_some() || aimed.look.crowded.is_some();
                 wrong.extend(crowd(scene).filter(|_| !may_be_crowded));
-                wrong.extend(flawed(scene));
+                wrong.extend(flawed(step, scene));
             }
             wrong.extend(unknown_state(scene));
             faults.extend(wrong.into_iter().map(|fault| format!("{block}: {fault}")));
@@ -180,7 +180,7 @@ fn crowd(scene: &Scene) -> Option<String> {
     })
 }
 
-fn flawed(scene: &Scene) -> Vec<String> {
+fn flawed(step: &Step, scene: &Scene) -> Vec<String> {
     let in_room = |(screen, room): (&str, Room)| {
         let (layout, frame) = scene.framed(room);
         let flaws = flaws(&layout, &*scene.run, &frame);
@@ -192,10 +192,10 @@ fn flawed(scene: &Scene) -> Vec<String> {
         };
         (!flaws.is_empty()).then(|| {
             format!(
-                "at {screen}, {}{more}. Name less in `focus` or `state`, or shorten the span",
+                "at {screen}, {}{more}. Name less in `focus`, `state` or `panels`, or shorten the span",
                 named.join("; ")
             )
         })
     };
-    [("1280×720", Room::DESK), ("390×844", Room::PHONE)].into_iter().filter_map(in_room).collect()
+    [("1280×720", step.desk()), ("390×844", step.phone())].into_iter().filter_map(in_room).collect()
 }

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lightcone_diagram::{self as diagram, Caption, Flow, Theme, svg_of_either, svg_on, svg_with_caption};
-use lightcone_labs::{self as labs, Beat, Lab, Room, Scene, Scenes};
+use lightcone_labs::{self as labs, Beat, Lab, Room, Scene, Scenes, Step};
 use lightcone_raster::Painter;
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -73,27 +73,27 @@ fn figures(
     registry: &[ProtocolEntry],
     args: &FiguresArgs,
 ) -> Result<Vec<(String, String)>, String> {
-    let room = match args.size {
+    let room = |step: &Step| match args.size {
         FigureSize::Slide => SLIDE,
-        FigureSize::Desk => Room::DESK,
-        FigureSize::Phone => Room::PHONE,
+        FigureSize::Desk => step.desk(),
+        FigureSize::Phone => step.phone(),
     };
-    let svg = |scene: &Scene, caption: Option<Caption<'_>>| {
-        let (shapes, window) = drawn(scene, room);
+    let svg = |scene: &Scene, step: &Step, caption: Option<Caption<'_>>| {
+        let (shapes, window) = drawn(scene, room(step));
         match caption.filter(|_| !args.no_caption) {
             Some(caption) => svg_with_caption(&shapes, window, caption),
             None => svg_of_either(&shapes, window),
         }
     };
     let scenes = Scenes::new(lab, registry);
-    let mut figures = vec![("cover".to_owned(), svg(&scenes.cover()?, None))];
+    let mut figures = vec![("cover".to_owned(), svg(&scenes.cover()?, &lab.steps[0], None))];
     for (place, step) in lab.steps.iter().enumerate() {
         let text = labs::summed_up(&step.prose);
         for (beat, ending) in [(Beat::Tell, ""), (Beat::Answer, "-answer"), (Beat::Solution, "-solution")] {
             if beat == Beat::Tell || (args.answers && step.beats().contains(&beat)) {
                 let scene = scenes.at(place, beat).map_err(|why| format!("step {}: {why}", place + 1))?;
                 let caption = Caption { heading: &step.title, text: &text };
-                figures.push((format!("{}{ending}", place + 1), svg(&scene, Some(caption))));
+                figures.push((format!("{}{ending}", place + 1), svg(&scene, step, Some(caption))));
             }
         }
     }
