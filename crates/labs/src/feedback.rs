@@ -22,6 +22,10 @@ impl Judge<'_> {
         if self.holds(&task.when, now) {
             return Vec::new();
         }
+        let is_late = self.is_late(task, registry);
+        if let (Some(true), Some(late)) = (is_late, &task.late) {
+            return vec![late.clone()];
+        }
         if let Some(miss) = task.misses.iter().find(|miss| self.holds(&miss.when, now)) {
             return vec![miss.say.clone()];
         }
@@ -29,14 +33,13 @@ impl Judge<'_> {
         let mut happened: Vec<String> = facts.iter().filter_map(|&fact| self.happened(fact)).collect();
         happened.dedup();
         happened.truncate(TOLD);
-        let sentences = match (self.is_late(task, registry), &task.late) {
-            (Some(true), Some(late)) => return vec![late.clone()],
-            (Some(is_late), _) => {
+        let sentences = match is_late {
+            Some(is_late) => {
                 let (verdict, when) = if is_late { ("Too late", "earlier") } else { ("Too early", "later") };
                 let why = happened.first().map(|happened| format!(": {happened}")).unwrap_or_default();
                 vec![format!("{verdict}{why}."), format!("Make the same change {when}.")]
             }
-            (None, _) => happened.iter().map(|text| sentence(text)).chain(self.to_do(&task.when)).collect(),
+            None => happened.iter().map(|text| sentence(text)).chain(self.to_do(&task.when)).collect(),
         };
         sentences.into_iter().map(|text| self.session.scenario().named(text)).collect()
     }

@@ -166,7 +166,7 @@ impl<'a> Scenes<'a> {
         };
         // In another run, the numbers of events and messages mean others.
         on.retain(|subject| !is_changed || (!subject.contains([':', '#']) && is_found(&*run, subject, span)));
-        let focus = Some(ended(&*run, within(on, span), look.to.is_some(), playhead.at));
+        let focus = Some(around(&*run, within(on, span), look.to.is_some(), playhead.at));
         let state = own.look.state.clone().or_else(|| look.state.clone());
         let view = View { focus, state, hide_future: hides_future, ..view_of(&own.look) };
         Ok(Scene { run, view, playhead, plays_from: None, select, span })
@@ -298,18 +298,23 @@ pub(crate) fn within(on: Vec<String>, (from, to): (Ns, Ns)) -> Focus {
     Focus { on, from: Some(from), to: Some(to) }
 }
 
-/// Ends a focus where its picture should end: the frame reaches that far.
-fn ended(run: &dyn Session, focus: Focus, has_end: bool, playhead: Ns) -> Focus {
+/// A focus whose frame holds the playhead and ends where the picture should. `has_end`: the author has said where.
+fn around(run: &dyn Session, mut focus: Focus, has_end: bool, playhead: Ns) -> Focus {
     let from = focus.from.unwrap_or_default();
-    let last = if focus.on.is_empty() {
-        // If not all of the span can be shown, the highlight is what led to the playhead.
-        let all = find(run, &Focus { on: vec![ALL.to_owned()], ..focus.clone() });
-        let fits = has_end && all.ok().is_none_or(|all| all.groups() <= MOST_GROUPS);
-        (!fits && playhead > from).then_some(playhead)
-    } else {
-        find(run, &focus).ok().filter(|_| !has_end).map(|marks| marks.span.1.max(playhead))
-    };
-    Focus { to: last.or(focus.to), ..focus }
+    if focus.on.is_empty() {
+        let all = Focus { on: vec![ALL.to_owned()], ..focus.clone() };
+        match find(run, &all).ok().filter(|_| has_end) {
+            Some(marks) if marks.groups() <= MOST_GROUPS => focus = all,
+            // The picture is about what led to the playhead.
+            _ if playhead > from => return Focus { to: Some(playhead), ..focus },
+            _ => return focus,
+        }
+    }
+    if let Ok(marks) = find(run, &focus) {
+        focus.on.extend((from..marks.span.0).contains(&playhead).then(|| format!("at {}ns", playhead.0)));
+        focus.to = if has_end { focus.to } else { Some(marks.span.1.max(playhead)) };
+    }
+    focus
 }
 
 fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {

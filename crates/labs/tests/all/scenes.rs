@@ -199,6 +199,16 @@ fn a_step_that_aims_at_nothing_keeps_the_picture_of_the_answer_before() {
 }
 
 #[test]
+fn the_frame_holds_a_playhead_that_stands_before_the_focus() {
+    let lab = lab(BUSY, &[step("at = '1s'; focus = ['call put x 15']", "")]);
+    let scene = Scenes::new(&lab, all()).at(0, Beat::Tell).unwrap();
+    let (layout, frame) = scene.framed(Room::DESK);
+    let (from, to) = frame.window.unwrap();
+    assert!(scene.view.focus.unwrap().to > Some(Ns::ms(1_300)), "the call is much later");
+    assert!((from..to).contains(&layout.x_of(scene.playhead.instant())));
+}
+
+#[test]
 fn a_step_shows_the_panels_that_it_names_or_needs() {
     let panels = |look, rest| lab(HINT, &[step(look, rest)]).steps[0].panels();
     assert!(panels("", "").is_empty());
@@ -233,9 +243,9 @@ fn feedback_says_what_happened_and_calls_a_change_late_only_if_it_would_have_wor
 
 #[test]
 fn an_authors_feedback_comes_first() {
-    let miss = "[[miss]]\nwhen = { done = { what = 'amnesia', node = 'E' } }\nsay = 'E has no copy.'";
+    let miss = "[[miss]]\nwhen = { done = { what = 'amnesia' } }\nsay = 'It has no copy.'";
     let challenge =
         LOSE_THE_HINT.replace("}]\n```", &format!("}}]\nlate = 'D has handed over.'\n{miss}\n```"));
     assert_eq!(told(&challenge, &[(3, 2_000)]), "D has handed over.");
-    assert_eq!(told(&challenge, &[(4, 2_000)]), "E has no copy.");
+    assert_eq!(told(&challenge, &[(4, 2_000)]), "It has no copy.");
 }

@@ -73,6 +73,11 @@ impl<'a> Search<'a> {
                 self.marks.roles.extend(changes.iter().copied());
                 self.add_events(&changes, "no such change of role happens")
             }
+            Subject::Moment(at) if self.holds(at) => {
+                self.reach(at);
+                Ok(())
+            }
+            Subject::Moment(_) => Err(format!("this time is not {}", self.when())),
             Subject::All => {
                 self.add_all();
                 self.span.map(|_| ()).ok_or_else(|| format!("only routine happens {}", self.when()))

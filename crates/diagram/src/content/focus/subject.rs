@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
 
 /// What a subject names.
 #[derive(Clone, Copy, Debug)]
@@ -22,6 +23,8 @@ pub(super) enum Subject<'a> {
     Entries(&'a str, NodeId),
     Timers(Option<NodeId>),
     Roles(Option<NodeId>),
+    /// A time that the frame holds.
+    Moment(Ns),
     All,
 }
 
@@ -48,6 +51,7 @@ pub(super) fn read<'a>(text: &'a str, scenario: &Scenario) -> Result<Subject<'a>
     Ok(match first {
         "" => return Err(format!("the subject is empty. {FORMS}")),
         "all" if rest.is_empty() => Subject::All,
+        "at" => Subject::Moment(rest.parse()?),
         "sent" => Subject::Sent(message()?),
         "got" => Subject::Got(message()?),
         "timer" => Subject::Timers(optional()?),
