@@ -8,7 +8,7 @@ import { at, atStep, LAPTOP, names, next, own, PHONE } from "./in-labs.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
 
 const TOUCH = { viewport: PHONE, context: { hasTouch: true, isMobile: true } };
-const now = (sandbox) => sandbox.evaluate(() => Number(document.querySelector("[data-now]").dataset.now) / 1e6);
+const now = (sandbox) => sandbox.evaluate(() => Number.parseInt(document.querySelector("[data-now]").dataset.now) / 1e6);
 
 test("on a laptop the diagram has more than half of the screen, with only the panels that a step asks for", async (t) => {
   const { page, sandbox } = await own(t, 5, { viewport: LAPTOP });
@@ -48,7 +48,7 @@ test("a phrase lights its marks, a mark lights its phrase, and a press makes the
   await phrase("its requests").hover();
   await are(`[data-pointed]${MESSAGES}`, REQUESTS);
   await shot("lab-phrase");
-  await page.locator("h2").first().hover();
+  await page.locator(".text-scroll h2").hover();
   await are("[data-pointed]", /^$/);
   await phrase("C stands").focus();
   await are("[data-pointed]", /^event C:2$/);
@@ -138,6 +138,8 @@ test("controls compute the run again, by keys and before an audience; a refused 
   await slider.press("PageDown");
   await page.locator('[data-beat="tell"]').getByRole("heading", { name: "A split vote" }).waitFor();
   await isDown(true);
+  // This step tells of E's win, which lies after its moment.
+  await until(async () => (await now(sandbox)) > 2350, "the last mark of the focus");
 });
 
 test("an edit before an audience is a detour with captions, which the keys step through", async (t) => {

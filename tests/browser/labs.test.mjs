@@ -242,7 +242,7 @@ test("what the reader has made survives a reload, and its undo the links in the 
   // The step before has the same run: a link in its text moves the playhead, and takes no undo away.
   await page.getByRole("button", { name: "Back" }).click();
   await heading(page, "A split vote");
-  await at(again, 2353);
+  await at(again, 2300);
   await toNode(again, "A", "Crash");
   await until(async () => (await script(again)).length === 3, "the crash in the script");
   await page.getByRole("button", { name: "2.141 s" }).click();
