@@ -105,7 +105,7 @@ test("a challenge says why an attempt failed and is tried again with one click, 
   await tryAgain.click();
   await at(sandbox, 2150);
   await page.getByText("Not yet. Change the run in the diagram.").waitFor();
-  const now = () => sandbox.evaluate(() => Number(document.querySelector("[data-now]").dataset.now));
+  const now = () => sandbox.evaluate(() => Number.parseInt(document.querySelector("[data-now]").dataset.now));
   await page.getByRole("button", { name: "Show a solution" }).click();
   await verdict(page, "done");
   const before = await now();
