@@ -10,6 +10,7 @@ use lightcone_sim::time::Ns;
 use crate::base::palette::hue;
 use crate::base::text::brief;
 use crate::content::names::name_of;
+use crate::content::state::after;
 
 /// A count of more than this is said in words alone.
 const DOTS: u32 = 9;
@@ -181,20 +182,21 @@ fn timed(session: &dyn Session, (node, now): (NodeId, Key), form: &Form) -> Vec<
     vec![Sign::Ring((left.0 as f64 / whole.0.max(1) as f64).min(1.0)), Sign::Text(words, ASIDE)]
 }
 
-/// How a client's last call stands after `count` of its events, and whether that is so since fewer than `base`.
-pub(crate) fn call(session: &dyn Session, node: NodeId, (base, count): (u32, u32)) -> Option<Cell> {
-    let ops = &session.trace().lane(node)?.ops;
+/// How a client's last call stands after so many of its events.
+pub(crate) fn call(session: &dyn Session, node: NodeId, count: u32) -> Option<Cell> {
+    let trace = session.trace();
+    let ops = &trace.lane(node)?.ops;
     let op = ops[..ops.partition_point(|op| op.invoked <= count)].last()?;
     let (request, answer) = session.op(op.id)?;
     let returned = op.returned.filter(|&returned| returned <= count);
     let words = match answer.filter(|_| returned.is_some()) {
         Some(answer) => format!("{request}: {answer}"),
+        None if trace.status(node, after(trace, node, count)).is_none() => format!("{request}: crashed"),
         None => format!("{request} waits"),
     };
     let title = format!("{}: {words}", name_of(session.scenario(), node));
-    let changed = returned.unwrap_or(op.invoked) > base;
     Some(Cell {
-        pieces: vec![Piece { sign: Sign::Text(words, CALL), hue: None, changed }],
+        pieces: vec![Piece { sign: Sign::Text(words, CALL), hue: None, changed: false }],
         order: Order::Flow,
         title,
     })

@@ -61,17 +61,20 @@ pub fn state_names(session: &dyn Session) -> StateNames {
 }
 
 /// Orders the names of many nodes' pictures. A picture is absent while it means nothing, so its last place in any list counts.
+/// Of two in one place, the one that nodes have more often comes first.
 #[derive(Default)]
-pub(crate) struct Ranking(Vec<(&'static str, (bool, usize))>);
+pub(crate) struct Ranking(Vec<(&'static str, (bool, usize, isize))>);
 
 impl Ranking {
     /// Adds a node's pictures. Servers come first, and so do their pictures.
     pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
         for (place, picture) in pictures.iter().enumerate() {
             match self.0.iter_mut().find(|(name, _)| *name == picture.name) {
-                Some((_, rank)) if rank.0 == node.is_client() => rank.1 = rank.1.max(place),
+                Some((_, rank)) if rank.0 == node.is_client() => {
+                    *rank = (rank.0, rank.1.max(place), rank.2 - 1)
+                }
                 Some(_) => {}
-                None => self.0.push((picture.name, (node.is_client(), place))),
+                None => self.0.push((picture.name, (node.is_client(), place, 0))),
             }
         }
     }

@@ -119,9 +119,8 @@ impl Survey {
             survey.subjects.push(subject);
         }
         let within = samples.iter().filter(|&&(.., is_within)| is_within);
-        survey.calls = within
-            .filter_map(|&(node, count, _)| Some((node, call(session, node, (count, count))?)))
-            .collect();
+        survey.calls =
+            within.filter_map(|&(node, count, _)| Some((node, call(session, node, count)?))).collect();
         let log =
             |&(node, count, _): &(NodeId, u32, bool)| session.log(node, after(trace, node, count), 0, 0);
         survey.own_logs = samples.iter().take(1).filter_map(log).any(|log| log.shared.is_none());

@@ -29,7 +29,10 @@ impl Writer<'_> {
             let long = (to - from) / pieces;
             for piece in 0..pieces as usize {
                 let from = from + piece as f64 * long;
-                for name in [band.name.as_str(), groups] {
+                // In a scene, the islands at a wall show the groups.
+                let is_wall =
+                    layout.window().is_some() && strip.lanes.0 != strip.lanes.1 && !groups.contains('→');
+                for name in if is_wall { ["partition", "cut"] } else { [band.name.as_str(), groups] } {
                     let words = Words::unplaced(name, self.text, true);
                     let strips = band.strips.iter().flat_map(|strip| {
                         let across = (strip.near, strip.far);

@@ -47,8 +47,11 @@ impl Writer<'_> {
             if !(self.span.0..self.span.1).contains(&self.flow().place(x, y).along) {
                 continue;
             }
-            let mut count = cell(self.session, (event.node, now), picture, Some(picture));
-            if let Some(Sign::Text(verdict, _)) = count.pieces.last_mut().map(|piece| &mut piece.sign) {
+            let plain = cell(self.session, (event.node, now), picture, Some(picture));
+            let mut named = plain.clone();
+            if let Some(Sign::Text(verdict, _)) = named.pieces.last_mut().map(|piece| &mut piece.sign)
+                && !verdict.contains(picture.name)
+            {
                 *verdict = format!("{}: {verdict}", picture.name);
             }
             let around = |wide: f64| {
@@ -57,9 +60,8 @@ impl Writer<'_> {
                     Area::upright(x + side * (half.0 + text * 0.7), y + down * text, half.0, half.1)
                 })
             };
-            let whole = length(&count.pieces);
-            let figure = length(&count.pieces[..1]);
-            let tries = [(whole, 0), (figure, 0), (figure, 1), (figure, CROSSINGS)];
+            let [whole, short, figure] = [&named.pieces[..], &plain.pieces, &plain.pieces[..1]].map(length);
+            let tries = [(whole, 0), (short, 0), (figure, 0), (figure, 1), (figure, CROSSINGS)];
             // Lanes that run down leave no room between them.
             let crossings = |area: &Area| match self.flow() {
                 Flow::LeftToRight => self.ground.crossings(area),
@@ -71,8 +73,8 @@ impl Writer<'_> {
             });
             let Some((wide, area)) = found else { continue };
             self.ground.take(area);
-            let placed = flow(&count, (wide, BOX));
-            let reason = Reason { at: (area.x - area.half.0, area.y), placed, title: count.title };
+            let placed = flow(if wide < whole { &plain } else { &named }, (wide, BOX));
+            let reason = Reason { at: (area.x - area.half.0, area.y), placed, title: plain.title };
             layout.tail.reasons.borrow_mut().insert((*event, picture.name), reason);
         }
     }

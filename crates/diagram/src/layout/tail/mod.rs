@@ -22,7 +22,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::{Subject, Survey};
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, Placed, height_of, needs, wanted};
+use crate::layout::tail::cells::{LINE, Placed, height_of, length, needs, wanted};
 
 /// Before the first column and after the last, in heights of the text.
 pub(crate) const EDGE: f64 = 0.8;
@@ -167,7 +167,12 @@ impl Tail {
         let lines = if has_logs { nodes.len() } else { (nodes.len() + self.more.min(1)).div_ceil(abreast) };
         // A client's bar shows its call too, so its row is the first to go.
         let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
-        let has_callers = self.more == 0 && with_callers <= lines.max(ROWS - 1);
+        let blocks = (nodes.len() + callers.len()).div_ceil(with_callers.max(1)).max(1) as f64;
+        let fits = |(_, call): &(NodeId, Cell)| {
+            self.name + length(&call.pieces) + APART <= (across + APART) / blocks
+        };
+        let has_callers =
+            self.more == 0 && with_callers <= lines.max(ROWS - 1) && survey.calls.iter().all(fits);
         let lines = if has_callers { with_callers } else { lines }.max(1);
         let headed = nodes.len().div_ceil(lines);
         nodes.extend(callers.into_iter().filter(|_| has_callers));
@@ -240,7 +245,7 @@ impl Tail {
             .map(|(own, before)| Some(cell(session, (node, now), own.as_ref()?, before.as_ref())))
             .collect();
         self.read.borrow_mut().insert(node, read);
-        (cells, call(session, node, (base, count)))
+        (cells, call(session, node, count))
     }
 }
 
