@@ -41,7 +41,8 @@ test("a reader chooses the logs: they stay at the lanes' ends, follow the playhe
 
   const linked = await open(t, { url: await copyLink(page), viewport: { width: 390, height: 844 }, colorScheme: "dark" });
   await linked.page.locator("svg.tail").waitFor();
-  assert.deepEqual(await pictures(linked.page, "svg.tail"), said);
+  // A phone has no room for the client's row.
+  assert.deepEqual(await pictures(linked.page, "svg.tail"), said.filter((title) => !title.startsWith("c1")));
   await linked.shot("state-phone");
 
   await page.locator(".scroll").evaluate((scroll) => scroll.scrollBy(300, 0));
