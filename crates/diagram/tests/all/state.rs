@@ -103,6 +103,12 @@ fn the_minority_leaders_write_stays_dashed_and_its_client_waits() {
     let reasons = ["B, copies: 3 of 5, needs 3, a majority", "E, copies: 2 of 5, needs 3, too few"];
     assert_eq!(titles(layer(&scene, "reasons")), reasons);
 
+    // B is one copy short after C's answer, but not at the playhead.
+    let one_answer = framed(&*session, &about(&["from C to B"], 1_240, 1_290), SPACE, 1_290);
+    assert_eq!(titles(layer(&one_answer, "reasons")), [""; 0]);
+    let sooner = framed(&*session, &about(&["from C to B"], 1_240, 1_265), SPACE, 1_265);
+    assert_eq!(titles(layer(&sooner, "reasons")), ["B, copies: 2 of 5, needs 3, too few"]);
+
     // Before the writes, nothing tells of them.
     let before = framed(&*session, &View { hide_future: true, ..view }, SPACE, 1_210);
     assert_eq!(titles(layer(&before, "reasons")), [""; 0]);

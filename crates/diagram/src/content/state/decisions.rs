@@ -1,9 +1,11 @@
 //! The counts that explain the events of a focus: votes against the quorum, at the event that counts them.
 
 use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Form, Picture};
 use lightcone_sim::protocol::Weight;
 use lightcone_sim::session::Session;
+use lightcone_sim::time::Ns;
 use lightcone_sim::trace::EventKind;
 
 use crate::content::focus::Marks;
@@ -15,8 +17,8 @@ const EVENTS: usize = 400;
 /// More counts than this hide the arrows.
 const MOST: usize = 9;
 
-/// Each count that reaches its quorum at an event in focus, then the last state of each that stays below it.
-pub(crate) fn decisions(session: &dyn Session, focus: &Marks) -> Vec<(EventId, Picture)> {
+/// Each count that reaches its quorum at an event in focus, then the last state of each that is still below it at `end`.
+pub(crate) fn decisions(session: &dyn Session, focus: &Marks, end: Ns) -> Vec<(EventId, Picture)> {
     let (mut reached, mut open) = (Vec::new(), Vec::<(EventId, Picture)>::new());
     for &event in focus.events.iter().filter(|_| focus.events.len() <= EVENTS) {
         let [before, own] = [event.index - 1, event.index]
@@ -56,6 +58,7 @@ pub(crate) fn decisions(session: &dyn Session, focus: &Marks) -> Vec<(EventId, P
             }
         }
     }
+    open.retain(|(at, count)| session.pictures(at.node, Key::end_of(end)).contains(count));
     reached.into_iter().chain(open).take(MOST).collect()
 }
 

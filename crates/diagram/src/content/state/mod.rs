@@ -4,10 +4,13 @@ pub(crate) mod cells;
 pub(crate) mod decisions;
 pub(crate) mod survey;
 
+use std::cmp::Reverse;
+
 use lightcone_sim::ids::{EventId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::session::Session;
+use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
@@ -61,28 +64,37 @@ pub fn state_names(session: &dyn Session) -> StateNames {
 }
 
 /// Orders the names of many nodes' pictures. A picture is absent while it means nothing, so its last place in any list counts.
-/// Of two in one place, the one that nodes have more often comes first.
+/// Of two in one place, the one that more nodes have comes first.
 #[derive(Default)]
-pub(crate) struct Ranking(Vec<(&'static str, (bool, usize, isize))>);
+pub(crate) struct Ranking(Vec<Rank>);
+
+struct Rank {
+    name: &'static str,
+    is_clients: bool,
+    place: usize,
+    nodes: Set<NodeId>,
+}
 
 impl Ranking {
     /// Adds a node's pictures. Servers come first, and so do their pictures.
     pub fn add(&mut self, node: NodeId, pictures: &[Picture]) {
-        for (place, picture) in pictures.iter().enumerate() {
-            match self.0.iter_mut().find(|(name, _)| *name == picture.name) {
-                Some((_, rank)) if rank.0 == node.is_client() => {
-                    *rank = (rank.0, rank.1.max(place), rank.2 - 1)
+        let is_clients = node.is_client();
+        for (place, &Picture { name, .. }) in pictures.iter().enumerate() {
+            match self.0.iter_mut().find(|rank| rank.name == name) {
+                Some(rank) if rank.is_clients == is_clients => {
+                    rank.place = rank.place.max(place);
+                    rank.nodes.insert(node);
                 }
                 Some(_) => {}
-                None => self.0.push((picture.name, (node.is_client(), place, 0))),
+                None => self.0.push(Rank { name, is_clients, place, nodes: [node].into_iter().collect() }),
             }
         }
     }
 
     /// The names, the most telling first.
     pub fn names(mut self) -> Vec<&'static str> {
-        self.0.sort_by_key(|&(_, rank)| rank);
-        self.0.into_iter().map(|(name, _)| name).collect()
+        self.0.sort_by_key(|rank| (rank.is_clients, rank.place, Reverse(rank.nodes.len())));
+        self.0.into_iter().map(|rank| rank.name).collect()
     }
 }
 

@@ -104,7 +104,11 @@ impl Layout {
             Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
             None => (
                 Rc::new(Survey::new(session, view.state.as_deref(), span.unwrap_or((Ns::ZERO, Ns::NEVER)))),
-                Rc::new(marks.map_or(Vec::new(), |(marks, _)| decisions(session, marks))),
+                Rc::new(
+                    marks
+                        .zip(span)
+                        .map_or(Vec::new(), |((marks, _), span)| decisions(session, marks, span.1)),
+                ),
             ),
         };
         let mut tail = Tail { survey, decisions, since: span.map(|span| span.0), ..Tail::default() };

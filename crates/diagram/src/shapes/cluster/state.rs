@@ -5,7 +5,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
 use lightcone_sim::session::Session;
 
-use crate::base::place::Place;
+use crate::base::place::{Place, at};
 use crate::base::scene::Anchor;
 use crate::base::text::width;
 use crate::base::view::View;
@@ -62,6 +62,7 @@ impl Painter<'_> {
             });
             let Some((lines, area)) = found else { continue };
             self.ground.take(area);
+            self.tie(pen, (node, place), area);
             let mut signs = Signs::new((area.x - area.half.0, area.y - area.half.1), self.view.text_px);
             signs.begin(format!("{node}-state"));
             for line in lines {
@@ -74,6 +75,19 @@ impl Painter<'_> {
         }
     }
 
+    /// A short line from a node to its pictures, which may stand near another node too.
+    fn tie(&self, pen: &mut Pen, (node, place): (NodeId, Place), Area { x, y, half, .. }: Area) {
+        let end = at(place.along.clamp(x - half.0, x + half.0), place.across.clamp(y - half.1, y + half.1));
+        let way = (end.along - place.along, end.across - place.across);
+        let part = (self.places.edge(node, way) / way.0.hypot(way.1).max(1.0)).min(1.0);
+        pen.line(
+            format!("{node}-tie"),
+            "state-tie",
+            at(place.along + way.0 * part, place.across + way.1 * part),
+            end,
+        );
+    }
+
     /// Free ground of this size at a node: outside the ring if it can be.
     fn ground_for(&self, (node, place): (NodeId, Place), (wide, high): (f64, f64)) -> Option<Area> {
         let (text, radius) = (self.view.text_px, self.places.radius);
@@ -82,8 +96,16 @@ impl Painter<'_> {
         let (x, y) = (own.0 + half.0 + text * 0.9, own.1 + half.1 + text * 0.6);
         let out = if place.along < self.places.centre.along - 1.0 { -x } else { x };
         // Below a node may stand a line or two about it.
-        let around =
-            [(out, 0.0), (0.0, y), (0.0, y + text * 1.2), (0.0, y + text * 2.4), (0.0, -y), (-out, 0.0)];
+        let around = [
+            (out, 0.0),
+            (out, -y * 0.7),
+            (out, y * 0.7),
+            (0.0, y),
+            (0.0, y + text * 1.2),
+            (0.0, y + text * 2.4),
+            (0.0, -y),
+            (-out, 0.0),
+        ];
         let area = |(dx, dy): (f64, f64)| {
             let x = (place.along + dx).min(self.room.0 - half.0 - 4.0).max(half.0 + 4.0);
             Area::upright(x, place.across + dy, half.0, half.1)
