@@ -22,7 +22,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::{Subject, Survey};
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, Placed, height_of, needs, wanted};
+use crate::layout::tail::cells::{LINE, Placed, height_of, length, needs, wanted};
 
 /// Before the first column and after the last, in heights of the text.
 pub(crate) const EDGE: f64 = 0.8;
@@ -104,7 +104,11 @@ impl Layout {
             Some(known) => (known.tail.survey.clone(), known.tail.decisions.clone()),
             None => (
                 Rc::new(Survey::new(session, view.state.as_deref(), span.unwrap_or((Ns::ZERO, Ns::NEVER)))),
-                Rc::new(marks.map_or(Vec::new(), |(marks, _)| decisions(session, marks))),
+                Rc::new(
+                    marks
+                        .zip(span)
+                        .map_or(Vec::new(), |((marks, _), span)| decisions(session, marks, span.1)),
+                ),
             ),
         };
         let mut tail = Tail { survey, decisions, since: span.map(|span| span.0), ..Tail::default() };
@@ -167,7 +171,12 @@ impl Tail {
         let lines = if has_logs { nodes.len() } else { (nodes.len() + self.more.min(1)).div_ceil(abreast) };
         // A client's bar shows its call too, so its row is the first to go.
         let with_callers = (nodes.len() + callers.len()).div_ceil(abreast).max(lines);
-        let has_callers = self.more == 0 && with_callers <= lines.max(ROWS - 1);
+        let blocks = (nodes.len() + callers.len()).div_ceil(with_callers.max(1)).max(1) as f64;
+        let fits = |(_, call): &(NodeId, Cell)| {
+            self.name + length(&call.pieces) + APART <= (across + APART) / blocks
+        };
+        let has_callers =
+            self.more == 0 && with_callers <= lines.max(ROWS - 1) && survey.calls.iter().all(fits);
         let lines = if has_callers { with_callers } else { lines }.max(1);
         let headed = nodes.len().div_ceil(lines);
         nodes.extend(callers.into_iter().filter(|_| has_callers));
@@ -240,7 +249,7 @@ impl Tail {
             .map(|(own, before)| Some(cell(session, (node, now), own.as_ref()?, before.as_ref())))
             .collect();
         self.read.borrow_mut().insert(node, read);
-        (cells, call(session, node, (base, count)))
+        (cells, call(session, node, count))
     }
 }
 
