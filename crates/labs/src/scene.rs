@@ -309,7 +309,12 @@ fn ended(run: &dyn Session, focus: Focus, has_end: bool, playhead: Ns) -> Focus 
     } else {
         find(run, &focus).ok().filter(|_| !has_end).map(|marks| marks.span.1.max(playhead))
     };
-    Focus { to: last.or(focus.to), ..focus }
+    let mut focus = Focus { to: last.or(focus.to), ..focus };
+    // A challenge opens before what it is about, and its playhead must be in sight.
+    if playhead > Ns::ZERO && find(run, &focus).is_ok_and(|marks| marks.span.0 > playhead) {
+        focus.on.push(format!("at {}", playhead.0));
+    }
+    focus
 }
 
 fn is_found(run: &dyn Session, subject: &str, span: (Ns, Ns)) -> bool {

@@ -24,11 +24,11 @@ pub fn clock_words(trace: &Trace, node: NodeId, now: Key) -> String {
     words_of(clock.segment(now.at, now.rank), now.at, corrected)
 }
 
-/// Whether the picture tells what the nodes' clocks show. Where many clocks are off, a scene does so only if its state has them.
+/// Whether the picture tells what the nodes' clocks show. Where many clocks are off, a scene does so only if it names their pictures.
 pub(crate) fn tells_clocks(trace: &Trace, view: &View) -> bool {
     let is_off = |segment: &Segment| !words_of(segment, segment.from, None).is_empty();
     let mut off = trace.lanes().filter(|(_, lane)| lane.clock.segments().iter().any(is_off));
-    let is_named = view.state.as_ref().is_none_or(|names| names.iter().any(|name| name == "clock"));
+    let is_named = view.state.iter().flatten().any(|name| name == "clock");
     view.focus.is_none() || is_named || off.nth(3).is_none()
 }
 

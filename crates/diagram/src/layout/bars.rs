@@ -158,9 +158,13 @@ pub(crate) fn fitting(
 /// How far a bar reaches with what stands beside it, where that ends before a place along the axis.
 pub(crate) fn reach(session: &dyn Session, bar: &Bar, text: f64, to: f64) -> f64 {
     let (end, lead) = (bar.to.max(bar.from + text), text * 0.45);
-    let room = (end - bar.from - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
-    match fitting(session.op(bar.id).as_ref(), bar.returned.is_none(), text, room) {
+    let begin = bar.frame.map_or(bar.from, |frame| bar.from.max(frame.0));
+    let room = (end - begin - 2.0 * lead, bar.free.min(to) - end - 2.0 * lead);
+    let texts = session.op(bar.id);
+    let reach = |open| match fitting(texts.as_ref(), open, text, room) {
         Some((words, true)) => end + 2.0 * lead + width(&words, text),
         _ => end,
-    }
+    };
+    // In a frame there is room for its words before it returns, too.
+    reach(bar.returned.is_none()).max(if bar.frame.is_some() { reach(true) } else { end })
 }

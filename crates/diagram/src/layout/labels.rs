@@ -131,8 +131,8 @@ pub(crate) struct Ground {
     columns: usize,
     rows: usize,
     areas: Vec<Area>,
-    /// The lanes among the areas: a label that has no other place may lie over them.
-    lanes: Vec<u32>,
+    /// The areas over which a label may lie that has no other place, each with the cost of that.
+    soft: Vec<(u32, usize)>,
     lines: Vec<Line>,
     cells: Vec<Cell>,
 }
@@ -153,6 +153,12 @@ const AIR: (f64, f64) = (0.5, 0.25);
 /// Another arrow is near a label within so much of its ends and of its sides, in parts of its size.
 const NEAR: (f64, f64) = (0.9, 0.3);
 
+/// What it costs a label in focus to lie over a lane.
+pub(crate) const OVER_LANE: usize = 2;
+
+/// The same over a mark, which is its last resort.
+pub(crate) const OVER_MARK: usize = 20;
+
 /// The side of a cell in px.
 const CELL: f64 = 56.0;
 
@@ -162,7 +168,7 @@ impl Ground {
         let columns = ((bounds.2 - bounds.0) / CELL).ceil().max(1.0) as usize;
         let rows = ((bounds.3 - bounds.1) / CELL).ceil().max(1.0) as usize;
         let cells = vec![Cell::default(); columns * rows];
-        Ground { bounds, columns, rows, areas: Vec::new(), lanes: Vec::new(), lines: Vec::new(), cells }
+        Ground { bounds, columns, rows, areas: Vec::new(), soft: Vec::new(), lines: Vec::new(), cells }
     }
 
     /// The cells that an upright rectangle touches.
@@ -188,9 +194,9 @@ impl Ground {
         }
     }
 
-    /// Takes a lane.
-    pub fn take_lane(&mut self, area: Area) {
-        self.lanes.push(self.areas.len() as u32);
+    /// Takes an area that a label in focus may cover at a cost.
+    pub fn take_softly(&mut self, area: Area, cost: usize) {
+        self.soft.push((self.areas.len() as u32, cost));
         self.take(area);
     }
 
@@ -220,25 +226,30 @@ impl Ground {
         }
     }
 
+    /// The cost of covering an area, if that is allowed.
+    fn cost_of(&self, index: u32) -> Option<usize> {
+        Some(self.soft[self.soft.binary_search_by_key(&index, |&(area, _)| area).ok()?].1)
+    }
+
     fn holds(&self, area: &Area) -> bool {
         let (dx, dy) = area.reach();
         let (left, top, right, bottom) = self.bounds;
         area.x - dx >= left && area.y - dy >= top && area.x + dx <= right && area.y + dy <= bottom
     }
 
-    /// How badly a place suits the label of an arrow, if it is free and costs no more than `most`. Lanes and other arrows under
+    /// How badly a place suits the label of an arrow, if it is free and costs no more than `most`. Lanes, marks and arrows under
     /// it count, and other arrows so near that it would seem to be theirs.
     pub fn cost_at_arrow(&self, words: &Words, own: Line, most: usize) -> Option<usize> {
         let area = Some(Area::of(words)).filter(|area| self.holds(area))?;
         let near = area.padded(words.size * NEAR.0, words.size * NEAR.1);
-        let (mut lanes, mut lines) = (Vec::new(), Vec::new());
+        let (mut covered, mut lines) = (Vec::new(), Vec::new());
         let mut cost = 0;
         for cell in self.cells_of(&near).map(|cell| &self.cells[cell]) {
             for index in cell.areas.iter().filter(|&&index| self.areas[index as usize].overlaps(&area)) {
-                self.lanes.binary_search(index).ok()?;
-                if !lanes.contains(index) {
-                    lanes.push(*index);
-                    cost += 2;
+                let soft = self.cost_of(*index)?;
+                if !covered.contains(index) {
+                    covered.push(*index);
+                    cost += soft;
                 }
             }
             for index in &cell.lines {
@@ -259,15 +270,16 @@ impl Ground {
 
     /// Whether an area is free, and how many lines cross it.
     pub fn crossings(&self, area: &Area) -> Option<usize> {
-        self.crossings_over(area, &[])
+        self.crossings_over(area, 0)
     }
 
     /// The same for what may lie over lanes.
     pub fn crossings_over_lanes(&self, area: &Area) -> Option<usize> {
-        self.crossings_over(area, &self.lanes)
+        self.crossings_over(area, OVER_LANE)
     }
 
-    fn crossings_over(&self, area: &Area, ignored: &[u32]) -> Option<usize> {
+    /// The same for what may cover areas of at most this cost.
+    fn crossings_over(&self, area: &Area, most: usize) -> Option<usize> {
         if !self.holds(area) {
             return None;
         }
@@ -276,7 +288,7 @@ impl Ground {
         for cell in self.cells_of(area) {
             let cell = &self.cells[cell];
             let mut under = cell.areas.iter().filter(|&&index| self.areas[index as usize].overlaps(area));
-            if under.any(|index| !ignored.contains(index)) {
+            if under.any(|&index| self.cost_of(index).is_none_or(|cost| cost > most)) {
                 return None;
             }
             let crossing = |index: &&u32| {

@@ -98,7 +98,7 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
     let open = is_open(moment, bar);
     let end = end(bar, viewport);
     let (begin, again, end) = match bar.frame {
-        Some(frame) => (bar.from.max(frame.0), frame.1 - frame.0, end.min(frame.1)),
+        Some(frame) => (bar.from.max(frame.0), frame.1 - frame.0, end.min(bar.free)),
         None => (bar.from, AGAIN, end),
     };
     let first = ((from - begin) / again).ceil().max(0.0) as usize;

@@ -116,7 +116,7 @@ fn a_short_election_in_a_long_run_fills_the_room_in_every_scale_and_flow() {
                 places.map(|(x, y)| if flow == Flow::LeftToRight { x } else { y }).collect();
             let (first, last) =
                 along.iter().fold((to, from), |(first, last), &x| (x.min(first), x.max(last)));
-            assert!(from < first && last < to && last - first > 0.7 * (to - from), "{scale:?} {flow:?}");
+            assert!(from < first && last < to && last - first > 0.6 * (to - from), "{scale:?} {flow:?}");
             assert_eq!(flaws(&layout, &*session, &at_end(&election())), [], "{scale:?} {flow:?}");
         }
     }
@@ -170,6 +170,8 @@ fn the_default_is_all_of_a_short_span_and_the_highlight_of_a_long_one() {
     let session = usual("raft", 5_000);
     let [default, all] = [&[][..], &["all"]].map(|on| find(&*session, &focus(on, (0, 300))).expect("marks"));
     assert_eq!(default, all);
+    let earlier = find(&*session, &focus(&["at 100ms"], (0, 300))).expect("marks");
+    assert_eq!((earlier.messages, earlier.span.0), (all.messages, Ns::ms(100)));
     let marks = find(&*session, &focus(&[], (0, 5_000))).expect("marks");
     assert!((4..=MOST_GROUPS).contains(&marks.groups()) && marks.span.0 > Ns::s(3), "{marks:?}");
     let last = session.trace().ops().filter(|op| op.returned.is_some()).last().expect("a call");

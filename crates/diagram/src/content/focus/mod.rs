@@ -94,7 +94,7 @@ pub(crate) fn gather(session: &dyn Session, focus: &Focus) -> (Marks, Option<Not
         let found = subject::read(text, session.scenario()).and_then(|subject| search.add(&subject));
         missing.extend(found.err().map(|reason| NotFound { subject: text.clone(), reason }));
     }
-    if missing.len() == focus.on.len() {
+    if missing.len() + search.moments.len() == focus.on.len() {
         search.add_highlight();
     }
     (search.finish(), missing.into_iter().next())

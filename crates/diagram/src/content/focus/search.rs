@@ -22,6 +22,8 @@ pub(super) struct Search<'a> {
     pub marks: Marks,
     /// The times of the first and the last mark.
     pub span: Option<(Ns, Ns)>,
+    /// The times that subjects name.
+    pub moments: Vec<Ns>,
 }
 
 impl<'a> Search<'a> {
@@ -29,10 +31,11 @@ impl<'a> Search<'a> {
         let trace = session.trace();
         let to = focus.to.map_or(trace.reached(), |to| to.min(trace.reached()));
         let from = focus.from.unwrap_or(Ns::ZERO).min(to);
-        Search { session, trace, from, to, marks: Marks::default(), span: None }
+        Search { session, trace, from, to, marks: Marks::default(), span: None, moments: Vec::new() }
     }
 
-    pub fn finish(self) -> Marks {
+    pub fn finish(mut self) -> Marks {
+        std::mem::take(&mut self.moments).into_iter().for_each(|at| self.reach(at));
         let mut phases = phases(self.session, self.marks.messages.iter().copied());
         phases.retain(|phase| !phase.label.is_empty());
         Marks { span: self.span.unwrap_or((self.to, self.to)), phases, ..self.marks }
@@ -72,6 +75,11 @@ impl<'a> Search<'a> {
                 let changes = self.events(|id, _| of(node, id) && self.changes_role(id));
                 self.marks.roles.extend(changes.iter().copied());
                 self.add_events(&changes, "no such change of role happens")
+            }
+            Subject::At(at) if at > self.to => Err(format!("the span ends at {}", self.to)),
+            Subject::At(at) => {
+                self.moments.push(at);
+                Ok(())
             }
             Subject::All => {
                 self.add_all();

@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
 
 /// What a subject names.
 #[derive(Clone, Copy, Debug)]
@@ -23,6 +24,8 @@ pub(super) enum Subject<'a> {
     Timers(Option<NodeId>),
     Roles(Option<NodeId>),
     All,
+    /// A moment that the frame holds.
+    At(Ns),
 }
 
 /// Which messages are meant. An empty text holds for all.
@@ -48,6 +51,7 @@ pub(super) fn read<'a>(text: &'a str, scenario: &Scenario) -> Result<Subject<'a>
     Ok(match first {
         "" => return Err(format!("the subject is empty. {FORMS}")),
         "all" if rest.is_empty() => Subject::All,
+        "at" => Subject::At(rest.parse().map_err(|_| "`at` takes a time, as in `at 940ms`")?),
         "sent" => Subject::Sent(message()?),
         "got" => Subject::Got(message()?),
         "timer" => Subject::Timers(optional()?),

@@ -138,7 +138,9 @@ impl Writer<'_> {
                 proposals.extend(on_arrow(from, to, words));
                 // A stub has no side to stand at.
                 let end = self.flow().place(to.0, to.1);
-                proposals.extend(by(self.flow(), end.along, end.across, words)[0].drain(..4));
+                let is_stub = (to.0 - from.0).hypot(to.1 - from.1) < self.text * 4.0;
+                let [near, far] = by(self.flow(), end.along, end.across, words);
+                proposals.extend(near.into_iter().chain(far).take(if is_stub { usize::MAX } else { 4 }));
             }
             Effort::Again => proposals.retain(|words| !self.stutters(words, 3.0)),
             Effort::Clear => proposals.retain(|words| !self.stutters(words, 1.0)),

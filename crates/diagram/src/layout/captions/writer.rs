@@ -15,7 +15,7 @@ use crate::base::scene::Target;
 use crate::base::text::grouped;
 use crate::base::view::Flow;
 use crate::content::status::tells_clocks;
-use crate::layout::labels::{About, Area, Caption, Ground, Line};
+use crate::layout::labels::{About, Area, Caption, Ground, Line, OVER_LANE, OVER_MARK};
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::{digits_of, seconds_text};
 use crate::layout::proposals::{blocks, by_pulse, by_tick, leader};
@@ -94,7 +94,10 @@ impl<'a> Writer<'a> {
         let (from, to) = self.span;
         for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
-            self.ground.take_lane(self.area((from + to) / 2.0, across + 1.0, (to - from) / 2.0, 4.0 * unit));
+            self.ground.take_softly(
+                self.area((from + to) / 2.0, across + 1.0, (to - from) / 2.0, 4.0 * unit),
+                OVER_LANE,
+            );
             for index in events_between(&layout.weave, lane, self.span) {
                 let event = &line.events[index as usize - 1];
                 let is_dim = event.kind.is_activation()
@@ -103,7 +106,7 @@ impl<'a> Writer<'a> {
                     continue;
                 }
                 if let Some(x) = layout.weave.event(lane, index) {
-                    self.ground.take(self.area(x, across, 6.0 * unit, 6.0 * unit));
+                    self.ground.take_softly(self.area(x, across, 6.0 * unit, 6.0 * unit), OVER_MARK);
                 }
             }
         }
@@ -129,7 +132,7 @@ impl<'a> Writer<'a> {
         for gap in breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon)) {
             let middle = (gap.from + gap.to) / 2.0;
             let half = (layout.lanes.to - layout.lanes.from) / 2.0;
-            self.ground.take_lane(self.area(middle, layout.lanes.from + half, 7.0, half));
+            self.ground.take_softly(self.area(middle, layout.lanes.from + half, 7.0, half), OVER_LANE);
         }
         for chunk in layout.weave.chunks_within(self.span) {
             for &place in &layout.weave.chunks[chunk].arrows {
@@ -163,7 +166,7 @@ impl<'a> Writer<'a> {
             self.ground.cross(Line { from: self.flow().xy(end), to: self.flow().xy(shaft.to) });
         }
         let tip = if part < 1.0 { end } else { shaft.after(1.0 - 8.0 * unit / shaft.length().max(16.0)) };
-        self.ground.take(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit));
+        self.ground.take_softly(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit), OVER_MARK);
     }
 
     /// The farthest place of the bow in which a message goes to its own sender.
