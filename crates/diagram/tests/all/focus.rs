@@ -170,7 +170,7 @@ fn the_default_is_all_of_a_short_span_and_the_highlight_of_a_long_one() {
     let session = usual("raft", 5_000);
     let [default, all] = [&[][..], &["all"]].map(|on| find(&*session, &focus(on, (0, 300))).expect("marks"));
     assert_eq!(default, all);
-    let earlier = find(&*session, &focus(&["at 100ms"], (0, 300))).expect("marks");
+    let earlier = find(&*session, &focus(&["all", "at 100ms"], (0, 300))).expect("marks");
     assert_eq!((earlier.messages, earlier.span.0), (all.messages, Ns::ms(100)));
     let marks = find(&*session, &focus(&[], (0, 5_000))).expect("marks");
     assert!((4..=MOST_GROUPS).contains(&marks.groups()) && marks.span.0 > Ns::s(3), "{marks:?}");

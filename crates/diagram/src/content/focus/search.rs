@@ -22,8 +22,6 @@ pub(super) struct Search<'a> {
     pub marks: Marks,
     /// The times of the first and the last mark.
     pub span: Option<(Ns, Ns)>,
-    /// The times that subjects name.
-    pub moments: Vec<Ns>,
 }
 
 impl<'a> Search<'a> {
@@ -31,11 +29,10 @@ impl<'a> Search<'a> {
         let trace = session.trace();
         let to = focus.to.map_or(trace.reached(), |to| to.min(trace.reached()));
         let from = focus.from.unwrap_or(Ns::ZERO).min(to);
-        Search { session, trace, from, to, marks: Marks::default(), span: None, moments: Vec::new() }
+        Search { session, trace, from, to, marks: Marks::default(), span: None }
     }
 
-    pub fn finish(mut self) -> Marks {
-        std::mem::take(&mut self.moments).into_iter().for_each(|at| self.reach(at));
+    pub fn finish(self) -> Marks {
         let mut phases = phases(self.session, self.marks.messages.iter().copied());
         phases.retain(|phase| !phase.label.is_empty());
         Marks { span: self.span.unwrap_or((self.to, self.to)), phases, ..self.marks }
@@ -76,11 +73,11 @@ impl<'a> Search<'a> {
                 self.marks.roles.extend(changes.iter().copied());
                 self.add_events(&changes, "no such change of role happens")
             }
-            Subject::At(at) if at > self.to => Err(format!("the span ends at {}", self.to)),
-            Subject::At(at) => {
-                self.moments.push(at);
+            Subject::Moment(at) if self.holds(at) => {
+                self.reach(at);
                 Ok(())
             }
+            Subject::Moment(_) => Err(format!("this time is not {}", self.when())),
             Subject::All => {
                 self.add_all();
                 self.span.map(|_| ()).ok_or_else(|| format!("only routine happens {}", self.when()))

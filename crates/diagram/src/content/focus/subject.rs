@@ -23,9 +23,9 @@ pub(super) enum Subject<'a> {
     Entries(&'a str, NodeId),
     Timers(Option<NodeId>),
     Roles(Option<NodeId>),
+    /// A time that the frame holds.
+    Moment(Ns),
     All,
-    /// A moment that the frame holds.
-    At(Ns),
 }
 
 /// Which messages are meant. An empty text holds for all.
@@ -51,7 +51,7 @@ pub(super) fn read<'a>(text: &'a str, scenario: &Scenario) -> Result<Subject<'a>
     Ok(match first {
         "" => return Err(format!("the subject is empty. {FORMS}")),
         "all" if rest.is_empty() => Subject::All,
-        "at" => Subject::At(rest.parse().map_err(|_| "`at` takes a time, as in `at 940ms`")?),
+        "at" => Subject::Moment(rest.parse()?),
         "sent" => Subject::Sent(message()?),
         "got" => Subject::Got(message()?),
         "timer" => Subject::Timers(optional()?),
