@@ -13,7 +13,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
 const DESK: Space = Space { across_px: 600.0, along_px: 860.0, px_per_s: 2_400.0 };
-const PHONE: Space = Space { across_px: 390.0, along_px: 420.0, px_per_s: 2_400.0 };
+const PHONE: Space = Space { across_px: 390.0, along_px: 720.0, px_per_s: 2_400.0 };
 
 fn focus(on: &[&str], (from, to): (u64, u64)) -> Focus {
     let on = on.iter().map(|&subject| subject.to_owned()).collect();
@@ -116,7 +116,10 @@ fn a_short_election_in_a_long_run_fills_the_room_in_every_scale_and_flow() {
                 places.map(|(x, y)| if flow == Flow::LeftToRight { x } else { y }).collect();
             let (first, last) =
                 along.iter().fold((to, from), |(first, last), &x| (x.min(first), x.max(last)));
-            assert!(from < first && last < to && last - first > 0.6 * (to - from), "{scale:?} {flow:?}");
+            assert!(
+                from < first && last < to && last - first > 0.6 * (to - from),
+                "{scale:?} {flow:?}: {first} to {last} in {from} to {to}"
+            );
             assert_eq!(flaws(&layout, &*session, &at_end(&election())), [], "{scale:?} {flow:?}");
         }
     }
