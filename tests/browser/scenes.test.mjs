@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { firstScreen, openLesson, painted, press, toNode, until } from "./hands.mjs";
+import { firstScreen, openLesson, painted, press, renderSlowly, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const SIZE = { width: 1280, height: 720 };
@@ -55,6 +55,21 @@ test("a focus can be left and found again, and ends where the playhead leaves it
   assert.equal(await isDimmed(page), false);
   await press(page, "ArrowLeft", "ArrowLeft");
   await until(() => isDimmed(page), "the scene again");
+});
+
+test("a scene is drawn after the window is turned", async (t) => {
+  const { page } = await open(t, { viewport: SIZE });
+  await firstScreen(page);
+  await openLesson(page, "Minority leader");
+  await page.locator(".lesson-notes").waitFor();
+  await press(page, "d");
+  await renderSlowly(page);
+  for (const [flow, size] of [["down", { width: 390, height: 844 }], ["across", SIZE]]) {
+    await page.setViewportSize(size);
+    await page.locator(`.scroll.${flow}`).waitFor();
+    await painted(page);
+    await page.locator("svg.body .in-focus").first().waitFor({ state: "attached" });
+  }
 });
 
 test("a link plays to a moment, stops there and marks the event, also without motion", async (t) => {

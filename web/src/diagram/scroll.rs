@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use crate::diagram::pane::Plan;
 use crate::diagram::zoom::use_zoom;
+use crate::hooks::latest::use_latest;
 use crate::hooks::layout::use_layout_effect;
 use crate::store::look::Look;
 
@@ -109,12 +110,16 @@ pub fn use_scroll(
             }
         }
     });
-    use_effect_with(flow, {
+    // Turning the diagram scrolls it, and after a slow render that event comes before any effect.
+    let latest_flow = use_latest(flow);
+    use_effect_with((), {
         let (node, set) = (node.clone(), seen.setter());
-        move |&flow| {
+        move |()| {
             let listener = node.cast::<Element>().map(|element| {
                 let scrolled = element.clone();
-                EventListener::new(&element, "scroll", move |_| set.set(Some(in_sight(&scrolled, flow))))
+                EventListener::new(&element, "scroll", move |_| {
+                    set.set(Some(in_sight(&scrolled, *latest_flow.borrow())))
+                })
             });
             move || drop(listener)
         }
