@@ -4,6 +4,7 @@ pub mod beside;
 pub mod canvas;
 pub mod click;
 pub mod compared;
+mod cut;
 pub mod drag;
 pub mod edges;
 pub mod fit;

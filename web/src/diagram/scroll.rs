@@ -1,12 +1,14 @@
 //! Scrolling: the part of the diagram that is in sight, and the playhead kept in it.
 
 use gloo::events::EventListener;
+use gloo::render::request_animation_frame;
 use lightcone_diagram::{Flow, Layout};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use web_sys::Element;
 use yew::prelude::*;
 
+use crate::diagram::cut::hide_cut_words;
 use crate::diagram::pane::Plan;
 use crate::diagram::zoom::use_zoom;
 use crate::hooks::latest::use_latest;
@@ -110,15 +112,31 @@ pub fn use_scroll(
             }
         }
     });
+    let tidy = {
+        let (node, latest) = (node.clone(), latest.clone());
+        move || {
+            if let (Some(element), Some(plan)) = (node.cast(), latest.borrow().clone()) {
+                hide_cut_words(&element, &plan.0);
+            }
+        }
+    };
+    // Layers are drawn after the pane, so their words are measured just before the next frame.
+    use_effect_with((latest.borrow().clone(), playing.now, *seen), {
+        let tidy = tidy.clone();
+        move |_| {
+            let frame = request_animation_frame(move |_| tidy());
+            move || drop(frame)
+        }
+    });
     // Turning the diagram scrolls it, and after a slow render that event comes before any effect.
     let latest_flow = use_latest(flow);
     use_effect_with((), {
         let (node, set) = (node.clone(), seen.setter());
         move |()| {
             let listener = node.cast::<Element>().map(|element| {
-                let scrolled = element.clone();
-                EventListener::new(&element, "scroll", move |_| {
-                    set.set(Some(in_sight(&scrolled, *latest_flow.borrow())))
+                EventListener::new(&element.clone(), "scroll", move |_| {
+                    set.set(Some(in_sight(&element, *latest_flow.borrow())));
+                    tidy();
                 })
             });
             move || drop(listener)

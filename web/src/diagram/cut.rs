@@ -1,0 +1,37 @@
+//! Hides words that the edges of the scrolled diagram would cut. A scene is drawn for more than is in sight, so only the page
+//! knows where these edges are.
+
+use lightcone_diagram::{Flow, Layout};
+use wasm_bindgen::JsCast;
+use web_sys::Element;
+
+/// With more words than this, measuring them all would slow scrolling.
+const MOST_WORDS: u32 = 400;
+/// A word may reach so far beyond an edge, in px: its box is wider than its letters.
+const SLACK: f64 = 1.0;
+
+/// Marks the words in this scrolling element that are only partly in sight along the time axis.
+pub fn hide_cut_words(element: &Element, layout: &Layout) {
+    let words = element.query_selector_all("svg.body > g:not(.layer-now) text").ok();
+    let Some(words) = words.filter(|words| words.length() <= MOST_WORDS) else { return };
+    let along = |element: &Element| {
+        let bounds = element.get_bounding_client_rect();
+        match layout.view().flow {
+            Flow::LeftToRight => (bounds.left(), bounds.right()),
+            Flow::TopToBottom => (bounds.top(), bounds.bottom()),
+        }
+    };
+    let (begin, end) = along(element);
+    let edges = [begin + layout.gutter(), end - layout.tail()];
+    // A scene leaves out cut words by itself, and cannot be measured while it moves.
+    let is_scene = layout.window().is_some();
+    let measured = |word: Element| {
+        let (from, to) = along(&word);
+        (word, !is_scene && edges.iter().any(|&edge| from + SLACK < edge && edge < to - SLACK))
+    };
+    // All are measured before any is changed, so that the browser lays them out once.
+    let words = (0..words.length()).filter_map(|place| words.item(place)?.dyn_into().ok());
+    for (word, is_cut) in words.map(measured).collect::<Vec<_>>() {
+        let _ = word.toggle_attribute_with_force("data-cut", is_cut);
+    }
+}
