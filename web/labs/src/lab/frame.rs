@@ -13,6 +13,7 @@ use gloo::utils::window;
 use js_sys::{Array, Function, Object, Reflect};
 use lightcone_formats::link::Document;
 use lightcone_sim::scenario::Scenario;
+use lightcone_web::hooks::media::{NARROW, matches};
 use lightcone_web::link;
 use serde_json::Value;
 use wasm_bindgen::{JsCast, JsValue};
@@ -93,6 +94,10 @@ impl Frame {
         document.view.remove(BARE);
         if self.bare {
             document.view.insert(BARE.to_owned(), Value::Bool(true));
+        }
+        // On a phone the panel of an event takes the diagram's room, so it waits for the reader's tap.
+        if let Some(Value::Array(panels)) = document.view.get_mut("panels").filter(|_| matches(NARROW)) {
+            panels.retain(|panel| panel != "event");
         }
         let fragment = link::fragment(&document);
         let address = format!("../{}#{fragment}", of_this_build());
