@@ -196,7 +196,7 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (
         let Some(content) = fitting.filter(|content| !content.is_empty()) else { continue };
         // The outer lanes' roles stay within the picture.
         let half = width(&content, size) / 2.0;
-        let x = if line == 1 { x.min(layout.lanes.size - half).max(half) } else { x };
+        let x = if line == 1 { x.min((layout.lanes.size - half).floor()).max(half.ceil()) } else { x };
         let words = Words { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
         let epoch = if class == "head-role" { summary.hue } else { None };
         pen.words(format!("{node}-{line}"), class, &words)
