@@ -22,6 +22,9 @@ use crate::layout::slots::{Marks, Slot, axis, collect_slots};
 use crate::layout::weave::Weave;
 use crate::layout::{Layout, longest};
 
+/// The time axis, and the position of each lane's events on it.
+type Positions = (Axis, Vec<Vec<f64>>);
+
 /// The least factor: marks are still told apart.
 const TIGHTEST: f64 = 0.3;
 
@@ -120,7 +123,7 @@ impl<'a> Framing<'a> {
     }
 
     /// The axis and the events' places at a factor, and from where to where the focus then reaches.
-    fn place(&self, factor: f64) -> ((Axis, Vec<Vec<f64>>), (f64, f64)) {
+    fn place(&self, factor: f64) -> (Positions, (f64, f64)) {
         let trace = self.session.trace();
         let measures = scaled(self.session, self.view, factor);
         let space = Space { px_per_s: self.zoom(factor), ..self.space };

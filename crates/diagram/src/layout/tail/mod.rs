@@ -24,6 +24,9 @@ use crate::content::state::survey::{Subject, Survey};
 use crate::layout::Layout;
 use crate::layout::tail::cells::{LINE, Placed, height_of, length, needs, wanted};
 
+/// A node's pictures after each of its events.
+type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
+
 /// Before the first column and after the last, in heights of the text.
 pub(crate) const EDGE: f64 = 0.8;
 /// Between two columns.
@@ -59,7 +62,7 @@ pub(crate) struct Tail {
     /// Each node's pictures, as they were last read: now, and before what counts as a change.
     read: RefCell<Map<NodeId, [Read; 2]>>,
     /// The spans that last after an event, by node and index.
-    pub spans: RefCell<Map<(NodeId, u32), Rc<Vec<Picture>>>>,
+    pub spans: RefCell<PicturesByEvent>,
     /// The counts that explain events in focus.
     pub decisions: Rc<Vec<(EventId, Picture)>>,
     /// Those of them that have found room among the captions, by event and name.
