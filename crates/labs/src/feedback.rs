@@ -39,7 +39,7 @@ impl Judge<'_> {
                 let why = happened.first().map(|happened| format!(": {happened}")).unwrap_or_default();
                 vec![format!("{verdict}{why}."), format!("Make the same change {when}.")]
             }
-            None => happened.iter().map(|text| sentence(text)).chain(self.to_do(&task.when)).collect(),
+            None => happened.iter().map(|text| sentence(text)).chain(self.advice(&task.when)).collect(),
         };
         sentences.into_iter().map(|text| self.session.scenario().named(text)).collect()
     }
@@ -143,7 +143,7 @@ impl Judge<'_> {
     }
 
     /// What the reader should do: first about their own changes, then about the run.
-    fn to_do(&self, goal: &Predicate) -> Vec<String> {
+    fn advice(&self, goal: &Predicate) -> Vec<String> {
         let (mut orders, mut goals) = (Vec::new(), Vec::new());
         for part in self.missing_parts(goal, end(self.session)) {
             match part.predicate {
