@@ -81,7 +81,7 @@ test("on a phone, the question comes before Next, the diagram has room, and the 
 });
 
 test("skipping through a lab earns no tick; answers, and a look at each solution, do", async (t) => {
-  const { page } = await own(t);
+  const { page } = await own(t, 1, { context: { reducedMotion: "reduce" } });
   for (let step = 2; step <= 8; step += 1) {
     await next(page);
     await atStep(page, step);

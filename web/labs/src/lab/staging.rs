@@ -3,8 +3,9 @@
 use lightcone_diagram::Focus;
 use lightcone_diagram::focus::find;
 use lightcone_formats::link::Document;
-use lightcone_labs::{Beat, Lab};
+use lightcone_labs::{Beat, Lab, Step};
 use lightcone_sim::order::Key;
+use lightcone_sim::time::Ns;
 use lightcone_web::lab::stage;
 use lightcone_web::store::look::Look;
 use lightcone_web::store::run::Run;
@@ -97,9 +98,9 @@ fn before_audience(lab: &Lab, step: usize, beat: Beat) -> Document {
     let Some(mut focus) = look.view.focus.clone().filter(reaches_on) else { return document };
     let Ok(run) = Run::whole(&document.scenario) else { return document };
     let session = run.session();
-    let tells = lab.steps.get(step).is_some_and(|of| of.prediction.is_none() && of.task.is_none());
-    let last =
-        find(&*session, &focus).ok().filter(|_| tells && !focus.on.is_empty()).map(|marks| marks.span.1);
+    let tells = |of: &Step| !of.look.focus.is_empty() && of.prediction.is_none() && of.task.is_none();
+    let marks = find(&*session, &focus).ok().filter(|_| lab.steps.get(step).is_some_and(tells));
+    let last = marks.map(|marks| marks.span.1.min(next_question(lab, step, now)));
     if let Some(last) = last.filter(|&last| last > now) {
         document.view.insert("plays".to_owned(), Key::end_of(last).to_string().into());
     } else if focus.from.is_none_or(|from| from < now) {
@@ -112,4 +113,12 @@ fn before_audience(lab: &Lab, step: usize, beat: Beat) -> Document {
         );
     }
     document
+}
+
+/// The earliest moment, from `now` on, at which a later step asks what comes next in this step's run.
+fn next_question(lab: &Lab, step: usize, now: Ns) -> Ns {
+    let same =
+        (step + 1..lab.steps.len()).take_while(|&later| lab.scenario_of(later) == lab.scenario_of(step));
+    let asking = same.map(|later| &lab.steps[later]).filter(|later| later.prediction.is_some());
+    asking.filter_map(|later| later.look.at).filter(|&at| at >= now).min().unwrap_or(Ns::NEVER)
 }
