@@ -4,6 +4,7 @@ use gloo::timers::callback::Interval;
 use lightcone_sim::order::Key;
 use lightcone_web::store::run::Run;
 use lightcone_web::transport::caption::Caption;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::lab::frame::Frame;
@@ -37,13 +38,23 @@ pub fn use_detour<P: Copy + PartialEq + 'static>(
 
 /// Goes one event on or back.
 pub fn step(frame: &Frame, by: isize) {
-    // A frame with an origin of its own hears only real keys.
-    let _ = frame.press(if by > 0 { "ArrowRight" } else { "ArrowLeft" }, None);
+    press(frame, if by > 0 { &["ArrowRight"] } else { &["ArrowLeft"] });
 }
 
 /// Goes to the next highlight or the one before; one event if the reader has switched letter keys off.
 pub fn leap(frame: &Frame, by: isize) {
-    if !frame.press(if by > 0 { "d" } else { "a" }, None).unwrap_or(false) {
-        step(frame, by);
-    }
+    press(frame, if by > 0 { &["d", "ArrowRight"] } else { &["a", "ArrowLeft"] });
+}
+
+/// Presses the first of these keys that the sandbox has a use for. It waits until the listener that heard the lecturer's key has
+/// returned: that listener hears this one too, and cannot run within itself.
+fn press(frame: &Frame, keys: &'static [&'static str]) {
+    let frame = frame.clone();
+    spawn_local(async move {
+        for key in keys {
+            if frame.press(key, None).unwrap_or(false) {
+                break;
+            }
+        }
+    });
 }
