@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import { inFirefox } from "./browser.mjs";
-import { openProtocol, playhead, press, ready } from "./hands.mjs";
+import { firstScreen, openProtocol, playhead, press, ready } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 /** A page that notes which chunks it asks for, and that can be kept from getting one. */
@@ -31,7 +31,7 @@ const protocol = (page) => page.getByRole("combobox", { name: "Protocol", exact:
 test("a chunk is fetched when it is first wanted, and once", async (t) => {
   const { page, asked, go } = await watched(t);
   await go("");
-  await ready(page);
+  await firstScreen(page);
   assert.deepEqual(asked.filter((name) => !name.endsWith("bg")), []);
   await protocol(page).selectOption({ label: "Two generals" });
   await page.waitForURL(/#generals/);

@@ -47,8 +47,10 @@ async function switchOn(page, selector) {
     for (const button of buttons) button.click();
     return buttons.length;
   }, selector);
+  if (pressed > 0) await effects(page);
+  // The panels are a chunk of their own.
+  await page.waitForFunction(() => document.querySelector(".main > .lazy > [role=status]:not([hidden])") === null);
   if (pressed === 0) return;
-  await effects(page);
   await painted(page);
 }
 

@@ -26,7 +26,7 @@ use crate::lecture::stage::{STAGE, StageProps};
 use crate::lecture::state::Lecture;
 use crate::panels::consistency::use_marks;
 use crate::panels::explore::use_written;
-use crate::panels::side::Side;
+use crate::panels::side::{SideProps, panels};
 use crate::popped;
 use crate::store::gesture;
 use crate::store::look::{Look, ViewKind};
@@ -261,6 +261,18 @@ fn Page(props: &PageProps) -> Html {
     } else {
         html! { <div key="stage" hidden=true /> }
     };
+    let side = panels(SideProps {
+        work: work.clone(),
+        preferences: Rc::new((*preferences).clone()),
+        pick: picked,
+        is_lab_pick,
+        elsewhere: (*elsewhere).clone(),
+        lanes: lanes.clone(),
+        narrow,
+        request: look.search.request,
+        written: look.written.clone(),
+        only: chrome.only.clone(),
+    });
     html! {
         <ContextProvider<Actions> context={actions.clone()}>
             <div {class} ~style={size} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} ondrop={dropped(actions.clone())}>
@@ -273,7 +285,7 @@ fn Page(props: &PageProps) -> Html {
                     { sight }
                     { beside }
                     { progress(&actions, computing) }
-                    <Side key="side" work={work.clone()} preferences={Rc::new((*preferences).clone())} pick={picked} {is_lab_pick} elsewhere={(*elsewhere).clone()} lanes={lanes.clone()} {narrow} request={look.search.request} written={look.written.clone()} only={chrome.only.clone()} />
+                    { side }
                     { if is_choosing { choices(&actions, &work) } else { html! { <span key="no choices" hidden=true /> } } }
                 </main>
                 { stage }

@@ -41,6 +41,11 @@ impl<P, T> Part<P, T> {
         Part { fetch, here: OnceLock::new() }
     }
 
+    /// It, if it is here.
+    pub fn get(&self) -> Option<Draw<P, T>> {
+        self.here.get().copied()
+    }
+
     /// Fetches it, unless it is here. Ahead of need, that may spare the reader the wait.
     pub async fn fetch(&self) -> Result<Draw<P, T>, NotFetched> {
         match self.here.get() {

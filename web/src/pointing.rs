@@ -8,13 +8,13 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use lightcone_diagram::Focus;
-use lightcone_diagram::focus::{Marks, find};
+use lightcone_diagram::focus::Marks;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, HtmlIFrameElement, MessageEvent, Window};
 use yew::prelude::*;
 
 use crate::diagram::pane::Plan;
-use crate::diagram::target;
+use crate::diagram::{scene, target};
 use crate::dom;
 use crate::hooks::latest::use_latest;
 use crate::store::run::Run;
@@ -87,8 +87,9 @@ pub fn use_pointing(node: &NodeRef, run: &Run, plan: Option<Plan>, span: Option<
         let marks = |line: &str| {
             let on: Vec<String> = line.split(BETWEEN).map(str::to_owned).collect();
             let within = Focus { on: on.clone(), ..span.clone().unwrap_or_default() };
-            let anywhere = |_| find(&*run.session(), &Focus { on, ..Focus::default() });
-            find(&*run.session(), &within).or_else(anywhere).ok()
+            let find = scene::code()?.find;
+            find(&*run.session(), &within)
+                .or_else(|| find(&*run.session(), &Focus { on, ..Focus::default() }))
         };
         phrases.lines().map(marks).collect::<Vec<_>>()
     });

@@ -13,7 +13,10 @@ use yew::platform::spawn_local;
 
 lazy::chunk! {
     /// The labs.
-    static LABS: labs(()) -> () = |()| lightcone_web_labs::begin();
+    static LABS: labs(()) -> () = |()| {
+        lightcone_web::diagram::scene::load();
+        lightcone_web_labs::begin();
+    };
 }
 
 fn main() {

@@ -27,9 +27,9 @@ use crate::diagram::layer::Layer;
 use crate::diagram::marks::{MARKS, MarksProps};
 use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
-use crate::diagram::scene::{Staged, use_motion, use_scene, zoomed};
+use crate::diagram::scene::{self, Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
-use crate::diagram::tail::Tail;
+use crate::diagram::tail::TailProps;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
@@ -171,7 +171,9 @@ pub fn Pane(props: &PaneProps) -> Html {
     let staged = use_scene(work, &props.look);
     let view = view(props, &staged, *natural);
     let (flow, overview) = (view.flow, view.overview);
-    let space = size.map(|size| zoomed(&view, space(size, flow, *natural), props.look.zoom));
+    let space = size
+        .filter(|_| !staged.is_awaited)
+        .map(|size| zoomed(&view, space(size, flow, *natural), props.look.zoom));
     // Lanes that run from left to right come closer before one has to scroll to see them all.
     let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
     let tight = flow == Flow::LeftToRight || compares || props.look.bare;
@@ -295,8 +297,8 @@ pub fn Pane(props: &PaneProps) -> Html {
         Some(plan) => {
             let marks = props.marks.as_ref().map(|draw| draw.emit((plan.clone(), work.now, scroll)));
             let marks = html! { <>{ marks.unwrap_or_default() }{ found }</> };
-            let tail =
-                html! { <Tail key="tail" plan={plan.clone()} run={work.run.clone()} now={work.now} /> };
+            let tail = TailProps { plan: plan.clone(), run: work.run.clone(), now: work.now };
+            let tail = scene::code().map(|code| (code.tail)(tail)).unwrap_or_default();
             stage(&plan.0, &*work.run.session(), (&frame, props.lit.as_ref()), (&drag, marks, tail))
         }
     };
@@ -445,7 +447,7 @@ fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool) ->
         let mut before = before.borrow_mut();
         let session = run.session();
         let layout = match (before.take(), (*space)?) {
-            (_, space) if view.focus.is_some() => Layout::framed(&*session, view, space),
+            (_, space) if view.focus.is_some() => (scene::code()?.framed)(&*session, view, space),
             // Zooming asks for the same run again and again.
             (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
             (_, space) => Layout::new(&*session, view, space),

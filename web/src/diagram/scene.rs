@@ -1,21 +1,28 @@
 //! A scene in the pane: when its focus holds, how it is framed, and the motion from one scene to the next.
 
 use std::rc::Rc;
+use std::sync::OnceLock;
 
 use js_sys::{Function, JSON, Reflect};
-use lightcone_diagram::{Flow, Focus, Layout, Space, View};
+use lightcone_diagram::focus::{Marks, find};
+use lightcone_diagram::{Flow, Focus, Layout, Space, View, load_scenes};
 use lightcone_sim::scenario::Scenario;
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
+use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use crate::actions::use_actions;
 use crate::diagram::pane::Plan;
 use crate::diagram::scroll::{offset, room};
+use crate::diagram::tail::{Tail, TailProps};
 use crate::hooks::layout::use_layout_effect;
 use crate::hooks::media::{STILL, matches};
+use crate::lazy;
 use crate::store::look::Look;
-use crate::store::work::Work;
+use crate::store::work::{Work, WorkAction};
 
 /// Zoomed out farther than this, a scene gives way to the whole run.
 const FARTHEST: f64 = 0.3;
@@ -23,6 +30,65 @@ const FARTHEST: f64 = 0.3;
 const MOTION_MS: f64 = 320.0;
 /// The picture begins to move at most this many times wider or narrower than it ends.
 const MOST_STRETCH: f64 = 2.5;
+
+/// The code that only scenes need.
+#[derive(Clone, Copy)]
+pub struct Code {
+    /// [`Layout::framed`].
+    pub framed: fn(&dyn Session, &View, Space) -> Layout,
+    /// The marks of a focus, if the run has them.
+    pub find: fn(&dyn Session, &Focus) -> Option<Marks>,
+    /// Draws the pictures of state.
+    pub tail: fn(TailProps) -> Html,
+}
+
+static CODE: OnceLock<Code> = OnceLock::new();
+
+/// Makes scenes work. A chunk that calls this brings their code along.
+pub fn load() {
+    load_scenes();
+    CODE.get_or_init(|| Code {
+        framed: Layout::framed,
+        find: |session, focus| find(session, focus).ok(),
+        tail: |props| html! { <Tail key="tail" ..props /> },
+    });
+}
+
+/// The code of scenes, if it has been loaded.
+pub fn code() -> Option<Code> {
+    #[cfg(not(feature = "split"))]
+    load();
+    CODE.get().copied()
+}
+
+lazy::chunk! {
+    /// Loads the code of scenes.
+    static SCENES: scenes(()) -> () = |()| load();
+}
+
+/// Fetches the code of scenes if it is needed. Returns whether it is still on its way.
+#[hook]
+fn use_code(is_needed: bool) -> bool {
+    let actions = use_actions();
+    let has_ended = use_state_eq(|| false);
+    let is_missing = is_needed && code().is_none();
+    let set = has_ended.setter();
+    use_effect_with(is_missing, move |&is_missing| {
+        set.set(false);
+        if is_missing {
+            spawn_local(async move {
+                match SCENES.fetch().await {
+                    Ok(load) => load(&()),
+                    Err(_) => actions.work.dispatch(WorkAction::NotLoaded(NOT_HERE.to_owned())),
+                }
+                set.set(true);
+            });
+        }
+    });
+    is_missing && !*has_ended
+}
+
+const NOT_HERE: &str = "This scene could not be loaded: a download failed. The diagram shows the whole run.";
 
 /// What the pane shows of a scene.
 pub struct Staged {
@@ -32,6 +98,8 @@ pub struct Staged {
     pub state: Option<Vec<String>>,
     /// The button that leaves the focus, or comes back to it.
     pub button: Html,
+    /// Whether the scene's code is on its way. Until it is here, nothing is drawn.
+    pub is_awaited: bool,
 }
 
 /// The scene of the lesson's stop, or else that of the document. Its focus holds while the playhead is within its span, or
@@ -42,6 +110,8 @@ pub fn use_scene(work: &Work, look: &Look) -> Staged {
         Some(scene) => (Some(scene.focus.clone()), scene.state.clone()),
         None => (look.view.focus.clone(), look.view.state.clone()),
     };
+    let is_awaited = use_code(focus.is_some() || state.is_some());
+    let (focus, state) = if code().is_some() { (focus, state) } else { (None, None) };
     let scene = (work.number, look.replaced, focus.clone());
     let opened = use_memo(scene.clone(), |_| (work.scenario.clone(), work.now.at));
     let left = use_state_eq(|| None);
@@ -60,7 +130,7 @@ pub fn use_scene(work: &Work, look: &Look) -> Staged {
     };
     let is_edited = scenario.script != work.scenario.script;
     let widened = |focus| if is_edited { Focus { on: vec!["all".to_owned()], ..focus } } else { focus };
-    Staged { focus: focus.filter(|_| !is_left).map(widened), state, button }
+    Staged { focus: focus.filter(|_| !is_left).map(widened), state, button, is_awaited }
 }
 
 /// The room that a view is laid out in. A focus fills it, so it is the room that grows with the zoom.

@@ -25,7 +25,10 @@ use crate::lazy::{self, Lazy, LazyProps};
 
 lazy::chunk! {
     /// The page inside another.
-    static EMBED: embed(()) = |()| html! { <frame::Frame /> };
+    static EMBED: embed(()) = |()| {
+        crate::diagram::scene::load();
+        html! { <frame::Frame /> }
+    };
 }
 
 /// Whether the address requests the embedded page.

@@ -10,7 +10,7 @@ use crate::actions::{Actions, use_actions};
 use crate::diagram::other::Elsewhere;
 use crate::find::{FIND, Find};
 use crate::icons::Sign;
-use crate::lazy::Lazy;
+use crate::lazy::{self, Lazy};
 use crate::panels::branches;
 use crate::panels::checks::{self, broken};
 use crate::panels::consistency::{CONSISTENCY, Consistency};
@@ -34,7 +34,7 @@ use crate::store::work::Work;
 use crate::words;
 
 /// Properties of [`Side`].
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub struct SideProps {
     /// The current document.
     pub work: UseReducerHandle<Work>,
@@ -76,6 +76,19 @@ const TABS: [(&str, &str); 12] = [
 
 /// What there is to a run that was recorded: nobody can change it, and it has no protocol.
 const RECORDED: [&str; 4] = ["nodes", "look", "script", "branches"];
+
+lazy::chunk! {
+    /// The panels.
+    static SIDE: side(SideProps) = |props| html! { <Side ..props.clone() /> };
+}
+
+/// The panels, from the first time that one is in sight. Hidden again, they keep what was done in them.
+pub fn panels(props: SideProps) -> Html {
+    if SIDE.get().is_none() && props.only.as_ref().is_some_and(Vec::is_empty) {
+        return html! { <span key="no side" hidden=true /> };
+    }
+    html! { <Lazy key="side" part={SIDE.with(props)} /> }
+}
 
 /// The panels.
 #[component]

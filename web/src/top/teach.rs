@@ -41,6 +41,7 @@ pub trait Taught {
 lazy::chunk! {
     /// The lesson of this name.
     static LESSONS: teach(String) -> Option<Rc<dyn Taught>> = |name| {
+        crate::diagram::scene::load();
         let lesson = lessons().iter().find(|lesson| lesson.name == *name)?;
         Some(Rc::new(lesson.clone()))
     };

@@ -12,6 +12,7 @@ mod framing;
 pub(crate) mod gutter;
 pub(crate) mod labels;
 pub(crate) mod lanes;
+pub(crate) mod late;
 pub(crate) mod measures;
 mod numbers;
 pub(crate) mod overlay;
@@ -43,7 +44,6 @@ use lightcone_sim::trace::Instant;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::base::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
-use crate::content::focus::gather;
 use crate::content::fold::{Folds, fold};
 use crate::content::groups::named_alike;
 use crate::content::index::Index;
@@ -97,14 +97,23 @@ pub struct Layout {
 impl Layout {
     /// Gives everything in a run its place.
     pub fn new(session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::reusing(None, session, view, space).with_tail(None, session)
+        Layout::whole(None, session, view, space)
     }
 
     /// The same run, as far as it was computed for this layout, in another room or view. What follows from the run alone
     /// is not worked out again: to ask what each message says costs more than to place it.
     #[must_use]
     pub fn again(&self, session: &dyn Session, view: &View, space: Space) -> Layout {
-        Layout::reusing(Some(self), session, view, space).with_tail(Some(self), session)
+        Layout::whole(Some(self), session, view, space)
+    }
+
+    /// The layout with its pictures of state.
+    fn whole(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
+        let layout = Layout::reusing(known, session, view, space);
+        match late::steps() {
+            Some(steps) => (steps.with_tail)(layout, known, session),
+            None => layout,
+        }
     }
 
     fn reusing(known: Option<&Layout>, session: &dyn Session, view: &View, space: Space) -> Layout {
@@ -117,7 +126,14 @@ impl Layout {
         }
         let folds = match known.filter(|known| known.folds_as(&view)) {
             Some(known) => known.folds.clone(),
-            None => Rc::new(fold(session, &view, view.focus.as_ref().map(|focus| gather(session, focus).0))),
+            None => {
+                let marks = view
+                    .focus
+                    .as_ref()
+                    .zip(late::steps())
+                    .map(|(focus, steps)| (steps.gather)(session, focus).0);
+                Rc::new(fold(session, &view, marks))
+            }
         };
         let weave = Weave::new(known.map(|known| &known.weave), session, &view, &space, &lanes, &folds);
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());

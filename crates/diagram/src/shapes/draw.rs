@@ -48,7 +48,7 @@ impl Layout {
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
         let mut heads = painter.layers;
-        heads.extend(self.state_of(session, frame));
+        heads.extend(state::late::layers().and_then(|late| (late.tail)(self, session, frame)));
         let (width, height) = self.view.flow.xy(at(self.weave.length, self.lanes.size));
         Scene {
             width: width.ceil(),
@@ -104,7 +104,9 @@ impl Painter<'_> {
         }
         self.glow();
         let window = self.window;
-        self.now("spans", &|pen| state::lanes::spans(pen, layout, moment, window));
+        self.now("spans", &|pen| {
+            state::late::layers().iter().for_each(|late| (late.spans)(pen, layout, moment, window))
+        });
         for chunk in weave.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
             let arrows = &weave.chunks[chunk];
@@ -128,7 +130,9 @@ impl Painter<'_> {
         self.now("current", &|pen| current(pen, layout, moment));
         self.now("selection", &|pen| selection(pen, layout, moment));
         self.now("now", &|pen| axis::now(pen, layout, moment));
-        self.now("reasons", &|pen| state::lanes::reasons(pen, layout, moment));
+        self.now("reasons", &|pen| {
+            state::late::layers().iter().for_each(|late| (late.reasons)(pen, layout, moment))
+        });
         self.now("said", &|pen| {
             for chunk in chunks.clone().filter(|&chunk| present.touches(chunk)) {
                 present.faults(pen, chunk, Depth::Above);

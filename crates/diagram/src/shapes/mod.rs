@@ -20,7 +20,7 @@ mod ops;
 pub mod overlay;
 pub(crate) mod overview;
 mod pen;
-mod state;
+pub(crate) mod state;
 mod through;
 pub mod witness;
 mod worldlines;

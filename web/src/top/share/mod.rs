@@ -46,7 +46,10 @@ const CSS: &str = include_str!(concat!(env!("OUT_DIR"), "/share.css"));
 
 lazy::chunk! {
     /// Sharing.
-    pub static SHARE: share(ShareProps) = |props| html! { <Share ..props.clone() /> };
+    pub static SHARE: share(ShareProps) = |props| {
+        crate::diagram::scene::load();
+        html! { <Share ..props.clone() /> }
+    };
 }
 
 /// A way to share: its sign, its word, and what is shown once it is chosen.

@@ -8,7 +8,7 @@ mod changes;
 mod spans;
 mod stamps;
 mod state;
-mod writer;
+pub(crate) mod writer;
 
 use std::rc::Rc;
 
@@ -16,11 +16,11 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
-use crate::layout::Layout;
 use crate::layout::captions::writer::Writer;
 use crate::layout::labels::{Area, Caption, Ground};
 use crate::layout::measures::CHUNK;
 use crate::layout::weave::Chunk;
+use crate::layout::{Layout, late};
 
 impl Layout {
     /// The end of a focus whose future is hidden. Nothing after it shapes the words.
@@ -72,7 +72,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
     let begin = || {
         let mut writer = Writer::between(layout, session, span);
         writer.take_obstacles();
-        writer.take_spans();
+        late::steps().inspect(|steps| (steps.take_spans)(&mut writer));
         writer.violations();
         writer
     };
@@ -97,7 +97,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
         writer.arrows();
         about_events(&mut writer);
     }
-    writer.reasons();
+    late::steps().inspect(|steps| (steps.reasons)(&mut writer));
     writer.clocks();
     writer.captions
 }

@@ -1,6 +1,7 @@
 //! The pictures of state: in the tail at the lanes' ends, and on the lanes.
 
 pub(crate) mod lanes;
+pub(crate) mod late;
 pub(crate) mod signs;
 
 use std::rc::Rc;

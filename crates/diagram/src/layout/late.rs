@@ -1,0 +1,35 @@
+//! The steps of a layout that only scenes need. See [`Late`].
+
+use lightcone_sim::session::Session;
+
+use crate::base::late::Late;
+use crate::base::view::Focus;
+use crate::content::focus::{Marks, NotFound, gather};
+use crate::layout::Layout;
+use crate::layout::captions::writer::Writer;
+
+/// The steps.
+#[derive(Clone, Copy)]
+pub(crate) struct Steps {
+    pub gather: fn(&dyn Session, &Focus) -> (Marks, Option<NotFound>),
+    pub with_tail: fn(Layout, Option<&Layout>, &dyn Session) -> Layout,
+    pub take_spans: fn(&mut Writer<'_>),
+    pub reasons: fn(&mut Writer<'_>),
+}
+
+static STEPS: Late<Steps> = Late::new();
+
+fn linked() -> Steps {
+    let (take_spans, reasons) =
+        (|writer: &mut Writer<'_>| writer.take_spans(), |writer: &mut Writer<'_>| writer.reasons());
+    Steps { gather, with_tail: Layout::with_tail, take_spans, reasons }
+}
+
+pub(crate) fn load() {
+    STEPS.load(linked());
+}
+
+/// The steps, unless they are still to be loaded.
+pub(crate) fn steps() -> Option<Steps> {
+    STEPS.or_linked(linked)
+}
