@@ -13,8 +13,8 @@ use std::str::FromStr;
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::readings::ms;
-use lightcone_sim::ids::{EventId, NodeId, Nodes, OpId};
-use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
+use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
@@ -22,7 +22,10 @@ use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::{LocalNs, Ns};
 use serde::{Deserialize, Serialize};
 
+use self::monitor::OneHolder;
 use crate::stopwatch::Measure;
+
+mod monitor;
 
 /// The lock service.
 pub const LOCK_SERVICE: NodeId = NodeId::server(0);
@@ -495,40 +498,5 @@ impl Client {
             ctx.reply(call.id, ret);
         }
         self.next(params, ctx);
-    }
-}
-
-/// What a lock is for: when one holder has written, none before it writes any more.
-#[derive(Clone, Debug, Default)]
-struct OneHolder {
-    taken: u32,
-    /// The write with the greatest token: token, whose, and where the storage took it.
-    greatest: Option<(u32, NodeId, EventId)>,
-}
-
-impl Monitor<Lease> for OneHolder {
-    fn name(&self) -> &'static str {
-        "at most one holder"
-    }
-
-    fn observe(&mut self, seen: Seen<'_, Lease>, report: &mut Report<'_>) {
-        if seen.event.node != STORAGE {
-            return;
-        }
-        let (last, taken) = match seen.state {
-            Some(State::Storage(last, taken, _)) => (*last, *taken),
-            _ => (None, 0),
-        };
-        let is_new = std::mem::replace(&mut self.taken, taken) < taken;
-        let Some((token, from)) = last.filter(|_| is_new) else { return };
-        match self.greatest {
-            Some((greatest, other, event)) if token < greatest => {
-                let text = format!(
-                    "{from} writes under lease {token}, although {other} has already written under the later lease {greatest}."
-                );
-                report.violated(text, [event]);
-            }
-            _ => self.greatest = Some((token, from, seen.event)),
-        }
     }
 }

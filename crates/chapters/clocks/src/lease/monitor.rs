@@ -1,0 +1,41 @@
+//! The invariant of a lock.
+
+use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::monitor::{Monitor, Report, Seen};
+
+use super::{Lease, STORAGE, State};
+
+/// What a lock is for: when one holder has written, none before it writes any more.
+#[derive(Clone, Debug, Default)]
+pub(super) struct OneHolder {
+    taken: u32,
+    /// The write with the greatest token: token, whose, and where the storage took it.
+    greatest: Option<(u32, NodeId, EventId)>,
+}
+
+impl Monitor<Lease> for OneHolder {
+    fn name(&self) -> &'static str {
+        "at most one holder"
+    }
+
+    fn observe(&mut self, seen: Seen<'_, Lease>, report: &mut Report<'_>) {
+        if seen.event.node != STORAGE {
+            return;
+        }
+        let (last, taken) = match seen.state {
+            Some(State::Storage(last, taken, _)) => (*last, *taken),
+            _ => (None, 0),
+        };
+        let is_new = std::mem::replace(&mut self.taken, taken) < taken;
+        let Some((token, from)) = last.filter(|_| is_new) else { return };
+        match self.greatest {
+            Some((greatest, other, event)) if token < greatest => {
+                let text = format!(
+                    "{from} writes under lease {token}, although {other} has already written under the later lease {greatest}."
+                );
+                report.violated(text, [event]);
+            }
+            _ => self.greatest = Some((token, from, seen.event)),
+        }
+    }
+}
