@@ -53,7 +53,7 @@ impl Protocol for Gossip {
             Event::Message { msg, .. } if heard.insert(msg.clone()) => (Some(msg.clone()), 2),
             Event::Message { .. } => return ctx.note(|| "The rumour is old, and stops here.".to_owned()),
             Event::Timer(()) => {
-                ctx.note(|| "A node may have missed a rumour, so one is told again.".to_owned());
+                ctx.note(|| "Some node may have missed a rumour, so one is told again.".to_owned());
                 ctx.set_timer((), Ns::ms(500), Ns::s(1));
                 (heard.iter().nth(ctx.pick(heard.len() as u64) as usize).cloned(), 1)
             }

@@ -179,7 +179,7 @@ impl BenOr {
                 process.decision = process.decision.or(Some(value));
             }
             Some(value) => {
-                ctx.note(|| format!("A process proposed {value}: {me} takes it into the next round."))
+                ctx.note(|| format!("Some process proposed {value}: {me} takes it into the next round."))
             }
             None => {}
         }

@@ -205,7 +205,8 @@ impl Protocol for TwoGenerals {
         let general = General { missing, heard: 0, decision: None };
         if number == 0 && self.params.messengers > 0 && self.params.plan {
             ctx.note(|| {
-                "A proposes to attack at dawn. Only an answer can tell it that B has the plan.".to_owned()
+                "General A proposes to attack at dawn. Only an answer can tell it that B has the plan."
+                    .to_owned()
             });
             ctx.send(NodeId::server(1), 1);
         }

@@ -240,7 +240,9 @@ impl Protocol for PaxosTla {
             }
             (Event::Timer(Rule::Propose(value)), State::Proposer { proposed, .. }) => {
                 *proposed = Some(value);
-                ctx.note(|| format!("A quorum's promises show that v{value} is safe, so {me} proposes it."));
+                ctx.note(|| {
+                    format!("The promises of a quorum show that v{value} is safe, so {me} proposes it.")
+                });
                 let vote = (self.ballot(ctx.me()), value);
                 for acceptor in self.acceptors() {
                     ctx.send(acceptor, Msg::Accept(vote));

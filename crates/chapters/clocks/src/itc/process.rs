@@ -151,7 +151,7 @@ pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut
         None => {
             let mut life = Life { process, knows: theirs.clone() };
             life.event();
-            ctx.note(|| format!("A process starts on {me}, with the stamp {}.", life.knows.stamp));
+            ctx.note(|| format!("{me} starts a process, with the stamp {}.", life.knows.stamp));
             life
         }
     };

@@ -33,8 +33,7 @@ impl Step<'_, '_> {
         accepted.insert(from, votes.clone());
         let Some(decision) = self.commit.outcome(accepted) else { return };
         self.server.heard.remove(&(txn, ballot));
-        self.ctx
-            .note(|| format!("A quorum of acceptors has accepted the votes that decide: {decision} {txn}."));
+        self.ctx.note(|| format!("The deciding votes have a quorum of acceptors: {decision} {txn}."));
         if self.commit.params.faster {
             self.end(txn, decision);
         } else {

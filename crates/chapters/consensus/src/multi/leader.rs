@@ -193,7 +193,10 @@ impl Step<'_, '_> {
         }
         if !chosen.is_empty() {
             self.ctx.note(|| {
-                format!("A quorum has accepted every slot up to {}: these commands are chosen.", slot.prev())
+                format!(
+                    "Every slot up to {} has been accepted by a quorum: these commands are chosen.",
+                    slot.prev()
+                )
             });
             self.learn(open, &chosen);
         }

@@ -167,7 +167,9 @@ impl Paxos {
             // Broken: nobody asked for this.
             (Variant::InventValue, None) => {
                 ctx.note(|| {
-                    format!("A majority has promised. {me} proposes a value that no client asked for.")
+                    format!(
+                        "{me} has the promises of a majority, and proposes a value that no client asked for."
+                    )
                 });
                 Value::new("zero")
             }
@@ -184,7 +186,7 @@ impl Paxos {
             }
             (_, None) => {
                 ctx.note(|| {
-                    format!("A majority has promised, and none of them has accepted anything: {me} proposes {wish}.")
+                    format!("{me} has the promises of a majority, none of which has accepted anything. So it proposes {wish}.")
                 });
                 wish.clone()
             }

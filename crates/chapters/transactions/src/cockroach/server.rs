@@ -272,7 +272,7 @@ impl Step<'_, '_> {
         }
         let store = &self.server.store;
         if let Some(newer) = store.versions.newest_between(items, at, limit) {
-            self.ctx.note(|| format!("A value from {newer} lies in the read's uncertainty interval: it may be older than the transaction."));
+            self.ctx.note(|| format!("The value from {newer} lies in the read's uncertainty interval: it may be older than the transaction."));
             return self.reply(from, call, Answer::Uncertain(newer));
         }
         let seen = store.versions.as_of(items, at);

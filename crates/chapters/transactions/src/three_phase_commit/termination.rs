@@ -13,7 +13,7 @@ impl ThreePhaseCommit {
         match open.waits.clone() {
             Waits::Votes(_) => {
                 let me = ctx.me();
-                ctx.note(|| format!("A vote is missing, so {me} aborts {txn}."));
+                ctx.note(|| format!("{me} lacks a vote, so it aborts {txn}."));
                 self.decide(all, txn, false, ctx);
             }
             // Those that do not know that all said yes are down. They ask when they come back.
