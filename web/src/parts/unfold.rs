@@ -6,12 +6,14 @@ use yew::platform::spawn_local;
 use crate::actions::Actions;
 use crate::dom;
 
-/// How often a button in the panel is looked for, 50 ms apart.
+/// How often a part of the page is looked for, 50 ms apart.
 const PATIENCE: u32 = 200;
 
 /// Opens the panel with this name, and presses the button with the selector `then` in it.
 pub fn unfold(panel: &'static str, then: Option<&'static str>) {
     spawn_local(async move {
+        // Lets the page draw what led here.
+        TimeoutFuture::new(0).await;
         let fold = format!("[data-panel={panel}] .fold");
         // The panels may be hidden, the right tab closed, and this panel folded: open one after another.
         for selector in [
@@ -19,21 +21,27 @@ pub fn unfold(panel: &'static str, then: Option<&'static str>) {
             &format!(".tabs:not([hidden]) [data-tab={panel}]"),
             &format!("{fold}[aria-expanded=false]"),
         ] {
+            wait_until(|| dom::middle(".main > .lazy").is_none()).await;
             dom::press(selector);
             TimeoutFuture::new(0).await;
         }
         if let Some(then) = then {
             // The panel itself may still be on its way.
-            for _ in 0..PATIENCE {
-                if dom::middle(then).is_some() {
-                    break;
-                }
-                TimeoutFuture::new(50).await;
-            }
+            wait_until(|| dom::middle(then).is_some()).await;
             dom::press(then);
         }
         dom::look_at(&fold);
     });
+}
+
+/// Waits for a chunk of the page, but not for ever.
+async fn wait_until(is_here: impl Fn() -> bool) {
+    for _ in 0..PATIENCE {
+        if is_here() {
+            return;
+        }
+        TimeoutFuture::new(50).await;
+    }
 }
 
 /// Opens the panel *Explore*, and sets it to begin at the playhead.

@@ -101,7 +101,7 @@ pub struct Opens {
     pub pick: Option<Pick>,
     /// Whether it plays at once.
     pub plays: bool,
-    /// Where it then stops. What is picked is picked there.
+    /// Where playing stops. The pick waits until then.
     pub stop: Option<Key>,
 }
 
