@@ -125,7 +125,12 @@ impl Writer<'_> {
             line.events.get(index as usize - 1).is_some_and(|next| self.is_known(next.key.instant()))
         };
         let next = line.statuses.get(place + 1).filter(|&&(index, _)| is_known(index));
-        let until = next.and_then(|&(index, _)| self.layout.weave.event(lane, index));
+        // Two words at one mark would not tell which came last.
+        let mark = |index| self.layout.weave.event(lane, index);
+        if next.is_some_and(|&(index, _)| mark(index) == mark(id.index)) {
+            return None;
+        }
+        let until = next.and_then(|&(index, _)| mark(index));
         Some(Word {
             lane,
             id,
