@@ -106,9 +106,9 @@ fn a_label_without_room_fails() {
         let scenario = format!(
             "```scenario\nnetwork.latency.constant = '10ms'\nworkload.clients = {clients}\nscript = [{script}]\n```"
         );
-        [step("to = '600ms'; focus = ['to A']", &scenario)]
+        [step("to = '600ms'; focus = ['to A']; crowded = 'All call at once.'", &scenario)]
     };
-    assert_mended(AMNESIA, &at_once(12), "has no room for its label", &at_once(2));
+    assert_mended(AMNESIA, &at_once(20), "has no room for its label", &at_once(2));
 }
 
 #[test]

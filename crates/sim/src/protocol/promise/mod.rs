@@ -17,7 +17,8 @@ pub enum Guarantee {
     /// The invariant with this name.
     Invariant(&'static str),
     /// The clients' history fits this consistency model, named as in `lightcone check --models`. With ` by key` after the
-    /// name, only the transactions that touch a single key are judged, key by key.
+    /// name, only the transactions that touch a single key are judged, key by key. `convergence of FIELD` names no model: it
+    /// says that the servers come to agree on this field.
     Model(&'static str),
     /// Once all faults are over, each client that calls is served.
     Service,
