@@ -170,6 +170,7 @@ test("in a log without times, events and notes stand at their number", async (t)
     { type: "AssertionFailure", details: { log: "Assertion Failed: two leaders" } },
   ]));
   await page.getByText("event 1: Node(1): becomes leader.", { exact: true }).first().waitFor();
+  await ready(page);
   assert.equal(await page.locator(".script-time").textContent(), "event 1");
 });
 

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { copyLink, openProtocol, pause, playhead, ready, typeInto, until } from "./hands.mjs";
+import { assertSameDrawing, copyLink, drawing, openProtocol, pause, playhead, ready, typeInto, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 
 const permissions = ["clipboard-read", "clipboard-write"];
@@ -47,11 +47,12 @@ test("connections are chosen for Raft: handshakes are seen, and a link opens the
   await shot("transport-raft");
 
   const link = await copyLink(page);
-  const before = { labels: await labels(page), at: await playhead(page) };
+  const before = { marks: await drawing(page), at: await playhead(page) };
   const again = await setup(t, `#${link.split("#")[1]}`);
   assert.equal(await again.transport.inputValue(), "connections");
   assert.equal(await again.field("window").inputValue(), "2");
-  assert.deepEqual({ labels: await labels(again.page), at: await playhead(again.page) }, before);
+  assertSameDrawing(await drawing(again.page), before.marks);
+  assert.deepEqual(await playhead(again.page), before.at);
   assert.ok(await again.page.locator(".banner.trouble").isHidden(), "the run is the one that was saved");
 });
 

@@ -1,10 +1,11 @@
 //! Zoom to fit: shows the whole run, as an overview if individual marks do not fit.
 
-use lightcone_diagram::{Flow, Layout, Space, TimeScale, View};
+use lightcone_diagram::{Flow, Layout, TimeScale, View};
 use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::diagram::pane::{Plan, space};
+use crate::diagram::scroll::room;
 use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;
 use crate::store::work::Work;
@@ -84,15 +85,16 @@ pub fn use_fit(
 
 /// Comes so near that a stretch of time is in sight which was asked for. Where time is not true, marks have room at any zoom.
 #[hook]
-pub fn use_shown(look: &Look, plan: Option<&Plan>, space: Option<Space>, natural: f64, actions: &Actions) {
-    let gutter = plan.map(|plan| plan.0.pinned());
-    let span = look.opens.from.zip(look.opens.to).zip(gutter).zip(space);
+pub fn use_shown(look: &Look, plan: Option<&Plan>, node: &NodeRef, natural: f64, actions: &Actions) {
+    let frame = plan.map(|plan| (plan.0.view().flow, plan.0.pinned()));
+    let span = look.opens.from.zip(look.opens.to).zip(frame);
     let (is_true, zoom) = (look.view.scale == TimeScale::True, look.zoom);
     use_effect_with((look.replaced, span), {
-        let look = actions.look.clone();
+        let (look, node) = (actions.look.clone(), node.clone());
         move |(_, span)| {
-            let Some((((from, to), gutter), space)) = *span else { return };
-            let room = (space.along_px - gutter).max(100.0) * SHOWN;
+            let (Some(((from, to), (flow, pinned))), Some(element)) = (*span, node.cast()) else { return };
+            // A panel may have opened with this render, so the pane's last measured size can be too large.
+            let room = room(&element, flow, pinned).max(100.0) * SHOWN;
             let wanted = room / to.since(from).as_secs_f64().max(1e-9) / natural;
             look.dispatch(LookAction::Shown(if is_true { wanted } else { zoom }));
         }

@@ -192,7 +192,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     use_motion(&node, plan.clone(), work.scenario.seed);
     use_pointing(&node, &work.run, plan.clone(), staged.focus.clone(), steady || props.fixed);
     use_fit(work, fits, size, &view, *natural, &actions);
-    use_shown(&props.look, plan.as_ref(), space, *natural * stretch, &actions);
+    use_shown(&props.look, plan.as_ref(), &node, *natural * stretch, &actions);
     let drag = use_drag(&node, Ground::of(work, plan.clone(), &actions));
     let glow = use_glow(work.touched.clone(), work.changed() == Some(true));
     let onclick = {
