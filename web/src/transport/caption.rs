@@ -29,9 +29,10 @@ impl Caption {
 }
 
 /// What has just happened. While the run plays, that is the last event that matters: all others pass too quickly to read.
+/// On the short way to an answer there may be no such event, so each is told.
 #[hook]
 pub fn use_caption(work: &Work, notable: &[Key]) -> Caption {
-    let at = if work.playing {
+    let at = if work.playing && work.stop.is_none() {
         let passed = notable.partition_point(|&stop| stop <= work.now);
         notable[..passed].last().copied().unwrap_or(Key::end_of(Ns::ZERO))
     } else {
