@@ -9,12 +9,9 @@ use crate::failure::Failure;
 use crate::project::Project;
 use crate::{command, package};
 
-/// The folder of the repository, in the target folder.
-const REPOSITORY: &str = "packages.git";
-
 /// Writes the checkout, as it stands, to a repository, and returns its URL. Files that git does not know are left out.
 pub fn repository(project: &Project) -> Result<String, Failure> {
-    let folder = project.target().join(REPOSITORY);
+    let folder = project.target().join("packages.git");
     if folder.exists() {
         fs::remove_dir_all(&folder).map_err(|source| Failure::File {
             doing: "clear",
@@ -65,10 +62,6 @@ pub fn program(project: &Project, repository: &str) -> Result<PathBuf, Failure> 
         repository,
         "lightcone-cli",
     ]);
-    // Without the commit, cargo takes the crates of an earlier commit at this URL for fresh.
-    let mut commit = Command::new("git");
-    commit.arg("-C").arg(project.target().join(REPOSITORY)).args(["rev-parse", "main"]);
-    install.args(["--rev", command::output(&mut commit).unwrap_or_default().trim()]);
     install.arg("--root").arg(&root).env("CARGO_TARGET_DIR", project.target());
     install.env("LIGHTCONE_PAGE", package::packed_page(project)?);
     command::run(install.current_dir(env::temp_dir()))?;
