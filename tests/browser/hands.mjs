@@ -47,10 +47,8 @@ async function switchOn(page, selector) {
     for (const button of buttons) button.click();
     return buttons.length;
   }, selector);
-  if (pressed > 0) await effects(page);
-  // The panels are a chunk of their own.
-  await page.waitForFunction(() => document.querySelector(".main > .lazy > [role=status]:not([hidden])") === null);
-  if (pressed === 0) return;
+  if (pressed === 0) return panelsLoaded(page);
+  await effects(page);
   await painted(page);
 }
 
@@ -80,10 +78,21 @@ export async function openLesson(page, title) {
 }
 
 /** Waits for the effects of what was rendered. After a slow render, Yew runs them and the rest of the render from a timer. */
-function effects(page) {
-  return page.evaluate(async () => {
+async function effects(page) {
+  const timers = () =>
+    page.evaluate(async () => {
     for (let renders = 0; renders < 3; renders += 1) await new Promise((resolve) => setTimeout(resolve));
   });
+  await timers();
+  if (await panelsLoaded(page)) await timers();
+}
+
+/** The panels are a chunk of their own. Waits for it if it is on its way, and returns whether it was. */
+async function panelsLoaded(page) {
+  const loading = page.locator(".page:not(.no-side, .embed) > .main:not(:has(> .side)) > .lazy > [role=status]:not([hidden])").first();
+  const isLoading = (await loading.count()) > 0;
+  if (isLoading) await loading.waitFor({ state: "detached" });
+  return isLoading;
 }
 
 /** Makes Yew take every render for a slow one, as on a busy machine: it reads the clock before and after. */
