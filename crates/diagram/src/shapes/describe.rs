@@ -59,7 +59,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
     sentences.join(". ") + "."
 }
 
-/// What is in focus, as far as it is shown: its span, and who says what to whom.
+/// Describes the visible part of the focus: its span, and each group of messages with its senders and receivers.
 fn focus(moment: &Moment<'_>) -> Option<String> {
     let (focus, trace) = (moment.focus?, moment.trace);
     let names = |nodes: Set<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");

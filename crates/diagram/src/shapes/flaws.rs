@@ -50,7 +50,7 @@ impl fmt::Display for Flaw {
 /// The layers whose words stand among the arrows.
 const WORDS: [&str; 4] = ["labels", "said", "op-words", "length-words"];
 
-/// The flaws of a picture at a moment. What is seen is the frame's window, or else the layout's, or else all.
+/// The flaws of a picture at a moment, within the frame's window. Without one, the layout's window or its whole length counts.
 pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw> {
     let window = frame.window.or(layout.window()).unwrap_or((0.0, layout.length()));
     let flow = layout.view.flow;

@@ -217,7 +217,7 @@ fn a_step_shows_the_panels_that_it_names_or_needs() {
 }
 
 /// What a reader is told who lets servers lose their disks, each at a time in ms.
-fn told(challenge: &str, losses: &[(u16, u64)]) -> String {
+fn feedback(challenge: &str, losses: &[(u16, u64)]) -> String {
     let lab = lab(HINT, &[step("", challenge)]);
     let mut made = lab.scenario.clone();
     for &(server, at) in losses {
@@ -230,15 +230,15 @@ fn told(challenge: &str, losses: &[(u16, u64)]) -> String {
 
 #[test]
 fn feedback_says_what_happened_and_calls_a_change_late_only_if_it_would_have_worked_earlier() {
-    assert_eq!(told(LOSE_THE_HINT, &[(3, 700)]), "");
-    let late = told(LOSE_THE_HINT, &[(3, 2_000)]);
+    assert_eq!(feedback(LOSE_THE_HINT, &[(3, 700)]), "");
+    let late = feedback(LOSE_THE_HINT, &[(3, 2_000)]);
     assert!(
         late.starts_with("Too late: B's “store” became “x=1") && late.ends_with("same change earlier."),
         "{late}"
     );
-    let wrong = told(LOSE_THE_HINT, &[(4, 2_000)]);
+    let wrong = feedback(LOSE_THE_HINT, &[(4, 2_000)]);
     assert!(wrong.starts_with("B's “store” became") && wrong.contains("Change the run so that"), "{wrong}");
-    assert_eq!(told(LOSE_THE_HINT, &[(3, 500), (4, 600)]), "Make at most 1 change. You made 2.");
+    assert_eq!(feedback(LOSE_THE_HINT, &[(3, 500), (4, 600)]), "Make at most 1 change. You made 2.");
 }
 
 #[test]
@@ -246,6 +246,6 @@ fn an_authors_feedback_comes_first() {
     let miss = "[[miss]]\nwhen = { done = { what = 'amnesia' } }\nsay = 'It has no copy.'";
     let challenge =
         LOSE_THE_HINT.replace("}]\n```", &format!("}}]\nlate = 'D has handed over.'\n{miss}\n```"));
-    assert_eq!(told(&challenge, &[(3, 2_000)]), "D has handed over.");
-    assert_eq!(told(&challenge, &[(4, 2_000)]), "It has no copy.");
+    assert_eq!(feedback(&challenge, &[(3, 2_000)]), "D has handed over.");
+    assert_eq!(feedback(&challenge, &[(4, 2_000)]), "It has no copy.");
 }

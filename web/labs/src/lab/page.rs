@@ -77,7 +77,7 @@ pub fn Page(props: &Props) -> Html {
         && shown
             .map_or(!done.knows(step, today()), |beat| matches!(beat, Beat::Tell | Beat::Table | Beat::Ask));
     let controls = use_controls(&frame, known, step, &moved, is_asked, shown.is_some());
-    // What is shown to an audience, or made by the controls, is nobody's own.
+    // A presented run, or one that the controls have made, does not count as the reader's work.
     let made = made.filter(|_| shown.is_none() && !controls.are_moved);
     use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped, moved.is_some());
     let phrases = use_phrases(&frame, &node, known, step, &chosen);

@@ -12,7 +12,7 @@ use crate::lab::frame::Frame;
 /// How often the frame is asked, in ms. Each time the sandbox writes its address, and Safari allows ten of those a second.
 const EVERY: u32 = 150;
 
-/// What has just happened in the edited run, if there is one. `place` changes whenever the lab opens a run of its own.
+/// Describes the last event of the edited run, if there is one. `place` changes whenever the lab opens a run of its own.
 #[hook]
 pub fn use_detour<P: Copy + PartialEq + 'static>(
     frame: &Frame,
