@@ -11,7 +11,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::Calls;
 use lightcone_kit::readings::ms;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -25,14 +25,13 @@ use serde::{Deserialize, Serialize};
 use self::monitor::OneHolder;
 use crate::stopwatch::Measure;
 
+mod client;
 mod monitor;
 
 /// The lock service.
 pub const LOCK_SERVICE: NodeId = NodeId::server(0);
 /// The storage.
 pub const STORAGE: NodeId = NodeId::server(1);
-/// After how long a client that was refused, or heard nothing, asks again.
-const ASK_AGAIN: Ns = Ns::ms(150);
 
 /// The protocol.
 #[derive(Debug)]
@@ -401,102 +400,5 @@ impl Lease {
             }
             _ => {}
         }
-    }
-}
-
-impl Client {
-    fn on(&mut self, params: &Params, event: Event<'_, Lease>, ctx: &mut Ctx<'_, Lease>) {
-        let now = params.clock.read(ctx);
-        match event {
-            Event::Op { id, op, .. } => {
-                self.calls.submit(Call { id, op, at: None });
-                self.next(params, ctx);
-            }
-            Event::Message { msg: &Msg::Granted(op, token, asked), .. } if self.wants(op) => {
-                ctx.cancel(Timer::Ask);
-                let until = asked.saturating_add_unsigned(params.lease.0);
-                self.held = Some(Held { token, until, left: params.writes });
-                self.look(params, now, ctx);
-            }
-            Event::Message { msg: &Msg::Granted(_, token, _), .. } => {
-                // It was asked for twice, or for what is over.
-                if self.held.is_none_or(|held| held.token != token) {
-                    ctx.send(LOCK_SERVICE, Msg::Release(token));
-                }
-            }
-            Event::Message { msg: &Msg::Written(token), .. } if self.holds(token) => {
-                if let Some(held) = &mut self.held {
-                    held.left = held.left.saturating_sub(1);
-                }
-                self.look(params, now, ctx);
-            }
-            Event::Message { msg: &Msg::Refused(token), .. } if self.holds(token) => {
-                self.finish(Ret::Refused(token), params, ctx);
-            }
-            Event::Message { .. } => {}
-            Event::Timer(Timer::Prepared) => {
-                let Some(held) = self.held else { return };
-                // No look at the clock: that was before. Should the answer not come, it tries again.
-                ctx.send(STORAGE, Msg::Write(held.token));
-                ctx.set_timer(Timer::Ask, Ns::s(1), Ns::s(1));
-            }
-            Event::Timer(_) if self.held.is_some() => self.look(params, now, ctx),
-            Event::Timer(_) => self.ask(params, ctx),
-        }
-    }
-
-    fn wants(&self, op: OpId) -> bool {
-        self.held.is_none() && self.calls.current().is_some_and(|call| call.id == op)
-    }
-
-    fn holds(&self, token: u32) -> bool {
-        self.held.is_some_and(|held| held.token == token)
-    }
-
-    fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Lease>) {
-        if self.calls.start_next().is_some() {
-            self.ask(params, ctx);
-        }
-    }
-
-    fn ask(&self, params: &Params, ctx: &mut Ctx<'_, Lease>) {
-        let Some(id) = self.calls.current().map(|call| call.id) else { return };
-        let now = params.clock.read(ctx);
-        ctx.send(LOCK_SERVICE, Msg::Acquire(id, now));
-        ctx.set_timer(Timer::Ask, ASK_AGAIN, ASK_AGAIN);
-    }
-
-    /// The look at the clock, before each write.
-    fn look(&mut self, params: &Params, now: LocalNs, ctx: &mut Ctx<'_, Lease>) {
-        let me = ctx.me();
-        let Some(held) = self.held else { return };
-        if held.left == 0 {
-            ctx.send(LOCK_SERVICE, Msg::Release(held.token));
-            return self.finish(Ret::Done(held.token), params, ctx);
-        }
-        if now >= held.until {
-            ctx.note(|| {
-                format!("{me} stops: its clock shows {}, and its lease ended at {}.", ms(now), ms(held.until))
-            });
-            return self.finish(Ret::TooLate(held.token), params, ctx);
-        }
-        ctx.note(|| {
-            format!(
-                "{me} may write: its clock shows {}, and its lease lasts until {}.",
-                ms(now),
-                ms(held.until)
-            )
-        });
-        ctx.set_timer(Timer::Prepared, params.prepare, params.prepare);
-    }
-
-    fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Lease>) {
-        self.held = None;
-        ctx.cancel(Timer::Ask);
-        ctx.cancel(Timer::Prepared);
-        if let Some(call) = self.calls.finish() {
-            ctx.reply(call.id, ret);
-        }
-        self.next(params, ctx);
     }
 }

@@ -9,6 +9,8 @@
 //!
 //! Servers are the acceptors. Clients are proposers and learners: each proposes to all acceptors, and hears all votes.
 
+mod acceptor;
+mod client;
 mod explored;
 mod model;
 mod monitors;
@@ -16,7 +18,6 @@ mod monitors;
 use std::fmt;
 use std::str::FromStr;
 
-use itertools::Itertools;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -24,7 +25,7 @@ use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::sorted::{Map, sort};
+use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
@@ -202,138 +203,6 @@ impl Vote {
     /// How many votes choose a value.
     pub fn quorum(&self) -> usize {
         usize::from(if self.params.quorum == 0 { self.nodes.servers / 2 + 1 } else { self.params.quorum })
-    }
-
-    fn is_liar(&self, acceptor: NodeId) -> bool {
-        acceptor.number() + self.params.liars >= self.nodes.servers
-    }
-
-    fn learners(&self) -> impl Iterator<Item = NodeId> + use<> {
-        let all = self.nodes.clients;
-        let some = if self.params.learners == 0 { all } else { self.params.learners.min(all) };
-        (0..some).map(NodeId::client)
-    }
-
-    fn send_vote(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
-        for learner in self.learners() {
-            ctx.send(learner, Msg::Vote(value));
-        }
-    }
-
-    /// An acceptor hears a proposal.
-    fn on_propose(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
-        let value = if self.params.variant == Variant::Foregone { Value::Water } else { value };
-        let (me, disk) = (ctx.me(), ctx.stable().clone());
-        if disk.is_closed {
-            return ctx.note(|| format!("{me} ignores {value}: it has promised to vote no more."));
-        }
-        match disk.votes.first() {
-            Some(_) if disk.votes.contains(&value) => {
-                return ctx.note(|| format!("{me} has voted for {value} already."));
-            }
-            Some(first) if !self.is_liar(me) => {
-                return ctx.note(|| format!("{me} refuses {value}: its one vote went to {first}."));
-            }
-            Some(first) => {
-                ctx.note(|| format!("{me} lies: it voted for {first}, and votes for {value} as well."))
-            }
-            None => ctx.note(|| format!("{me} hears of {value} first, and gives it its only vote.")),
-        }
-        // On disk first: a vote that could be forgotten could be cast twice.
-        ctx.persist(|disk| disk.votes.push(value));
-        self.send_vote(value, ctx);
-    }
-
-    fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
-        let me = ctx.me();
-        if !ctx.stable().is_closed {
-            ctx.note(|| format!("{me} promises to vote no more, so that its report stays true."));
-            ctx.persist(|disk| disk.is_closed = true);
-        }
-        let vote = ctx.stable().votes.first().copied();
-        ctx.send(from, Msg::Report(vote));
-    }
-
-    fn on_vote(&self, client: &mut Client, from: NodeId, value: Value, ctx: &mut Ctx<'_, Vote>) {
-        let me = ctx.me();
-        if client.learned.is_some() || client.votes.contains(&(from, value)) {
-            return;
-        }
-        client.votes.push((from, value));
-        // In an order that says nothing of when they came.
-        sort(&mut client.votes);
-        let (votes, quorum) =
-            (client.votes.iter().filter(|(_, other)| *other == value).count(), self.quorum());
-        if votes < quorum {
-            return ctx.note(|| format!("{me} has {votes} of the {quorum} votes that {value} needs."));
-        }
-        ctx.note(|| format!("{quorum} votes for {value}: it is chosen."));
-        self.learn(client, value, ctx);
-    }
-
-    fn learn(&self, client: &mut Client, value: Value, ctx: &mut Ctx<'_, Vote>) {
-        client.learned = Some(value);
-        client.votes.clear();
-        if let Some(id) = client.asked.take() {
-            ctx.reply(id, Ret::Chosen(value));
-        }
-    }
-
-    fn on_report(&self, client: &mut Client, from: NodeId, vote: Option<Value>, ctx: &mut Ctx<'_, Vote>) {
-        let me = ctx.me();
-        let needed = usize::from(self.nodes.servers.saturating_sub(self.params.silent)).max(1);
-        let Some(reports) = &mut client.reports else { return };
-        reports.insert(from, vote);
-        if client.learned.is_some() || reports.len() < needed {
-            return;
-        }
-        let unheard = usize::from(self.nodes.servers) - reports.len();
-        let votes = |value: Value| reports.iter().filter(|(_, vote)| **vote == Some(value)).count();
-        let may_be = |value: &Value| votes(*value) > 0 && votes(*value) + unheard >= self.quorum();
-        let candidates = Value::ALL.into_iter().filter(may_be).collect_vec();
-        let any = Value::ALL.into_iter().find(|value| votes(*value) > 0);
-        client.reports = None;
-        let heard = usize::from(self.nodes.servers) - unheard;
-        ctx.note(|| match candidates.as_slice() {
-            [] => format!("{heard} have reported, and no value can have been chosen: {me} may pick any."),
-            [one] => format!("{heard} have reported: only {one} can have been chosen, so {me} takes it."),
-            [one, other, ..] => {
-                format!("Either of {one} and {other} may have been chosen. {me} cannot know which, and guesses {one}.")
-            }
-        });
-        match (candidates.first().copied().or(any), client.asked) {
-            (Some(value), _) => self.learn(client, value, ctx),
-            (None, Some(id)) => {
-                client.asked = None;
-                ctx.reply(id, Ret::Nothing);
-            }
-            (None, None) => {}
-        }
-    }
-
-    fn on_op(&self, client: &mut Client, id: OpId, op: Op, ctx: &mut Ctx<'_, Vote>) {
-        let answer = match (client.learned, op) {
-            (Some(value), _) => Some(Ret::Chosen(value)),
-            (None, Op::Recover) if !self.params.recovery => Some(Ret::Refused),
-            _ => None,
-        };
-        if let Some(answer) = answer {
-            return ctx.reply(id, answer);
-        }
-        client.asked = Some(id);
-        let msg = match op {
-            Op::Propose(value) => {
-                client.proposed = Some(value);
-                Msg::Propose(value)
-            }
-            Op::Recover => {
-                client.reports = Some(Map::default());
-                Msg::Ask
-            }
-        };
-        for acceptor in ctx.servers() {
-            ctx.send(acceptor, msg.clone());
-        }
     }
 }
 

@@ -8,6 +8,7 @@ mod prevote;
 mod published;
 mod reads;
 mod replication;
+mod script;
 mod scripted;
 mod snapshots;
 mod stage;

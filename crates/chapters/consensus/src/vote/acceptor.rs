@@ -1,0 +1,58 @@
+//! The acceptor: it votes once, and reports its vote to a recovery.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::protocol::Ctx;
+
+use super::{Msg, Value, Variant, Vote};
+
+impl Vote {
+    pub(super) fn is_liar(&self, acceptor: NodeId) -> bool {
+        acceptor.number() + self.params.liars >= self.nodes.servers
+    }
+
+    pub(super) fn learners(&self) -> impl Iterator<Item = NodeId> + use<> {
+        let all = self.nodes.clients;
+        let some = if self.params.learners == 0 { all } else { self.params.learners.min(all) };
+        (0..some).map(NodeId::client)
+    }
+
+    pub(super) fn send_vote(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
+        for learner in self.learners() {
+            ctx.send(learner, Msg::Vote(value));
+        }
+    }
+
+    /// An acceptor hears a proposal.
+    pub(super) fn on_propose(&self, value: Value, ctx: &mut Ctx<'_, Vote>) {
+        let value = if self.params.variant == Variant::Foregone { Value::Water } else { value };
+        let (me, disk) = (ctx.me(), ctx.stable().clone());
+        if disk.is_closed {
+            return ctx.note(|| format!("{me} ignores {value}: it has promised to vote no more."));
+        }
+        match disk.votes.first() {
+            Some(_) if disk.votes.contains(&value) => {
+                return ctx.note(|| format!("{me} has voted for {value} already."));
+            }
+            Some(first) if !self.is_liar(me) => {
+                return ctx.note(|| format!("{me} refuses {value}: its one vote went to {first}."));
+            }
+            Some(first) => {
+                ctx.note(|| format!("{me} lies: it voted for {first}, and votes for {value} as well."))
+            }
+            None => ctx.note(|| format!("{me} hears of {value} first, and gives it its only vote.")),
+        }
+        // On disk first: a vote that could be forgotten could be cast twice.
+        ctx.persist(|disk| disk.votes.push(value));
+        self.send_vote(value, ctx);
+    }
+
+    pub(super) fn on_ask(&self, from: NodeId, ctx: &mut Ctx<'_, Vote>) {
+        let me = ctx.me();
+        if !ctx.stable().is_closed {
+            ctx.note(|| format!("{me} promises to vote no more, so that its report stays true."));
+            ctx.persist(|disk| disk.is_closed = true);
+        }
+        let vote = ctx.stable().votes.first().copied();
+        ctx.send(from, Msg::Report(vote));
+    }
+}
