@@ -15,6 +15,7 @@ pub(crate) mod labels;
 pub(crate) mod lanes;
 pub(crate) mod late;
 pub(crate) mod measures;
+mod nearest;
 mod numbers;
 pub(crate) mod overlay;
 mod proposals;
@@ -43,8 +44,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Instant;
 
-use crate::base::place::{Place, at};
-use crate::base::scene::Target;
+use crate::base::place::at;
 use crate::base::view::{Flow, MIN_TEXT_PX, Selected, Space, View};
 use crate::content::fold::{Folds, fold};
 use crate::content::groups::named_alike;
@@ -57,7 +57,7 @@ use crate::layout::bars::{Bars, Extent, bars};
 use crate::layout::cache::Cache;
 use crate::layout::gutter::gutter;
 use crate::layout::lanes::Lanes;
-use crate::layout::measures::{CHUNK, natural_zoom};
+use crate::layout::measures::CHUNK;
 use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::shaft::Shaft;
@@ -240,61 +240,6 @@ impl Layout {
         self.view.overview
     }
 
-    /// A zoom at which a usual message is seen to slant: the px that a second of true time gets.
-    pub fn natural_zoom(session: &dyn Session) -> f64 {
-        sane_zoom(natural_zoom(session))
-    }
-
-    /// The zoom at which the whole run has so many px, if time is true.
-    pub fn fitting_zoom(session: &dyn Session, along_px: f64) -> f64 {
-        let seconds = session.trace().reached().as_secs_f64().max(1e-9);
-        sane_zoom((along_px - 180.0).max(100.0) / seconds)
-    }
-
-    /// The greatest zoom at which the whole picture, heads included, is no longer than the room along the time axis; at
-    /// most the natural one. Where marks keep apart whatever the zoom, the picture may be longer all the same.
-    pub fn fitted_zoom(session: &dyn Session, view: &View, space: Space) -> f64 {
-        let natural = Layout::natural_zoom(session);
-        let known = Layout::new(session, view, Space { px_per_s: natural, ..space });
-        let fits = |px_per_s: f64| {
-            let layout = known.again(session, view, Space { px_per_s, ..space });
-            let gutter = if view.flow == Flow::LeftToRight { layout.gutter } else { 0.0 };
-            layout.length() + gutter + layout.tail() <= space.along_px
-        };
-        if fits(natural) {
-            return natural;
-        }
-        // Between a ten-thousandth of it and it, by halves of their ratio.
-        let (mut low, mut high) = (natural * 1e-4, natural);
-        for _ in 0..14 {
-            let middle = (low * high).sqrt();
-            if fits(middle) { low = middle } else { high = middle }
-        }
-        sane_zoom(low)
-    }
-
-    /// How far a picture that is shorter than the room along the time axis can be stretched so that words find more room:
-    /// at most as far as is comfortable.
-    pub fn stretch(session: &dyn Session, view: &View, space: Space) -> f64 {
-        let known = Layout::new(session, view, space);
-        let fits = |stretch: f64| {
-            let layout = known.again(session, &View { stretch, ..view.clone() }, space);
-            let counts_heads = view.flow == Flow::LeftToRight || session.trace().is_sketch();
-            let gutter = if counts_heads { layout.gutter } else { 0.0 };
-            layout.length() + gutter + layout.tail() <= space.along_px
-        };
-        let is_squeezed = session.trace().is_sketch() && fits(SQUEEZE);
-        let (mut low, mut high) = (if is_squeezed { SQUEEZE } else { 1.0 }, STRETCH);
-        if !fits(low) || fits(high) {
-            return if fits(low) { high } else { low };
-        }
-        for _ in 0..8 {
-            let middle = (low + high) / 2.0;
-            if fits(middle) { low = middle } else { high = middle }
-        }
-        low
-    }
-
     /// Length of the body along the time axis, in px.
     pub fn length(&self) -> f64 {
         self.weave.length
@@ -379,44 +324,6 @@ impl Layout {
         self.nodes.index(id.node).is_some_and(|lane| self.folds.bunch(lane, id.index).is_some())
     }
 
-    /// What is nearest to a point of the body, at most `within` px away: an event first, then a message.
-    pub fn nearest(&self, session: &dyn Session, x: f64, y: f64, within: f64) -> Option<Target> {
-        let place = self.view.flow.place(x, y);
-        self.nearest_event(place, within).map(Target::Event).or_else(|| {
-            let window = (place.along - within, place.along + within);
-            let arrows = self.weave.chunks_within(window).flat_map(|chunk| &self.weave.chunks[chunk].arrows);
-            let near = arrows.filter_map(|&index| {
-                let arrow = &self.weave.arrows[index as usize];
-                let shaft = Shaft::of(arrow, &self.lanes).filter(|_| !arrow.folded)?;
-                Some((distance(place, shaft.from, shaft.after(arrow.part)), arrow.id))
-            });
-            let nearest =
-                near.filter(|(away, _)| *away <= within).min_by(|one, other| one.0.total_cmp(&other.0));
-            nearest
-                .filter(|(_, id)| session.trace().message(*id).is_some())
-                .map(|(_, id)| Target::Message(id))
-        })
-    }
-
-    fn nearest_event(&self, place: Place, within: f64) -> Option<EventId> {
-        let shown = self.lanes.nearest(place.across)?;
-        let near =
-            self.lanes.together(shown).into_iter().filter_map(|node| self.nearest_of(node, place, within));
-        near.min_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, id)| id)
-    }
-
-    fn nearest_of(&self, node: NodeId, place: Place, within: f64) -> Option<(f64, EventId)> {
-        let across = self.lanes.across(node)?;
-        let lane = self.nodes.index(node)?;
-        let xs = &self.weave.events[lane];
-        let from = xs.partition_point(|&x| x < place.along - within);
-        let near = (from..xs.len()).take_while(|&index| xs[index] <= place.along + within);
-        let drawn = near.filter(|&index| !self.folds.is_quiet(lane, index as u32 + 1));
-        let away = |index: usize| (xs[index] - place.along).hypot(across - place.across);
-        let nearest = drawn.min_by(|&one, &other| away(one).total_cmp(&away(other)))?;
-        (away(nearest) <= within).then_some((away(nearest), EventId { node, index: nearest as u32 + 1 }))
-    }
-
     /// How far across the axis of time is.
     pub(crate) fn axis_across(&self) -> f64 {
         match self.view.flow {
@@ -497,13 +404,4 @@ fn margins(view: &View) -> (f64, f64) {
         Flow::LeftToRight => (text * 2.4, text * 2.6),
         Flow::TopToBottom => (text * 5.4, text * 0.8),
     }
-}
-
-/// From a point to a line between two others.
-fn distance(point: Place, from: Place, to: Place) -> f64 {
-    let (dx, dy) = (to.along - from.along, to.across - from.across);
-    let length = dx * dx + dy * dy;
-    let (px, py) = (point.along - from.along, point.across - from.across);
-    let part = if length > 0.0 { ((px * dx + py * dy) / length).clamp(0.0, 1.0) } else { 0.0 };
-    (px - dx * part).hypot(py - dy * part)
 }

@@ -1,15 +1,70 @@
-//! Stretches a short picture, so that its words find room.
+//! Fits a picture to its room: chooses the zoom, and stretches a short picture so that its words find room.
 
 use lightcone_sim::session::Session;
 
 use crate::base::view::{Flow, Space, View};
-use crate::layout::measures::TAIL;
-use crate::layout::{Layout, STRETCH};
+use crate::layout::measures::{TAIL, natural_zoom};
+use crate::layout::{Layout, SQUEEZE, STRETCH, sane_zoom};
 
 /// A burst of fewer messages than this is read well in any width.
 const BUSY: usize = 16;
 
 impl Layout {
+    /// A zoom at which a usual message is seen to slant: the px that a second of true time gets.
+    pub fn natural_zoom(session: &dyn Session) -> f64 {
+        sane_zoom(natural_zoom(session))
+    }
+
+    /// The zoom at which the whole run has so many px, if time is true.
+    pub fn fitting_zoom(session: &dyn Session, along_px: f64) -> f64 {
+        let seconds = session.trace().reached().as_secs_f64().max(1e-9);
+        sane_zoom((along_px - 180.0).max(100.0) / seconds)
+    }
+
+    /// The greatest zoom at which the whole picture, heads included, is no longer than the room along the time axis; at
+    /// most the natural one. Where marks keep apart whatever the zoom, the picture may be longer all the same.
+    pub fn fitted_zoom(session: &dyn Session, view: &View, space: Space) -> f64 {
+        let natural = Layout::natural_zoom(session);
+        let known = Layout::new(session, view, Space { px_per_s: natural, ..space });
+        let fits = |px_per_s: f64| {
+            let layout = known.again(session, view, Space { px_per_s, ..space });
+            let gutter = if view.flow == Flow::LeftToRight { layout.gutter } else { 0.0 };
+            layout.length() + gutter + layout.tail() <= space.along_px
+        };
+        if fits(natural) {
+            return natural;
+        }
+        // Between a ten-thousandth of it and it, by halves of their ratio.
+        let (mut low, mut high) = (natural * 1e-4, natural);
+        for _ in 0..14 {
+            let middle = (low * high).sqrt();
+            if fits(middle) { low = middle } else { high = middle }
+        }
+        sane_zoom(low)
+    }
+
+    /// How far a picture that is shorter than the room along the time axis can be stretched so that words find more room:
+    /// at most as far as is comfortable.
+    pub fn stretch(session: &dyn Session, view: &View, space: Space) -> f64 {
+        let known = Layout::new(session, view, space);
+        let fits = |stretch: f64| {
+            let layout = known.again(session, &View { stretch, ..view.clone() }, space);
+            let counts_heads = view.flow == Flow::LeftToRight || session.trace().is_sketch();
+            let gutter = if counts_heads { layout.gutter } else { 0.0 };
+            layout.length() + gutter + layout.tail() <= space.along_px
+        };
+        let is_squeezed = session.trace().is_sketch() && fits(SQUEEZE);
+        let (mut low, mut high) = (if is_squeezed { SQUEEZE } else { 1.0 }, STRETCH);
+        if !fits(low) || fits(high) {
+            return if fits(low) { high } else { low };
+        }
+        for _ in 0..8 {
+            let middle = (low + high) / 2.0;
+            if fits(middle) { low = middle } else { high = middle }
+        }
+        low
+    }
+
     /// The stretch with which a run opens in a window that scrolls. It is [`Layout::stretch`], unless most messages come in
     /// a first burst that would get less than half of the room: then that burst gets the room, and the rest is scrolled to.
     pub fn opening_stretch(session: &dyn Session, view: &View, space: Space) -> f64 {

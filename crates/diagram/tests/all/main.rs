@@ -18,6 +18,7 @@ mod logs;
 mod overlay;
 mod overview;
 mod patterns;
+mod phones;
 mod plot;
 mod readers;
 mod recorded;
