@@ -13,7 +13,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, HtmlIFrameElement, MessageEvent, Window};
 use yew::prelude::*;
 
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::{scene, target};
 use crate::dom;
 use crate::hooks::latest::use_latest;

@@ -8,7 +8,7 @@ use crate::actions::{Actions, Pop};
 use crate::diagram::menu::{Crash, LaneMenuProps};
 use crate::diagram::menus::{MENUS, Menu};
 use crate::diagram::message_menu::MessageMenuProps;
-use crate::diagram::pane::Shown;
+use crate::diagram::plan::Shown;
 use crate::diagram::span::SpanMenuProps;
 use crate::find::{FIND, Find};
 use crate::hooks::address::Shelf;

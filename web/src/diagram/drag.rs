@@ -17,7 +17,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop};
 use crate::diagram::click::place;
 use crate::diagram::grasp::{Ghost, Handle, Outcome, Place, Proposal, Pull, handle, propose};
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::target;
 use crate::store::run::Run;
 use crate::store::work::Work;

@@ -4,7 +4,7 @@ use lightcone_diagram::{Flow, Layout, TimeScale, View};
 use yew::prelude::*;
 
 use crate::actions::Actions;
-use crate::diagram::pane::{Plan, space};
+use crate::diagram::plan::{Plan, space};
 use crate::diagram::scroll::room;
 use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;

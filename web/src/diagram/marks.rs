@@ -12,7 +12,8 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 use crate::actions::{Pop, use_actions};
-use crate::diagram::pane::{Plan, selected};
+use crate::diagram::pane::selected;
+use crate::diagram::plan::Plan;
 use crate::lazy;
 use crate::store::pick::Pick;
 use crate::store::work::Work;

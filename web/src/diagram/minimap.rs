@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlCanvasElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::diagram::canvas::{Paints, paint};
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::scroll::{room, scroll_to, span_in_sight};
 use crate::hooks::measure::use_size;
 use crate::lazy;

@@ -21,6 +21,7 @@ pub mod other;
 pub mod over;
 pub mod overview;
 pub mod pane;
+pub mod plan;
 pub mod scene;
 pub mod scroll;
 pub mod span;

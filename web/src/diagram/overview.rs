@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::diagram::beside::Lit;
 use crate::diagram::canvas::{Paints, paint};
 use crate::diagram::layer::Layer;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::tail::Tail;
 use crate::lazy;
 use crate::store::run::Run;

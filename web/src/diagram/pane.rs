@@ -1,24 +1,16 @@
 //! The diagram pane: renders the run for the current size and moment.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use gloo::timers::callback::Timeout;
-use lightcone_diagram::{
-    Flow, Frame, Layout, Selected, Space, Stamps, TimeScale, View, can_format, format_logical_clock,
-    with_ghosts,
-};
+use lightcone_diagram::{Flow, Frame, Layout, Selected, Stamps, View};
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 use lightcone_sim::sorted::Set;
-use lightcone_sim::time::Ns;
-use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::actions::{Actions, use_actions};
+use crate::actions::use_actions;
 use crate::diagram::beside::Lit;
 use crate::diagram::click::{Click, clicked, meaning};
 use crate::diagram::drag::{Drag, Ground, use_drag};
@@ -27,18 +19,18 @@ use crate::diagram::layer::Layer;
 use crate::diagram::marks::{MARKS, MarksProps};
 use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
+use crate::diagram::plan::{Plan, Shown, space, use_ghosts, use_plan, use_stretch};
 use crate::diagram::scene::{self, Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
 use crate::diagram::tail::TailProps;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
-use crate::lazy::{self, Lazy};
+use crate::lazy::Lazy;
 use crate::pointing::use_pointing;
 use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
-use crate::store::run::Run;
-use crate::store::work::{Touch, Work, WorkAction};
+use crate::store::work::{Touch, Work};
 use crate::views::sights::sights;
 
 /// How one goes through a diagram with keys.
@@ -47,8 +39,6 @@ pub const HOW: &str = "Arrow keys move from mark to mark, along and across lanes
 const TIGHT: f64 = 2.8;
 /// The same for two logs that are compared.
 const TIGHTEST: f64 = 2.0;
-/// No frame of playing passes over more than this.
-const LEAP: Ns = Ns::ms(250);
 /// How long the light cone of an edit glows, in ms.
 const GLOW_MS: u32 = 3_000;
 
@@ -100,64 +90,6 @@ pub struct LanesOf {
     pub hidden: Set<NodeId>,
     /// Those that are one.
     pub groups: Vec<Vec<NodeId>>,
-}
-
-/// The layout that is on the page, for those who play it.
-#[derive(Clone, Default)]
-pub struct Shown(Rc<RefCell<Option<(Plan, f64)>>>);
-
-impl PartialEq for Shown {
-    fn eq(&self, other: &Shown) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-impl Shown {
-    /// This layout is on the page, at so many px a second.
-    pub fn show(&self, plan: Option<Plan>, px_per_s: f64) {
-        *self.0.borrow_mut() = plan.map(|plan| (plan, px_per_s));
-    }
-
-    /// The layout that is on the page, if there is one.
-    pub fn plan(&self) -> Option<Plan> {
-        self.0.borrow().as_ref().map(|(plan, _)| plan.clone())
-    }
-
-    /// No layout is on the page: time passes at an even pace.
-    pub fn clear(&self) {
-        self.0.borrow_mut().take();
-    }
-
-    /// How much of the run passes from `now` on while the playhead goes this share of a way, evenly on the screen.
-    pub fn share(&self, (from, to): (Key, Key), now: Key, share: f64) -> Ns {
-        let evenly = Ns((to.at.since(from.at).0 as f64 * share) as u64 + 1);
-        let Some(Plan(layout)) = self.plan() else { return evenly };
-        let x = |moment: Key| layout.x_of(moment.instant());
-        let passed = layout.time_at(x(now) + (x(to) - x(from)) * share).since(now.at);
-        // Where time takes no room, it must still pass.
-        passed.max(Ns(evenly.0 / 3 + 1))
-    }
-
-    /// How much of the run passes where so much would at an even pace: more in a break of the axis.
-    pub fn pace(&self, now: Key, passed: Ns) -> Ns {
-        let shown = self.0.borrow();
-        let Some((Plan(layout), px_per_s)) = shown.as_ref() else { return passed };
-        if layout.view().scale != TimeScale::Warped {
-            return passed;
-        }
-        let x = layout.x_of(now.instant()) + passed.as_secs_f64() * px_per_s;
-        passed.max(layout.time_at(x).since(now.at).min(LEAP))
-    }
-}
-
-/// A layout, compared by identity.
-#[derive(Clone)]
-pub struct Plan(pub Rc<Layout>);
-
-impl PartialEq for Plan {
-    fn eq(&self, other: &Plan) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
 }
 
 /// The diagram and its toolbar.
@@ -373,92 +305,12 @@ fn view(props: &PaneProps, staged: &Staged, natural: f64) -> View {
     View { flow, text_px: props.text_px, hide_future: props.work.hides(), overview, ..view }
 }
 
-/// A run that is shorter than the window is stretched, so that its words find room. It is measured when a document opens
-/// and not at its edits, which must not move the past.
-#[hook]
-fn use_stretch(work: &Work, view: &View, size: Option<(f64, f64)>, natural: f64) -> f64 {
-    // No longer run stands in a window.
-    const SHORT: usize = 1_000;
-    let run = work.run.clone();
-    let whole = run.is_done();
-    // A sketch stays in sight while it grows.
-    let end = run.session().trace().is_sketch().then_some(work.scenario.until);
-    *use_memo(((work.number, end), whole, size, view.clone()), move |(_, whole, size, view)| match size {
-        Some(size) if *whole && view.focus.is_none() && run.session().trace().order().len() < SHORT => {
-            Layout::opening_stretch(&*run.session(), view, space(*size, view.flow, natural))
-        }
-        _ => 1.0,
-    })
-}
-
-/// The room that a window of this size gives.
-pub fn space((width, height): (f64, f64), flow: Flow, px_per_s: f64) -> Space {
-    match flow {
-        Flow::LeftToRight => Space { across_px: height, along_px: width, px_per_s },
-        Flow::TopToBottom => Space { across_px: width, along_px: height, px_per_s },
-    }
-}
-
 /// What is picked, as the diagrams call it.
 pub fn selected(pick: Pick) -> Selected {
     match pick {
         Pick::Event(id) => Selected::Event(id),
         Pick::Message(id) => Selected::Message(id),
     }
-}
-
-lazy::chunk! {
-    /// Draws nothing, and installs the formatter for dotted version vectors and interval tree clocks.
-    static GHOSTS: ghosts(()) = |()| {
-        with_ghosts(format_logical_clock);
-        Html::default()
-    };
-}
-
-/// Whether the chosen stamps can be formatted. Loads the formatter if they need it.
-#[hook]
-fn use_ghosts(stamps: Stamps, actions: &Actions) -> bool {
-    let fetched = use_state_eq(|| false);
-    use_effect_with(stamps, {
-        let (fetched, work) = (fetched.setter(), actions.work.clone());
-        move |&stamps| {
-            if can_format(stamps) {
-                return;
-            }
-            spawn_local(async move {
-                match GHOSTS.fetch().await {
-                    Ok(draw) => {
-                        let _ = draw(&());
-                        fetched.set(true);
-                    }
-                    Err(_) => work.dispatch(WorkAction::NotLoaded(
-                        "These clocks could not be loaded: a download failed. Nothing else has changed."
-                            .to_owned(),
-                    )),
-                }
-            });
-        }
-    });
-    *fetched || can_format(stamps)
-}
-
-#[hook]
-fn use_plan(run: &Run, view: View, space: Option<Space>, has_formatter: bool) -> Option<Plan> {
-    let before = use_mut_ref(|| None::<(Run, Plan)>);
-    let plan = use_memo((run.clone(), view, space, has_formatter), |(run, view, space, _)| {
-        let mut before = before.borrow_mut();
-        let session = run.session();
-        let layout = match (before.take(), (*space)?) {
-            (_, space) if view.focus.is_some() => (scene::code()?.framed)(&*session, view, space),
-            // Zooming asks for the same run again and again.
-            (Some((known, Plan(layout))), space) if known == *run => layout.again(&*session, view, space),
-            (_, space) => Layout::new(&*session, view, space),
-        };
-        let plan = Plan(Rc::new(layout));
-        *before = Some((run.clone(), plan.clone()));
-        Some(plan)
-    });
-    (*plan).clone()
 }
 
 /// The light cone of the last edit, for a moment after it, or as long as it is traced.

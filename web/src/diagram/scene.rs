@@ -15,7 +15,7 @@ use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::scroll::{offset, room};
 use crate::diagram::tail::{Tail, TailProps};
 use crate::hooks::layout::use_layout_effect;

@@ -9,7 +9,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::diagram::cut::hide_cut_words;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::zoom::use_zoom;
 use crate::hooks::latest::use_latest;
 use crate::hooks::layout::use_layout_effect;

@@ -7,7 +7,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::diagram::layer::Layer;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::store::run::Run;
 
 /// The lanes in sight are followed in steps of this many px, so that scrolling redraws only occasionally.

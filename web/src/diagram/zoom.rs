@@ -15,7 +15,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent, SvgElement, TouchEvent, WheelEvent};
 use yew::prelude::*;
 
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::scroll::{Anchor, offset, scroll_to};
 use crate::store::look::{Look, LookAction};
 

@@ -2,7 +2,7 @@
 
 use lightcone_diagram::{Caption, Flow, Frame, Layout, View, lit, svg_with_caption};
 
-use crate::diagram::pane::space;
+use crate::diagram::plan::space;
 use crate::embed::content::{is_narrow, text_px};
 use crate::store::look::Look;
 use crate::store::work::Work;

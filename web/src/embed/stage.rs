@@ -13,7 +13,8 @@ use yew::prelude::*;
 
 use crate::actions::{Actions, Pop};
 use crate::chart::charts;
-use crate::diagram::pane::{Pane, Shown};
+use crate::diagram::pane::Pane;
+use crate::diagram::plan::Shown;
 use crate::dom;
 use crate::embed::content::{Content, is_narrow, text_px};
 use crate::embed::figure::figure;

@@ -9,7 +9,7 @@ use lightcone_sim::ids::EventId;
 use yew::prelude::*;
 
 use crate::diagram::layer::Layer;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::store::run::Run;
 use crate::store::search::Found;
 

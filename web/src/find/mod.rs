@@ -18,7 +18,7 @@ use self::pad::Pad;
 use self::request::{Request, RequestProps};
 use self::results::{Results, ResultsProps};
 use crate::actions::Actions;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::lazy;
 use crate::store::look::LookAction;
 use crate::store::pick::Pick;

@@ -8,7 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::diagram::pane::Shown;
+use crate::diagram::plan::Shown;
 use crate::hooks::latest::use_latest;
 use crate::store::preferences::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};

@@ -10,7 +10,7 @@ use lightcone_sketch::{Drawn, Point, Sketch, Time, Tool, add_node, draw, scenari
 use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
-use crate::diagram::pane::Shown;
+use crate::diagram::plan::Shown;
 use crate::hooks::latest::use_latest;
 use crate::icons::Sign;
 use crate::parts::button::Button;

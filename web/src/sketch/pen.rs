@@ -17,7 +17,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::diagram::click::NEAR;
-use crate::diagram::pane::Shown;
+use crate::diagram::plan::Shown;
 use crate::hooks::latest::use_latest;
 use crate::store::run::Run;
 

@@ -13,7 +13,7 @@ use lightcone_sim::sorted::Map;
 use yew::prelude::*;
 
 use crate::diagram::layer::Layer;
-use crate::diagram::pane::Plan;
+use crate::diagram::plan::Plan;
 use crate::diagram::scroll::{offset, room, scroll_to};
 use crate::panels::consistency::labels;
 use crate::store::verdict::Chosen;

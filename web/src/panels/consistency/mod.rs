@@ -19,7 +19,8 @@ use yew::prelude::*;
 
 #[doc(hidden)]
 pub use crate::compat::consistency::*;
-use crate::diagram::pane::{DrawMarks, Plan};
+use crate::diagram::pane::DrawMarks;
+use crate::diagram::plan::Plan;
 use crate::lazy::{self, Lazy};
 use crate::panels::consistency::file::{File, FileProps};
 use crate::panels::consistency::marks::{Marks, MarksProps};

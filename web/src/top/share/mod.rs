@@ -13,7 +13,7 @@ mod zip;
 
 use yew::prelude::*;
 
-use crate::diagram::pane::Shown;
+use crate::diagram::plan::Shown;
 use crate::hooks::address::Shelf;
 use crate::icons::Sign;
 use crate::lazy;

@@ -20,7 +20,7 @@ use yew::prelude::*;
 use super::frames::Frames;
 use super::zip::Archive;
 use super::{ShareProps, browser};
-use crate::diagram::pane::{Plan, Shown as OnPage};
+use crate::diagram::plan::{Plan, Shown as OnPage};
 use crate::diagram::scroll::span_in_sight;
 use crate::dom;
 use crate::icons::Sign;
