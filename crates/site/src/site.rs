@@ -43,6 +43,8 @@ pub struct Site {
     /// The first layer that has a file answers for it.
     layers: Arc<RwLock<Vec<Files>>>,
     prefix: Prefix,
+    /// Makes a file that no layer has, given its path.
+    make: fn(&str) -> Option<String>,
 }
 
 /// What a request is answered with.
@@ -68,7 +70,13 @@ pub enum Answer {
 impl Site {
     /// These files, below a path.
     pub fn new(files: impl Into<Files>, prefix: Prefix) -> Site {
-        Site { layers: Arc::new(RwLock::new(vec![files.into()])), prefix }
+        Site { layers: Arc::new(RwLock::new(vec![files.into()])), prefix, make: |_| None }
+    }
+
+    /// The same site, where this function makes the files that are not there. It is given their paths, such as `lab/index.html`.
+    #[must_use]
+    pub fn making(self, make: fn(&str) -> Option<String>) -> Site {
+        Site { make, ..self }
     }
 
     /// Replaces the files, also while a server hands them out. The first layer that has a file answers for it, so a page that
@@ -100,24 +108,27 @@ impl Site {
         };
         let Some(name) = inside(rest) else { return Answer::Refused };
         let layers = self.layers.read().unwrap_or_else(PoisonError::into_inner);
-        match (layers.iter().any(|files| files.has_folder(&name)), path.ends_with('/')) {
+        let is_folder = layers.iter().any(|files| files.has_folder(&name))
+            || (self.make)(&format!("{name}/index.html")).is_some();
+        match (is_folder, path.ends_with('/')) {
             // An address that begins with two slashes would name another host.
             (true, false) => Answer::Elsewhere(format!("{prefix}{}/{query}", rest.trim_start_matches('/'))),
             (false, true) => Answer::NotFound,
-            (is_folder, _) => read(&layers, &name, is_folder),
+            (is_folder, _) => self.read(&layers, &name, is_folder),
         }
     }
-}
 
-fn read(layers: &[Files], name: &str, is_folder: bool) -> Answer {
-    let name = match name {
-        "" => "index.html",
-        folder if is_folder => &format!("{folder}/index.html"),
-        file => file,
-    };
-    match layers.iter().find_map(|files| files.read(name)) {
-        Some((bytes, is_gzip)) => Answer::File { bytes, is_gzip, media_type: media_type(name) },
-        None => Answer::NotFound,
+    fn read(&self, layers: &[Files], name: &str, is_folder: bool) -> Answer {
+        let name = match name {
+            "" => "index.html",
+            folder if is_folder => &format!("{folder}/index.html"),
+            file => file,
+        };
+        let made = || Some(((self.make)(name)?.into_bytes().into(), false));
+        match layers.iter().find_map(|files| files.read(name)).or_else(made) {
+            Some((bytes, is_gzip)) => Answer::File { bytes, is_gzip, media_type: media_type(name) },
+            None => Answer::NotFound,
+        }
     }
 }
 
@@ -221,6 +232,18 @@ mod tests {
             assert_eq!(site.answer(target), Answer::NotFound, "{target}");
         }
         assert_eq!(site.answer("/parts/../index.html"), Answer::Refused);
+    }
+
+    #[test]
+    fn a_file_that_is_not_there_is_made() {
+        let (site, _around) = site("made", "/");
+        let site =
+            site.making(|path| ["index.html", "lab/index.html"].contains(&path).then(|| path.to_owned()));
+        assert_eq!(site.answer("/"), file("page", "text/html; charset=utf-8"));
+        assert_eq!(site.answer("/lab/"), file("lab/index.html", "text/html; charset=utf-8"));
+        assert_eq!(site.answer("/lab"), Answer::Elsewhere("/lab/".to_owned()));
+        assert_eq!(site.answer("/lab/none.svg"), Answer::NotFound);
+        assert_eq!(site.answer("/../index.html"), Answer::Refused);
     }
 
     #[test]

@@ -56,9 +56,8 @@ impl Artist {
     }
 }
 
-/// Writes all of it into dist/. It comes last: what is there before is what the service worker keeps.
+/// Writes the labs' figures, texts and cards into dist/. This comes last: what is there before is what the service worker keeps.
 pub fn write(project: &Project, artist: Artist) -> Result<(), Failure> {
-    scripts(project)?;
     figures(project, artist)?;
     lab(project, artist, "texts", &project.dist().join("labs/text"), &[])?;
     cards(project, artist, None)

@@ -68,7 +68,7 @@ fn run() -> Result<ExitCode, Failure> {
             page::write_draft(&project)?;
         }
         Task::Build { address } => {
-            page::build(&project, Artist::Quick, Quality::Release)?;
+            page::build(&project, Artist::Quick)?;
             if address.is_some() {
                 hosts::covers(&project, Artist::Quick)?;
                 hosts::cards(&project, Artist::Quick, address.as_deref())?;
@@ -77,7 +77,7 @@ fn run() -> Result<ExitCode, Failure> {
         }
         Task::Package { build } => {
             if build {
-                page::build(&project, Artist::Quick, Quality::Release)?;
+                page::build(&project, Artist::Quick)?;
             }
             let program = package::program(&project)?;
             package::write(&project, &program)?;
@@ -87,13 +87,14 @@ fn run() -> Result<ExitCode, Failure> {
             // Programs that write there run in other folders.
             let folder = std::path::absolute(&folder).unwrap_or(folder);
             let project = project.with_dist(folder.join("dist"));
-            page::build(&project, Artist::Quick, quality)?;
+            page::compile(&project, quality, None)?;
+            page::write_without_assets(&project, quality)?;
             pack::write(&project, &folder)?;
         }
         Task::Test { stages, lean } => return Ok(test::run(&project, &stages, lean)),
         Task::TestQuickly => return test::quick(&project),
         Task::Size => {
-            page::build(&project, Artist::Quick, Quality::Release)?;
+            page::build(&project, Artist::Quick)?;
             size::measure(&project)?;
         }
         Task::Bench => bench::run(&project)?,
@@ -101,7 +102,7 @@ fn run() -> Result<ExitCode, Failure> {
         Task::BenchCheck => bench::check(&project)?,
         Task::BenchLoad => bench::load(&project)?,
         Task::BenchWeb => {
-            page::build(&project, Artist::Quick, Quality::Release)?;
+            page::build(&project, Artist::Quick)?;
             bench_web::run(&project)?;
         }
     }

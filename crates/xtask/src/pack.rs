@@ -14,12 +14,17 @@ use crate::project::Project;
 /// The list: a Rust expression.
 const LIST: &str = "page.rs";
 
+/// The folders of the labs' figures, texts and cards. The program makes these itself.
+const ASSETS: [&str; 3] = ["figures/", "labs/text/", "lab/"];
+
 /// Writes the built page into a folder, packed. The folder must have no content, or an earlier page.
 pub fn write(project: &Project, folder: &Path) -> Result<(), Failure> {
     let page = project.built_page()?;
     clear(folder)?;
     let mut list = "&[\n".to_owned();
-    for (number, name) in files(&page)?.into_iter().enumerate() {
+    let names =
+        files(&page)?.into_iter().filter(|name| !ASSETS.iter().any(|folder| name.starts_with(folder)));
+    for (number, name) in names.enumerate() {
         let path = page.join(&name);
         let bytes = fs::read(&path).map_err(|source| Failure::File { doing: "read", path, source })?;
         let packed = folder.join(format!("{number}.gz"));

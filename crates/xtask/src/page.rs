@@ -36,22 +36,28 @@ pub enum Quality {
 }
 
 /// Builds the whole page into dist/, with relative addresses throughout.
-pub fn build(project: &Project, artist: Artist, quality: Quality) -> Result<(), Failure> {
+pub fn build(project: &Project, artist: Artist) -> Result<(), Failure> {
     let version = sources::version(project);
-    compile(project, quality, Some(artist))?;
+    compile(project, Quality::Release, Some(artist))?;
     println!("Putting the page together, and drawing the labs' figures (about a minute).");
-    write(project, artist, quality, &version)
+    write(project, artist, &version)
 }
 
 /// Writes the whole page into dist/. It was compiled from this version of the sources.
-pub fn write(project: &Project, artist: Artist, quality: Quality, version: &str) -> Result<(), Failure> {
+pub fn write(project: &Project, artist: Artist, version: &str) -> Result<(), Failure> {
     sources::forget_built(project);
+    write_without_assets(project, Quality::Release)?;
+    hosts::write(project, artist)?;
+    packed::write(project)?;
+    sources::record_built(project, version)
+}
+
+/// Writes the compiled page into dist/, without the labs' figures, texts and cards.
+pub fn write_without_assets(project: &Project, quality: Quality) -> Result<(), Failure> {
     write_pages(project, quality)?;
     course::write_names(project)?;
     offline::write(project, Keep::All)?;
-    hosts::write(project, artist)?;
-    packed::write(project)?;
-    if quality == Quality::Release { sources::record_built(project, version) } else { Ok(()) }
+    hosts::scripts(project)
 }
 
 /// Writes the compiled draft into dist/ for this machine: uncompressed, and without anything that needs the artist.

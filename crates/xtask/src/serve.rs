@@ -81,7 +81,7 @@ fn optimise(project: &Project, served: &Served, address: &str) {
         command::run(&mut command::in_background(&Quality::Release.compiler(project)))
     });
     let built = compiled
-        .and_then(|()| page::write(project, Artist::Quick, Quality::Release, &version))
+        .and_then(|()| page::write(project, Artist::Quick, &version))
         .and_then(|()| hosts::cards(project, Artist::Quick, Some(address)));
     if report(built, "The draft is still served.") {
         served.show_optimised(project.dist());

@@ -59,14 +59,14 @@ pub fn is_built(project: &Project, version: &str) -> bool {
     fs::read_to_string(record(project)).is_ok_and(|recorded| recorded == build(project, version))
 }
 
-/// `cargo xtask pack` builds into another folder, which has a record of its own.
 fn record(project: &Project) -> PathBuf {
-    project.target().join(format!("built-{}.txt", hash(&project.dist())))
+    project.target().join("built-page.txt")
 }
 
 /// Includes the page itself, which a person or Trunk may remove or replace.
 fn build(project: &Project, version: &str) -> String {
-    hash(&(version, fs::read(project.dist().join("index.html")).ok()))
+    let page = project.dist().join("index.html");
+    hash(&(version, fs::read(&page).ok(), page))
 }
 
 #[cfg(test)]
@@ -118,8 +118,6 @@ mod tests {
         put(&folder, "dist/index.html", "from Trunk");
         assert!(!is_built(&project, "one"));
         record_built(&project, "one").unwrap();
-        forget_built(&project.with_dist(folder.join("packed")));
-        assert!(is_built(&project, "one"));
         forget_built(&project);
         assert!(!is_built(&project, "one"));
     }

@@ -15,7 +15,7 @@ use crate::command;
 use crate::disk;
 use crate::failure::Failure;
 use crate::hosts::Artist;
-use crate::page::{self, Quality};
+use crate::page;
 use crate::program::BUNDLER;
 use crate::project::Project;
 use crate::quick::Changes;
@@ -117,7 +117,7 @@ impl Stage {
             Stage::Clippy => clippy_stage(project),
             Stage::Native => native_stage(project),
             Stage::Wasm => wasm_stage(project),
-            Stage::Page => Outcome::of_step(page::build(project, artist, Quality::Release)),
+            Stage::Page => Outcome::of_step(page::build(project, artist)),
             Stage::Packages => match packages(project) {
                 Ok(repository) => packages_stage(project, &repository),
                 Err(failure) => Outcome::of_step(Err(failure)),

@@ -16,6 +16,14 @@ import { empty, packed, program } from "./installing.mjs";
 import { testServer } from "./servers.mjs";
 
 const repository = process.env.LIGHTCONE_REPOSITORY;
+const dist = join(installed("."), "../../../dist");
+
+/** The labs' figures, texts and cards in the folder of a page. */
+const assets = (page) =>
+  readdirSync(page, { recursive: true })
+    .map((path) => path.replaceAll("\\", "/"))
+    .filter((path) => /^(figures|labs\/text|lab)\/.*\.(svg|html)$/.test(path))
+    .sort();
 
 /** Starts a server that prints its address, until the test ends. */
 async function served(t, folder, command, ...words) {
@@ -50,7 +58,7 @@ const npm = (folder, ...words) =>
   execFileSync("npm", [...words, "--prefix", folder, "--no-audit", "--no-fund", "--offline"], {
     cwd: folder,
     stdio: ["ignore", "ignore", "inherit"],
-    env: { ...process.env, LIGHTCONE_DIST: join(installed("."), "../../../dist") },
+    env: { ...process.env, LIGHTCONE_DIST: dist },
   });
 
 test("the program of a release shows a run and a lab, and saves a run", async (t) => {
@@ -63,12 +71,27 @@ test("the program of a release shows a run and a lab, and saves a run", async (t
   await ready(page);
 });
 
+test("the program serves the labs' figures, texts and cards as the built page has them", async (t) => {
+  const folder = empty(t);
+  const address = await served(t, folder, program(folder), "serve");
+  const charted = assets(dist).find((path) => path.includes("-chart-"));
+  const lab = ["figures/raft/election/cover.svg", "figures/raft/election/2.svg", "labs/text/raft/election.html", "lab/raft/election/"];
+  for (const path of [...lab, charted, "figures/vr/1.svg", "labs/text/course.html"]) {
+    const built = readFileSync(join(dist, path.replace(/\/$/, "/index.html")), "utf8");
+    assert.ok((await (await fetch(address + path)).text()) === built, path);
+  }
+  for (const path of ["figures/raft/election/99.svg", "figures/none/1.svg", "labs/text/none.html", "lab/none/"]) {
+    assert.equal((await fetch(address + path)).status, 404, path);
+  }
+});
+
 test("a deck on a stick has live diagrams without a network: a lab, a run, and a saved file", async (t) => {
   const folder = empty(t);
   const lightcone = program(folder);
   const deck = join(folder, "deck with space");
   mkdirSync(deck);
   execFileSync(lightcone, ["page", "lightcone"], { cwd: deck });
+  assert.deepEqual(assets(join(deck, "lightcone")), assets(dist));
   execFileSync(lightcone, ["save", "2pc", "-o", "commit.html"], { cwd: deck });
   cpSync(installed("reveal.js/dist"), join(deck, "reveal"), { recursive: true });
   const slides = ['lab="raft/election" steps="2"', 'src="#raft?t=160ms"', 'src="commit.html"', 'src="lost.html"'];

@@ -1,5 +1,6 @@
 //! `lightcone lab`
 
+pub(super) mod assets;
 mod cards;
 mod figures;
 mod grade;

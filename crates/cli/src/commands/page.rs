@@ -3,6 +3,9 @@
 use std::fs;
 use std::path::Path;
 
+use lightcone_site::Files;
+
+use super::lab::assets;
 use crate::failure::{Code, Failure};
 use crate::page;
 
@@ -18,8 +21,10 @@ pub(super) fn run(folder: &Path, from: Option<&Path>) -> Result<Code, Failure> {
             folder.display()
         ));
     }
-    files
-        .write_to(folder)
-        .or_else(|error| Failure::bad(format!("cannot write the page to {}: {error}", folder.display())))?;
+    let unwritten = |error| Failure::bad(format!("cannot write the page to {}: {error}", folder.display()));
+    files.write_to(folder).or_else(unwritten)?;
+    if matches!(files, Files::Packed(_)) {
+        assets::write(folder)?;
+    }
     Ok(Code::Fine)
 }

@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use lightcone_site::{Prefix, Server, Site};
+use lightcone_site::{Files, Prefix, Server, Site};
 
+use super::lab::assets;
 use crate::Streams;
 use crate::failure::{Code, Failure, unless_closed};
 use crate::page;
@@ -14,7 +15,10 @@ pub(super) fn run(
     opens: bool,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    let site = Site::new(page::find(folder)?, Prefix::root());
+    let site = match page::find(folder)? {
+        packed @ Files::Packed(_) => Site::new(packed, Prefix::root()).making(assets::make),
+        folder @ Files::Folder(_) => Site::new(folder, Prefix::root()),
+    };
     let server = Server::start(site, port).or_else(|failure| Failure::bad(failure.to_string()))?;
     // The address alone, for scripts.
     unless_closed(writeln!(streams.out, "{}", server.address()).and_then(|()| streams.out.flush()))?;

@@ -46,7 +46,8 @@ fn checked(address: &str) -> Result<String, Failure> {
     Ok(format!("{}/", address.trim_end_matches('/')))
 }
 
-fn page(lab: &Summary, address: Option<&str>) -> String {
+/// A lab's card, for a page at this address.
+pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
     let [id, title, lead] = [&lab.id, &lab.title, lab.lead()].map(escaped);
     let discovery = address.map_or_else(String::new, |address| {
         format!(

@@ -1,6 +1,6 @@
 //! `lightcone lab figures`: a figure for each lab step, for pages, slides and paper.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lightcone_class::Exercise;
 use lightcone_diagram::chart::Size;
@@ -27,7 +27,6 @@ pub(super) fn write(
     args: &FiguresArgs,
     streams: &mut Streams<'_>,
 ) -> Result<Code, Failure> {
-    diagram::with_ghosts(diagram::format_logical_clock);
     let course = || labs::course().iter().map(|lab| lab.id.clone()).collect();
     let sources: Vec<String> = if args.labs.is_empty() { course() } else { args.labs.clone() };
     for (place, source) in sources.iter().enumerate() {
@@ -41,7 +40,7 @@ pub(super) fn write(
         }
         let lab = open(registry, source, streams)?;
         let figures =
-            figures(&lab, registry, args).or_else(|why| Failure::bad(format!("{source}: {why}")))?;
+            figures(&lab, registry, args, None).or_else(|why| Failure::bad(format!("{source}: {why}")))?;
         for (figure, svg) in figures {
             put(&args.folder.join(&name).join(format!("{figure}.svg")), svg)?;
         }
@@ -72,12 +71,26 @@ fn folder_of(source: &str) -> String {
     id.or(path.file_name().and_then(|name| name.to_str())).unwrap_or_default().to_owned()
 }
 
+/// A lab's figures as the page shows them, or the only one that is asked for.
+pub(super) fn for_page(
+    lab: &Lab,
+    registry: &[ProtocolEntry],
+    only: Option<&str>,
+) -> Result<Vec<(String, String)>, String> {
+    let (folder, labs) = (PathBuf::new(), Vec::new());
+    let args = FiguresArgs { folder, labs, size: FigureSize::Slide, no_caption: false, answers: false };
+    figures(lab, registry, &args, only)
+}
+
 /// A lab's figures by their names: each step's is its number, and the lab's own is `cover`.
 fn figures(
     lab: &Lab,
     registry: &[ProtocolEntry],
     args: &FiguresArgs,
+    only: Option<&str>,
 ) -> Result<Vec<(String, String)>, String> {
+    diagram::with_ghosts(diagram::format_logical_clock);
+    let is_wanted = |name: &str| only.is_none_or(|only| only == name);
     let room = |step: &Step| match args.size {
         FigureSize::Slide => SLIDE,
         FigureSize::Desk => step.desk(),
@@ -88,12 +101,16 @@ fn figures(
         None => svg_of_either(&shapes, window),
     };
     let scenes = Scenes::new(lab, registry);
-    let mut figures = vec![("cover".to_owned(), svg(drawn(&scenes.cover()?, room(&lab.steps[0])), None))];
+    let mut figures = Vec::new();
+    if is_wanted("cover") {
+        figures.push(("cover".to_owned(), svg(drawn(&scenes.cover()?, room(&lab.steps[0])), None)));
+    }
     for (place, step) in lab.steps.iter().enumerate() {
         let exercise = step.exercise.map(Exercise::sample);
         let text = exercise.as_ref().map_or_else(|| labs::summed_up(&step.prose), |it| it.question.clone());
         for (beat, ending) in [(Beat::Tell, ""), (Beat::Answer, "-answer"), (Beat::Solution, "-solution")] {
-            if beat == Beat::Tell || (args.answers && step.beats().contains(&beat)) {
+            let name = format!("{}{ending}", place + 1);
+            if is_wanted(&name) && (beat == Beat::Tell || (args.answers && step.beats().contains(&beat))) {
                 let shapes =
                     match exercise.as_ref().and_then(|it| it.shapes(beat == Beat::Answer, room(step))) {
                         Some(shapes) => Ok(shapes),
@@ -101,10 +118,11 @@ fn figures(
                     };
                 let shapes = shapes.map_err(|why| format!("step {}: {why}", place + 1))?;
                 let caption = Caption { heading: &step.title, text: &text };
-                figures.push((format!("{}{ending}", place + 1), svg(shapes, Some(caption))));
+                figures.push((name, svg(shapes, Some(caption))));
             }
         }
-        for (number, chart) in (1..).zip(&step.charts) {
+        let names = (1..).map(|number| format!("{}-chart-{number}", place + 1));
+        for (name, chart) in names.zip(&step.charts).filter(|(name, _)| is_wanted(name)) {
             let job = chart.computed(lab.scenario_of(place), registry);
             let plot = job.map_err(|why| format!("step {}: {why}", place + 1))?.plot();
             let width = match args.size {
@@ -112,7 +130,7 @@ fn figures(
                 FigureSize::Desk | FigureSize::Phone => COLUMN_PX,
             };
             let svg = plot.draw(Size::wide(width)).file(Theme::Auto, None);
-            figures.push((format!("{}-chart-{number}", place + 1), svg));
+            figures.push((name, svg));
         }
     }
     Ok(figures)

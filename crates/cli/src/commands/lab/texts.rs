@@ -18,14 +18,13 @@ pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, F
     put(&folder.join("course.html"), list())?;
     for (id, text) in labs::catalog() {
         let lab = labs::read(&id, text, registry).map_err(bad)?;
-        let steps: String = (0..lab.steps.len()).map(|step| self::step(&id, &lab, step)).collect();
-        put(&folder.join(format!("{id}.html")), steps)?;
+        put(&folder.join(format!("{id}.html")), steps(&id, &lab))?;
     }
     Ok(Code::Fine)
 }
 
 /// The chapters with their labs.
-fn list() -> String {
+pub(super) fn list() -> String {
     let card = |lab: &labs::Summary| {
         let (id, title, lead) = (escaped(&lab.id), escaped(&lab.title), escaped(lab.lead()));
         format!(
@@ -43,6 +42,11 @@ fn list() -> String {
         }
     };
     CHAPTERS.iter().map(chapter).collect()
+}
+
+/// All steps of a lab.
+pub(super) fn steps(id: &str, lab: &Lab) -> String {
+    (0..lab.steps.len()).map(|place| step(id, lab, place)).collect()
 }
 
 /// One step, with the way to the others.

@@ -1,0 +1,41 @@
+//! The labs' figures, texts and cards, as the page expects them beside itself.
+//!
+//! The page inside this program comes without them. Drawing them while the program is compiled would take a second copy of it,
+//! and compiling that copy takes minutes.
+
+use std::path::Path;
+
+use lightcone_labs as labs;
+use lightcone_protocols::all;
+
+use super::{bad, cards, figures, put, texts};
+use crate::failure::Failure;
+
+/// Writes all of them into the page's folder.
+pub(crate) fn write(folder: &Path) -> Result<(), Failure> {
+    for (id, text) in labs::catalog() {
+        let lab = labs::read(&id, text, all()).map_err(bad)?;
+        let drawn = figures::for_page(&lab, all(), None).or_else(|why| Failure::bad(format!("{id}: {why}")));
+        for (name, svg) in drawn? {
+            put(&folder.join(format!("figures/{id}/{name}.svg")), svg)?;
+        }
+    }
+    texts::write(all(), &folder.join("labs/text"))?;
+    cards::write(folder, None).map(drop)
+}
+
+/// Makes the one that has this path below the page's folder.
+pub(crate) fn make(path: &str) -> Option<String> {
+    let between = |start: &str, end: &str| path.strip_prefix(start)?.strip_suffix(end);
+    let summary = |id: &str| labs::course().iter().find(|lab| lab.id == id);
+    let lab = |id: &str| labs::read(id, labs::find(&summary(id)?.id)?, all()).ok();
+    if let Some(figure) = between("figures/", ".svg") {
+        let (id, name) = figure.rsplit_once('/')?;
+        return figures::for_page(&lab(id)?, all(), Some(name)).ok()?.pop().map(|(_, svg)| svg);
+    }
+    match between("labs/text/", ".html") {
+        Some("course") => Some(texts::list()),
+        Some(id) => Some(texts::steps(id, &lab(id)?)),
+        None => Some(cards::page(summary(between("lab/", "/index.html")?)?, None)),
+    }
+}
