@@ -2,6 +2,7 @@
 
 use lightcone_kit::list::List;
 use lightcone_sim::protocol::{Ctx, Event};
+use lightcone_sim::time::LocalNs;
 
 use super::leader::Leader;
 use super::{Answer, BEAT, Fetch, Kafka, Metadata, Msg, Record, Stable, Timer, Variant};
@@ -11,6 +12,8 @@ use super::{Answer, BEAT, Fetch, Kafka, Metadata, Msg, Record, Stable, Timer, Va
 pub struct Broker {
     /// What it knows as leader, if it leads.
     pub(super) leader: Option<Leader>,
+    /// When it booted with an empty disk, until the controller has registered it.
+    unregistered: Option<LocalNs>,
 }
 
 /// The epoch of the last of a log's first `length` records; 0: there is none.
@@ -48,26 +51,32 @@ fn truncate(length: usize, why: &str, ctx: &mut Ctx<'_, Kafka>) {
 impl Broker {
     pub(super) fn boot(kafka: &Kafka, ctx: &mut Ctx<'_, Kafka>) -> Broker {
         ctx.set_timer(Timer::Beat, BEAT, BEAT);
-        Broker::begin_epoch(kafka, None, ctx)
+        let unregistered = (ctx.stable().metadata.version == Metadata::NONE).then(|| ctx.now());
+        Broker { unregistered, ..Broker::begin_epoch(kafka, None, ctx) }
     }
 
     fn begin_epoch(kafka: &Kafka, previous: Option<Leader>, ctx: &mut Ctx<'_, Kafka>) -> Broker {
         let leader = ctx.stable().metadata.leader;
         if leader == Some(ctx.me()) {
-            return Broker { leader: Some(Leader::new(kafka, previous, ctx)) };
+            return Broker { leader: Some(Leader::new(kafka, previous, ctx)), unregistered: None };
         }
         if leader.is_some() && kafka.params.variant == Variant::TruncateToWatermark {
             truncate(ctx.stable().watermark, "that is its high watermark", ctx);
         }
         fetch(Msg::Fetch, ctx);
-        Broker { leader: None }
+        Broker { leader: None, unregistered: None }
     }
 
     /// Adopts newer metadata. With an empty disk, a broker first waits until the controller has registered it.
     fn adopt(&mut self, kafka: &Kafka, msg: &Msg, ctx: &mut Ctx<'_, Kafka>) {
-        let (Msg::Metadata(metadata) | Msg::Registered(metadata)) = msg else { return };
+        let metadata = match msg {
+            Msg::Registered(metadata, booted) if self.unregistered == Some(*booted) => metadata,
+            Msg::Metadata(metadata) | Msg::Registered(metadata, _) if self.unregistered.is_none() => metadata,
+            _ => return,
+        };
+        self.unregistered = None;
         let Metadata { version, epoch, .. } = ctx.stable().metadata;
-        if metadata.version <= version || version == Metadata::NONE && !matches!(msg, Msg::Registered(_)) {
+        if metadata.version <= version {
             return;
         }
         // A proposal names an older version, so the controller has either accepted it or never will.
@@ -81,7 +90,8 @@ impl Broker {
         match &event {
             Event::Timer(Timer::Beat) => {
                 ctx.set_timer(Timer::Beat, BEAT, BEAT);
-                ctx.send(kafka.controller(), Msg::Heartbeat(ctx.stable().metadata.version));
+                let heartbeat = Msg::Heartbeat(ctx.stable().metadata.version);
+                ctx.send(kafka.controller(), self.unregistered.map_or(heartbeat, Msg::Register));
             }
             Event::Message { msg, .. } => self.adopt(kafka, msg, ctx),
             _ => {}

@@ -21,18 +21,18 @@ impl Controller {
     pub(super) fn on(&mut self, kafka: &Kafka, event: Event<'_, Kafka>, ctx: &mut Ctx<'_, Kafka>) {
         let mut next = ctx.stable().metadata.clone();
         match event {
+            Event::Message { from, msg: &Msg::Register(booted) } => {
+                self.hear(from, ctx);
+                let me = ctx.me();
+                ctx.note(|| format!("{me} learns that {from} has lost its disk."));
+                fence(from, &mut next);
+                // Another epoch voids the fetches and proposals that vouch for the lost records.
+                next.epoch += 1;
+                self.decide(kafka, next, ctx);
+                return ctx.send(from, Msg::Registered(ctx.stable().metadata.clone(), booted));
+            }
             Event::Message { from, msg: Msg::Heartbeat(version) } => {
-                self.alive.insert(from);
-                ctx.set_timer(Timer::Silent(from), SESSION, SESSION);
-                if *version == Metadata::NONE {
-                    let me = ctx.me();
-                    ctx.note(|| format!("{me} learns that {from} has lost its disk."));
-                    fence(from, &mut next);
-                    // Another epoch voids the fetches and proposals that vouch for the lost records.
-                    next.epoch += 1;
-                    self.decide(kafka, next, ctx);
-                    return ctx.send(from, Msg::Registered(ctx.stable().metadata.clone()));
-                }
+                self.hear(from, ctx);
                 if *version != next.version {
                     ctx.send(from, Msg::Metadata(next.clone()));
                 }
@@ -49,6 +49,11 @@ impl Controller {
             _ => return,
         }
         self.decide(kafka, next, ctx);
+    }
+
+    fn hear(&mut self, broker: NodeId, ctx: &mut Ctx<'_, Kafka>) {
+        self.alive.insert(broker);
+        ctx.set_timer(Timer::Silent(broker), SESSION, SESSION);
     }
 
     fn decide(&self, kafka: &Kafka, mut next: Metadata, ctx: &mut Ctx<'_, Kafka>) {

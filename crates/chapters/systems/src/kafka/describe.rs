@@ -14,7 +14,9 @@ const SHOWN: u64 = 20;
 pub(super) fn status(state: &State, stable: &Stable) -> Status {
     let epoch = Some(stable.metadata.epoch);
     match state {
-        State::Broker(Broker { leader: Some(_) }) => Status { role: "leader", weight: Weight::Thick, epoch },
+        State::Broker(Broker { leader: Some(_), .. }) => {
+            Status { role: "leader", weight: Weight::Thick, epoch }
+        }
         State::Broker(_) => Status { role: "follower", weight: Weight::Thin, epoch },
         State::Controller(_) => role("controller", Weight::Dashed),
         State::Producer(_) => role("producer", Weight::Thin),
@@ -53,7 +55,7 @@ pub(super) fn log(stable: &Stable, before: u64, count: u64) -> LogView {
 pub(super) fn pictures(state: Option<&State>, stable: &Stable) -> Vec<Picture> {
     match state {
         Some(State::Producer(producer)) => producer.tally.iter().map(|tally| tally.picture()).collect(),
-        Some(State::Controller(_) | State::Broker(Broker { leader: Some(_) })) => {
+        Some(State::Controller(_) | State::Broker(Broker { leader: Some(_), .. })) => {
             let isr = Item::new(stable.metadata.isr.iter().join(" "));
             vec![Picture::value("in sync", isr).of_epoch(stable.metadata.epoch)]
         }
@@ -111,12 +113,14 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let sentence = format!("Our logs differ. In mine, epoch {epoch} ends at length {end}.");
             of(fetch, false, caption("diverged", format!("cut to {end}"), sentence))
         }
-        Msg::Heartbeat(_) => MsgView { routine: true, ..caption("heartbeat", "alive", "I am up.") },
+        Msg::Heartbeat(_) | Msg::Register(_) => {
+            MsgView { routine: true, ..caption("heartbeat", "alive", "I am up.") }
+        }
         Msg::AlterIsr(_, isr) => {
             let isr = isr.iter().join(" ");
             caption("alter", format!("in sync: {isr}?"), format!("Change the in-sync replicas to {isr}."))
         }
-        Msg::Metadata(metadata) | Msg::Registered(metadata) => {
+        Msg::Metadata(metadata) | Msg::Registered(metadata, _) => {
             let Metadata { epoch, leader, isr, .. } = metadata;
             let (leader, isr) = (leader.text_or("nobody"), isr.iter().join(" "));
             let sentence = format!("In epoch {epoch}, {leader} leads. In sync: {isr}.");

@@ -7,6 +7,7 @@ use ecow::EcoString;
 use lightcone_kit::list::List;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Set;
+use lightcone_sim::time::LocalNs;
 
 /// What a producer can be asked for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -114,12 +115,14 @@ pub enum Msg {
     },
     /// A broker is up, and knows the metadata of this version.
     Heartbeat(u64),
+    /// A broker is up with an empty disk. The time of its boot tells this loss of a disk from an earlier one.
+    Register(LocalNs),
     /// A leader asks for another ISR, if the metadata still has this version.
     AlterIsr(u64, Set<NodeId>),
     /// The controller's decision.
     Metadata(Metadata),
-    /// The same for a broker that has reported an empty disk.
-    Registered(Metadata),
+    /// The same for a broker that has reported an empty disk after this boot.
+    Registered(Metadata, LocalNs),
 }
 
 /// What timers are for.

@@ -8,7 +8,7 @@
 //! | A record is committed when every in-sync replica has it. The **high watermark** counts the committed records. It stands still while the ISR is smaller than `min_insync` | `leader.rs` |
 //! | The leader asks the controller to drop a follower that lags, or to add one that has caught up. Until the controller has decided, the leader waits for the replicas of both sets | `leader.rs` |
 //! | The controller replaces a silent leader by an in-sync replica. With `unclean`, any broker will do | `controller.rs` |
-//! | A broker that returns with an empty disk leaves the ISR, unless it is the last one in it. Another epoch begins, so that no late message brings it back (KIP-903) | `controller.rs` |
+//! | A broker that returns with an empty disk leaves the ISR, unless it is the last one in it. Another epoch begins, so that no late message brings it back (KIP-903). The broker believes only the answer to its own registration | `controller.rs`, `broker.rs` |
 //! | Each record carries its leader's **epoch**. A follower cuts off only what its leader's epochs contradict | `broker.rs` |
 //! | A `count` ignores a leader whose epoch is older than the producer's last acknowledgement (as in KIP-320) | `producer.rs` |
 //!

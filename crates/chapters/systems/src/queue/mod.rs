@@ -12,7 +12,8 @@
 //! | `resequence` | whether the database holds a message back until its predecessor is applied |
 //!
 //! A producer numbers its messages for each key, keeps the unconfirmed one on disk, and repeats it until a queue has it. So
-//! the way into the queue is exact, and all loss and duplication happens on the way out.
+//! the way into the queue is exact, and all loss and duplication happens on the way out. That needs the producer's
+//! disk: one that loses it counts from 1 again, and a queue takes its messages for repetitions.
 //!
 //! Left out: replication (see `kafka`), prefetching, dead letters, and moving partitions between consumers.
 

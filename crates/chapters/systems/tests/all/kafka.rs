@@ -140,6 +140,20 @@ fn no_old_message_gets_a_broker_with_an_empty_disk_elected() {
 }
 
 #[test]
+fn a_broker_that_loses_its_disk_again_ignores_the_answer_to_its_first_registration() {
+    let script = [
+        call(30, 1, "send m1"),
+        wipe(200, B),
+        recover(210, B),
+        wipe(1_200, B),
+        recover(1_210, B),
+        crash(1_211, A),
+    ];
+    let scenario = late::<Kafka>(scripted::<Kafka>(script), 210, (D, "metadata", B), 1_215);
+    assert_eq!(tally(scenario), "1 acked, 1 survive, 0 lost");
+}
+
+#[test]
 fn a_record_that_waits_for_a_follower_is_acknowledged_when_that_returns_empty() {
     let script = [wipe(100, B), recover(110, B), call(130, 1, "send m1")];
     let story = play::<Kafka>(scripted::<Kafka>(script));

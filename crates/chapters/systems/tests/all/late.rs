@@ -1,5 +1,6 @@
 //! Scenarios in which one message arrives late.
 
+use itertools::Itertools;
 use lightcone_kit::chapter::Registered;
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Scenario};
@@ -10,7 +11,7 @@ fn delay(scenario: Scenario, message: MsgId, sent: Ns, arrival: Ns) -> Scenario 
     with_script(scenario, [(sent + Ns(1), Action::Hold { message }), (arrival, Action::Deliver { message })])
 }
 
-/// The first message of a kind that takes this link from `ms` on arrives at `arrival_ms`.
+/// The first message of a kind that takes this link from `ms` on arrives at `arrival_ms`, with those of the same step.
 pub fn late<P: Registered>(
     scenario: Scenario,
     ms: u64,
@@ -24,8 +25,11 @@ pub fn late<P: Registered>(
             && record.sent.0 >= Ns::ms(ms)
             && session.message(*id).unwrap().kind == kind
     });
-    let (id, record) = messages.min_by_key(|(_, record)| record.sent.0).unwrap();
-    delay(scenario, id, record.sent.0, Ns::ms(arrival_ms))
+    let first = messages.min_set_by_key(|(_, record)| record.sent.0);
+    assert!(!first.is_empty(), "{from} sends no `{kind}` to {to}");
+    first
+        .into_iter()
+        .fold(scenario, |scenario, (id, record)| delay(scenario, id, record.sent.0, Ns::ms(arrival_ms)))
 }
 
 /// One run for each message that is not routine, in which it takes `ms`; and one in which all messages arrive twice.
