@@ -4,8 +4,8 @@
 //! things that touch no item. A history knows reads and writes of items alone, so:
 //!
 //! - What was computed is in the answer. Where none came it is what others read and nobody else wrote, if there is such a thing:
-//!   what nobody read makes no difference. If it may be a value that was read before another wrote it, the history cannot be
-//!   judged.
+//!   what nobody read makes no difference. If it may be a value that was read before another wrote it, or after another
+//!   overwrote it, the history cannot be judged.
 //! - A predicate is a read of every item that matches it, those included that are not there yet (Adya, *Weak Consistency*, 1999,
 //!   §4.3: it reads the unborn version of these). So a phantom is an item that was read before it was written.
 
@@ -133,34 +133,66 @@ fn items(step: Value, keys: &BTreeMap<String, bool>, is_result: bool) -> Vec<Val
     keys.keys().filter(|key| key.starts_with(beginning)).map(read).collect()
 }
 
+type KeyValue = (String, String);
+
 /// The keys and values of an operation's reads (`r`) or writes (`w`).
-fn values(operation: &Operation, f: &str) -> Vec<(String, String)> {
+fn values(operation: &Operation, f: &str) -> Vec<KeyValue> {
     let steps = all_steps(std::slice::from_ref(operation)).filter(|step| step[0] == f);
     steps.filter_map(|step| Some((step[1].to_string(), step[2].as_str()?.to_owned()))).collect()
 }
 
-/// The values that were read before the first known write of them began. Operations are in the order of their beginnings.
-fn read_too_early(operations: &[Operation]) -> BTreeSet<(String, String)> {
-    let mut first_writers = BTreeMap::new();
-    for writer in operations.iter().rev() {
-        first_writers.extend(values(writer, "w").into_iter().map(|value| (value, writer)));
+/// The known reads and writes of each value. Operations are in the order of their beginnings.
+struct Uses<'a> {
+    readers: BTreeMap<KeyValue, Vec<&'a Operation>>,
+    writers: BTreeMap<KeyValue, Vec<&'a Operation>>,
+}
+
+impl<'a> Uses<'a> {
+    fn of(operations: &'a [Operation]) -> Uses<'a> {
+        let by_value = |f: &str| {
+            let mut users = BTreeMap::<_, Vec<_>>::new();
+            for operation in operations {
+                values(operation, f)
+                    .into_iter()
+                    .for_each(|value| users.entry(value).or_default().push(operation));
+            }
+            users
+        };
+        Uses { readers: by_value("r"), writers: by_value("w") }
     }
-    let early = |reader: &Operation| {
-        let mut read = values(reader, "r");
-        read.retain(|value| first_writers.get(value).is_some_and(|writer| reader.is_before(writer)));
-        read
-    };
-    operations.iter().flat_map(early).collect()
+
+    /// Whether a value was read before its first known write began.
+    fn is_read_too_early(&self, value: &KeyValue) -> bool {
+        let (Some(readers), Some(writers)) = (self.readers.get(value), self.writers.get(value)) else {
+            return false;
+        };
+        readers.iter().any(|reader| reader.is_before(writers[0]))
+    }
+
+    /// Whether a value was read after `next` had replaced it.
+    fn is_read_too_late(&self, value: &KeyValue, next: &KeyValue) -> bool {
+        let first_writer = |value| self.writers.get(value).map(|writers| writers[0]);
+        let last_reader = self.readers.get(value).and_then(|readers| readers.last());
+        let (Some(writer), Some(overwriter), Some(reader)) =
+            (first_writer(value), first_writer(next), last_reader)
+        else {
+            return false;
+        };
+        let is_next = writer.is_before(overwriter) || values(overwriter, "r").contains(value);
+        is_next && overwriter.outcome == Outcome::Ok && overwriter.is_before(reader)
+    }
 }
 
 /// Infers computed but unreported values: those that others read and nobody else wrote, or else those that were read too early
-/// and that the write may have computed. Without such a thing the write is left out.
+/// or too late and that the write may have computed. Without such a thing the write is left out.
 fn guess(operations: &mut [Operation]) {
-    let of = |f: &str| -> BTreeSet<(String, String)> {
-        operations.iter().flat_map(|operation| values(operation, f)).collect()
-    };
-    let (read, written, early) = (of("r"), of("w"), read_too_early(operations));
-    let mut unexplained: BTreeSet<(String, String)> = read.difference(&written).cloned().collect();
+    if !all_steps(operations).any(is_computed) {
+        return;
+    }
+    let known = operations.to_vec();
+    let uses = Uses::of(&known);
+    let mut unexplained: BTreeSet<&KeyValue> =
+        uses.readers.keys().filter(|value| !uses.writers.contains_key(*value)).collect();
     for operation in operations.iter_mut() {
         let Value::Array(steps) = &mut operation.asked else { continue };
         steps.retain_mut(|step| {
@@ -171,18 +203,29 @@ fn guess(operations: &mut [Operation]) {
             if operation.outcome == Outcome::Ok {
                 return true;
             }
-            let is_here = |(of, _): &&(String, String)| *of == key;
-            let may_compute = |(_, value): &&(String, String)| {
-                let before = value.parse::<i64>().ok().zip(added).and_then(|(sum, n)| sum.checked_sub(n));
-                let before = before.map(|before| (key.clone(), before.to_string()));
-                before.is_some_and(|it| it.1 == "0" || read.contains(&it) || written.contains(&it))
+            let is_here = |(of, _): &&KeyValue| *of == key;
+            // The known value from which this write would compute that one.
+            let source = |(_, value): &KeyValue| {
+                let before = (key.clone(), value.parse::<i64>().ok()?.checked_sub(added?)?.to_string());
+                let is_known = uses.readers.contains_key(&before) || uses.writers.contains_key(&before);
+                (is_known || before.1 == "0").then_some(before)
             };
-            let open = || unexplained.iter().filter(is_here);
-            let shared = early.iter().filter(is_here).filter(|_| operation.outcome == Outcome::Unknown);
-            let found = open().filter(may_compute).chain(open()).chain(shared.filter(may_compute)).next();
-            let Some(found) = found.cloned() else { return false };
-            unexplained.remove(&found);
-            step[2] = found.1.into();
+            let is_doubtful = |value: &&KeyValue| {
+                source(value).is_some_and(|source| {
+                    uses.is_read_too_early(value) || uses.is_read_too_late(value, &source)
+                })
+            };
+            let open = || unexplained.iter().copied().filter(is_here);
+            let shared =
+                uses.readers.keys().filter(|_| operation.outcome == Outcome::Unknown).filter(is_here);
+            let found = open()
+                .filter(|value| source(value).is_some())
+                .chain(open())
+                .chain(shared.filter(is_doubtful))
+                .next();
+            let Some(found) = found else { return false };
+            unexplained.remove(found);
+            step[2] = found.1.as_str().into();
             true
         });
     }

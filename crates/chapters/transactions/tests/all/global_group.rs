@@ -117,6 +117,17 @@ fn a_value_that_an_unanswered_transfer_may_have_written_too_raises_no_alarm() {
     assert_eq!((answers(&story)[4].as_str(), failure(&story)), ("r x 3, r y 8", None));
 }
 
+/// The transfer without an answer writes 10, which x was before c2's deposit.
+#[test]
+fn an_overwritten_value_that_an_unanswered_transfer_writes_again_raises_no_alarm() {
+    let story = play::<GlobalGroup>(transfer([
+        op(200, 1, "txn r x, w x +7"),
+        (Ns::ms(375), Action::Crash { node: NodeId::client(0) }),
+        op(3_000, 1, "txn r x, r y"),
+    ]));
+    assert_eq!((answers(&story)[3].as_str(), failure(&story)), ("r x 10, r y 7", None));
+}
+
 /// The first transfer never arrives, and c2's writes what it would have written.
 #[test]
 fn a_read_that_an_earlier_write_explains_is_judged_despite_an_unanswered_transfer() {
