@@ -32,7 +32,8 @@ pub fn explore(project: &Project) -> Result<(), Failure> {
     in_turn(project, RUNS, "explore")?;
     println!("The explorer beside Stateright (some minutes).");
     let mut beside = command::cargo();
-    beside.args(["run", "--locked", "--release", "--manifest-path"]).arg(project.bench_explore());
+    // Not locked: its lock file lists our crates' dependencies too, and no test notices when those change.
+    beside.args(["run", "--release", "--manifest-path"]).arg(project.bench_explore());
     // A workspace of its own keeps what it builds apart.
     beside.arg("--target-dir").arg(project.target().join("bench-explore"));
     command::run(beside.current_dir(project.root()))
