@@ -1,5 +1,4 @@
-//! A library without unit tests says `test = false`, which saves compiling it once more. Cargo would then skip a unit test in
-//! silence.
+//! Cargo skips no test in silence.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +14,7 @@ fn has_line(file: &Path, wanted: &str) -> bool {
     fs::read_to_string(file).is_ok_and(|text| text.lines().any(|line| line.trim() == wanted))
 }
 
+/// A library without unit tests says `test = false`, which saves compiling it once more.
 #[test]
 fn no_unit_test_stands_in_a_library_that_runs_none() {
     let all = files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates"));
@@ -24,4 +24,13 @@ fn no_unit_test_stands_in_a_library_that_runs_none() {
     assert!(sources.len() > 100);
     let skipped: Vec<_> = sources.iter().filter(|file| has_line(file, "#[test]")).collect();
     assert!(skipped.is_empty(), "remove `test = false` from the manifest of {skipped:?}");
+}
+
+/// The page's tests run as WebAssembly alone, where `#[test]` does nothing.
+#[test]
+fn no_test_of_the_page_is_marked_for_this_machine_only() {
+    let web = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web");
+    let sources = ["src", "tests", "labs/src"].into_iter().flat_map(|folder| files(&web.join(folder)));
+    let skipped: Vec<_> = sources.filter(|file| has_line(file, "#[test]")).collect();
+    assert!(skipped.is_empty(), "write `#[wasm_bindgen_test(unsupported = test)]` in {skipped:?}");
 }

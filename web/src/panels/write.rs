@@ -211,9 +211,11 @@ fn changes(old: &str, new: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test(unsupported = test)]
     fn a_change_is_as_small_as_it_can_be() {
         assert_eq!(changes("milk", "milk, eggs"), ["type 4 \", eggs\""]);
         assert_eq!(changes("milk, eggs", "eggs"), ["erase 0 6"]);

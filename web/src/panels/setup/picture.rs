@@ -109,9 +109,11 @@ pub fn links(scenario: &Scenario) -> Html {
 
 #[cfg(test)]
 mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test(unsupported = test)]
     fn a_picture_shows_what_the_distribution_says() {
         let even = Spread::of(&Latency::Uniform { min: Ns::ms(10), max: Ns::ms(30) });
         assert!((19..=21).contains(&(even.median.0 / 1_000_000)), "{even:?}");
