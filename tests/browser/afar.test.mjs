@@ -179,6 +179,15 @@ test("turning the wheel zooms at once, and what was under the pointer stays ther
   assert.ok(Math.abs(after.x + after.width / 2 - x) < 6, `${target} from ${x} to ${after.x + after.width / 2}`);
 });
 
+test("two turns of the wheel that undo each other leave the picture unstretched", async (t) => {
+  const { page } = await open(t, { url: longRun(EVENTS), viewport: SIZE });
+  await ready(page);
+  await page.locator(".scroll").evaluate((scroll) => {
+    for (const deltaY of [-60, 60]) scroll.dispatchEvent(new WheelEvent("wheel", { deltaY, ctrlKey: true, clientX: 600, clientY: 300 }));
+  });
+  await until(() => page.locator("svg.body").evaluate((body) => body.style.transform === ""), "no stretch");
+});
+
 test("a turn of the wheel right after a slow redraw zooms about the same place", async (t) => {
   const { page } = await open(t, { url: longRun(EVENTS), viewport: SIZE });
   await ready(page);

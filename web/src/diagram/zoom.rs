@@ -124,6 +124,8 @@ impl Zoom {
     fn draw_anew(&self) {
         self.rest.borrow_mut().take();
         let stretched = self.stretched.replace(1.0);
+        // The new picture comes before the next frame, so the old one is not seen again.
+        self.transform("");
         let mut anchor = self.anchor.borrow_mut();
         anchor.held = false;
         if stretched == 1.0 {
@@ -131,8 +133,6 @@ impl Zoom {
             return;
         }
         drop(anchor);
-        // The new picture comes before the next frame, so the old one is not seen again.
-        self.transform("");
         self.look.dispatch(LookAction::Zoom(stretched));
     }
 
