@@ -33,3 +33,7 @@ pub mod explore {
 pub mod look {
     pub use crate::store::preferences::{Preferences, PreferencesAction, SPEEDS, Shade, USUAL_SPEED};
 }
+
+pub mod pane {
+    pub use crate::diagram::plan::{Plan, Shown, space};
+}

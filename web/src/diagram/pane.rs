@@ -11,6 +11,7 @@ use lightcone_sim::sorted::Set;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
+pub use crate::compat::pane::*;
 use crate::diagram::beside::Lit;
 use crate::diagram::click::{Click, clicked, meaning};
 use crate::diagram::drag::{Drag, Ground, use_drag};
@@ -19,7 +20,7 @@ use crate::diagram::layer::Layer;
 use crate::diagram::marks::{MARKS, MarksProps};
 use crate::diagram::minimap::{MINIMAP, MinimapProps, is_of_use};
 use crate::diagram::overview::{OVERVIEW, OverviewProps};
-use crate::diagram::plan::{Plan, Shown, space, use_ghosts, use_plan, use_stretch};
+use crate::diagram::plan::{self, use_ghosts, use_plan, use_stretch};
 use crate::diagram::scene::{self, Staged, use_motion, use_scene, zoomed};
 use crate::diagram::scroll::{Playing, use_scroll};
 use crate::diagram::tail::TailProps;
@@ -43,7 +44,7 @@ const TIGHTEST: f64 = 2.0;
 const GLOW_MS: u32 = 3_000;
 
 /// Draws marks over the diagram, given its layout, the playhead, and the part in sight.
-pub type DrawMarks = Callback<(Plan, Key, Option<(f64, f64)>), Html>;
+pub type DrawMarks = Callback<(plan::Plan, Key, Option<(f64, f64)>), Html>;
 
 /// Properties of [`Pane`].
 #[derive(Properties, PartialEq)]
@@ -63,7 +64,7 @@ pub struct PaneProps {
     /// Whether the room is dark.
     pub dark: bool,
     /// Where the layout is told to those who play it.
-    pub shown: Shown,
+    pub shown: plan::Shown,
     /// More marks, such as the verdict on what clients saw.
     #[prop_or_default]
     pub marks: Option<DrawMarks>,
@@ -105,7 +106,7 @@ pub fn Pane(props: &PaneProps) -> Html {
     let (flow, overview) = (view.flow, view.overview);
     let space = size
         .filter(|_| !staged.is_awaited)
-        .map(|size| zoomed(&view, space(size, flow, *natural), props.look.zoom));
+        .map(|size| zoomed(&view, plan::space(size, flow, *natural), props.look.zoom));
     // Lanes that run from left to right come closer before one has to scroll to see them all.
     let (is_log, compares) = (is_recorded(&work.scenario), props.fixed || work.branches.shown().is_some());
     let tight = flow == Flow::LeftToRight || compares || props.look.bare;
@@ -263,8 +264,8 @@ pub fn Pane(props: &PaneProps) -> Html {
 }
 
 /// Gives the scrolling element the overview's length at once. The overview's chunk may come after the pane has scrolled.
-fn extent(plan: Option<&Plan>) -> Html {
-    let style = plan.map(|Plan(layout)| {
+fn extent(plan: Option<&plan::Plan>) -> Html {
+    let style = plan.map(|plan::Plan(layout)| {
         let side = if layout.view().flow == Flow::LeftToRight { "width" } else { "height" };
         format!("{side}: {}px", layout.gutter().ceil() + layout.length().ceil() + layout.tail())
     });
