@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import test from "node:test";
+import test, { after } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { live } from "../elsewhere.mjs";
@@ -35,11 +35,19 @@ function share(ppm, colour) {
   return (3 * count) / pixels.length;
 }
 
+const shared = empty({ after });
+
+/** The page's folder. It is written once, because an unoptimised program draws the labs' figures for half a minute. */
+function pageFolder() {
+  if (!existsSync(join(shared, "page"))) execFileSync(program(shared), ["page", "page"], { cwd: shared });
+  return join(shared, "page");
+}
+
 /** A folder with the extension, and with the page beside the documents. */
 function begun(t) {
   const folder = empty(t);
   quarto(folder, "add", "--no-prompt", packed(/^lightcone-quarto-.*\.tar\.gz$/));
-  execFileSync(program(empty(t)), ["page", "lightcone"], { cwd: folder });
+  cpSync(pageFolder(), join(folder, "lightcone"), { recursive: true });
   return folder;
 }
 
