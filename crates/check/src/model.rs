@@ -46,7 +46,6 @@ pub enum Data {
 
 /// What a history can be held to. The names are those of the literature; each module that judges cites its definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[allow(missing_docs)] // The names say it; `Model::name` has them as they are written.
 pub enum Model {
     Linearizable,
     Sequential,

@@ -87,7 +87,6 @@ pub struct Test {
 
 /// Maelstrom's workloads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is described under its name in the docs")]
 pub enum Workload {
     Echo,
     UniqueIds,

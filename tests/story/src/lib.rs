@@ -1,6 +1,6 @@
 //! Shared test helpers: plays a scenario, answers questions about what happened, and makes trouble.
 
-#![allow(missing_docs, clippy::unwrap_used)] // Only tests use it.
+#![allow(clippy::unwrap_used)] // Only tests use it.
 
 pub mod clients;
 pub mod hunted;

@@ -55,7 +55,6 @@ pub struct Hat {
 /// What is promised.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[allow(missing_docs)] // They are told of at the head of this module.
 pub enum Guarantee {
     ReadUncommitted,
     ReadCommitted,

@@ -106,7 +106,6 @@ pub enum State {
 
 /// A message; `ins` is the instance, by its resource manager's number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)] // The specification's own names.
 pub enum Msg {
     Phase1a { ins: u16, bal: u16 },
     Phase1b { ins: u16, mbal: u16, vote: Option<Vote> },
@@ -118,7 +117,6 @@ pub enum Msg {
 
 /// A rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)] // The specification's own names.
 pub enum Rule {
     Prepare,
     ChooseToAbort,
