@@ -6,6 +6,21 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
+use crate::run::json;
+
+/// Either [`broken`] or [`broken_in_records`].
+pub type Law = fn(&dyn Session, &dyn Session, &Cone) -> Option<String>;
+
+/// Asserts that an edit of the script changed nothing outside its cone. Returns how much of the run the cone covers.
+pub fn assert_kept(law: Law, old: &dyn Session, new: &dyn Session) -> Share {
+    let (before, after) = (old.scenario(), new.scenario());
+    let cone = Cone::of_edit((before, old.trace()), (after, new.trace())).expect("an edit of the script");
+    if let Some(difference) = law(old, new, &cone) {
+        panic!("the light-cone law is broken: {difference}\n{cone:?}\n{}\n{}", json(before), json(after));
+    }
+    share(old, new, &cone)
+}
+
 /// The first record outside the cone that differs, in a sentence; `None` where the law holds.
 pub fn broken(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Option<String> {
     broken_in_records(old, new, cone)
@@ -14,7 +29,7 @@ pub fn broken(old: &dyn Session, new: &dyn Session, cone: &Cone) -> Option<Strin
 }
 
 /// The law as a protocol keeps it: with what its monitors say, or without.
-pub fn law_of(protocol: &ProtocolEntry) -> fn(&dyn Session, &dyn Session, &Cone) -> Option<String> {
+pub fn law_of(protocol: &ProtocolEntry) -> Law {
     /// Their monitors look at no more than what has come to the node of an event.
     const STRICT: [&str; 3] = ["raft", "paxos", "2pc"];
     if STRICT.contains(&protocol.name) { broken } else { broken_in_records }

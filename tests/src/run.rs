@@ -1,6 +1,6 @@
 //! Runs from start to end, at once and in steps.
 
-use lightcone_protocols::all;
+use lightcone_protocols::{all, find};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::{Progress, Session};
@@ -25,6 +25,16 @@ pub fn whole(mut run: Box<dyn Session>) -> Box<dyn Session> {
     let until = run.scenario().until;
     assert_eq!(run.run_until(until, MOST_EVENTS), Progress::Done);
     run
+}
+
+/// The whole run of a scenario of a registered protocol.
+pub fn run(scenario: &Scenario) -> Box<dyn Session> {
+    whole(begin(find(&scenario.protocol).expect("the protocol is registered"), scenario))
+}
+
+/// A scenario for the message of a failed test. `lightcone run` takes it as a file.
+pub fn json(scenario: &Scenario) -> String {
+    serde_json::to_string(scenario).expect("a scenario is JSON")
 }
 
 /// A run at its end, computed a few events at a time.

@@ -4,36 +4,24 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::faults::{Fault, What};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, How, Scenario};
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::models::byzantine;
 use lightcone_tests::random::{Random, kind};
-use lightcone_tests::run::in_turn;
+use lightcone_tests::run::{in_turn, json, run, whole};
 use rand::SeedableRng;
 use rand_xoshiro::SplitMix64;
 
 /// How many scenarios of all protocols, and how often each is edited.
 const SCENARIOS: u64 = 800;
 const EDITS: u64 = 3;
-
-fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    let started = (entry.start)(scenario.clone()).expect("random scenarios are valid");
-    computed(started)
-}
-
-fn computed(mut run: Box<dyn Session>) -> Box<dyn Session> {
-    let until = run.scenario().until;
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
-}
 
 /// What distinguishes two runs that should be the same.
 fn difference(one: &dyn Session, other: &dyn Session) -> Option<&'static str> {
@@ -72,10 +60,10 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     let (mut random, mut rng) = (Random::new(seed), SplitMix64::seed_from_u64(seed));
     let mut scenario = random.scenario(entry, 3..=5);
     byzantine::add_settings(&mut rng, &mut scenario);
-    let calm = run(entry, &scenario);
+    let calm = run(&scenario);
     random.add_faults(&mut scenario, &*calm, entry.ops);
     byzantine::add_deeds(&mut rng, &mut scenario, &*calm);
-    let mut old = run(entry, &scenario);
+    let mut old = run(&scenario);
     for done in scenario.script.iter().filter(|done| old.trace().has_acted(done.id)) {
         *census.acted.entry(kind(&done.action)).or_default() += 1;
     }
@@ -85,21 +73,16 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     census.forms += copies.filter(|(id, _)| old.message(*id) != old.message(id.original())).count() as u64;
     for _ in 0..EDITS {
         let edited = byzantine::edit(&mut rng, &scenario, &*old);
-        let new = run(entry, &edited);
-        let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit");
-        let json =
-            || format!("{seed}\n{}\n{:?}", serde_json::to_string(&scenario).expect("JSON"), edited.script);
-        if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-            panic!("{}: the law is broken: {difference}\n{cone:?}\n{}", entry.name, json());
-        }
-        *census.cones.entry(share(&*old, &*new, &cone)).or_default() += 1;
+        let new = run(&edited);
+        let share = assert_kept(law_of(entry), &*old, &*new);
+        *census.cones.entry(share).or_default() += 1;
         if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
             census.reused += 1;
-            if let Some(what) = difference(&*new, &*computed(again)) {
+            if let Some(what) = difference(&*new, &*whole(again)) {
                 panic!(
                     "{}: after an edit {what} differs from the run from the beginning\n{}",
                     entry.name,
-                    json()
+                    json(&edited)
                 );
             }
         }
@@ -143,7 +126,6 @@ fn chances(run: &dyn Session) -> Vec<(NodeId, EventKind, Key)> {
 
 #[test]
 fn random_faults_come_at_their_rates() {
-    let entry = find("gossip").expect("it is registered");
     for (what, kind) in [
         (What::Crash, EventKind::Crash),
         (What::Amnesia, EventKind::Amnesia),
@@ -160,7 +142,7 @@ fn random_faults_come_at_their_rates() {
         let mut at_each = BTreeMap::new();
         for seed in 0..40 {
             scenario.seed = seed;
-            for (node, happened, _) in chances(&*run(entry, &scenario)) {
+            for (node, happened, _) in chances(&*run(&scenario)) {
                 count += u32::from(happened == kind);
                 *at_each.entry(node).or_insert(0) += u32::from(happened == kind);
             }
@@ -175,7 +157,6 @@ fn random_faults_come_at_their_rates() {
 
 #[test]
 fn what_a_person_does_at_one_node_changes_no_random_fault_elsewhere() {
-    let entry = find("gossip").expect("it is registered");
     let (a, b) = (NodeId::server(0), NodeId::server(1));
     for seed in 0..20 {
         let mut scenario = faulty(What::Crash, Ns::ms(700));
@@ -188,13 +169,13 @@ fn what_a_person_does_at_one_node_changes_no_random_fault_elsewhere() {
             step: Ns::ZERO,
         }));
         scenario.seed = seed;
-        let before = chances(&*run(entry, &scenario));
+        let before = chances(&*run(&scenario));
         let how = How::Silent;
         let (to, field, value, until) = (None, None, None, None);
         scenario.push(Ns::ms(300), Action::Byzantine { node: a, how, to, field, value, until });
         scenario.push(Ns::ms(900), Action::Crash { node: a });
         scenario.push(Ns::ms(1_000), Action::Cut { from: b, to: a, until: None });
-        let after = chances(&*run(entry, &scenario));
+        let after = chances(&*run(&scenario));
         let elsewhere = |all: &[(NodeId, EventKind, Key)]| -> Vec<_> {
             all.iter().filter(|(node, _, _)| *node != a).copied().collect()
         };

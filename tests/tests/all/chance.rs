@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::faults::{Fault, What};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -13,22 +12,14 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::models::chance::add_settings;
 use lightcone_tests::random::Random;
-use lightcone_tests::run::{begin, in_turn, whole};
+use lightcone_tests::run::{in_turn, json, run, whole};
 
 /// How many scenarios of all protocols, and how many edits of each.
 const SCENARIOS: u64 = 400;
 const EDITS: u64 = 3;
-
-fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    whole(begin(entry, scenario))
-}
-
-fn json(scenario: &Scenario) -> String {
-    serde_json::to_string(scenario).expect("a scenario is JSON")
-}
 
 /// What was seen in all runs and edits.
 #[derive(Default)]
@@ -62,9 +53,9 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
         random.add_settings(&mut scenario);
     }
     add_settings(seed, &mut scenario);
-    let calm = run(entry, &scenario);
+    let calm = run(&scenario);
     random.add_faults(&mut scenario, &*calm, entry.ops);
-    let mut old = run(entry, &scenario);
+    let mut old = run(&scenario);
     census.see(&*old);
     let end = Key::end_of(scenario.until);
     for turn in 0..EDITS {
@@ -73,12 +64,9 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
             2 => woken(&scenario, seed),
             _ => random.edit(&scenario, &*old, entry.ops),
         };
-        let new = run(entry, &edited);
-        let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit");
-        if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-            panic!("{}, {seed}: {difference}\n{cone:?}\n{}\n{}", entry.name, json(&scenario), json(&edited));
-        }
-        *census.shares.entry(share(&*old, &*new, &cone)).or_default() += 1;
+        let new = run(&edited);
+        let share = assert_kept(law_of(entry), &*old, &*new);
+        *census.shares.entry(share).or_default() += 1;
         if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
             census.reused += 1;
             let again = whole(again);
@@ -166,12 +154,12 @@ fn chance_does_what_the_same_entries_of_a_script_do() {
     let step = Ns::ms(12);
     for (what, step, least) in [(What::Suspend, Ns::ZERO, 20), (What::Slow, step, 20)] {
         for seed in 0..10 {
-            let (entry, mut scenario) = gossip(fault(what, step));
+            let (_, mut scenario) = gossip(fault(what, step));
             scenario.seed = seed;
-            let by_chance = run(entry, &scenario);
+            let by_chance = run(&scenario);
             let script = as_script(&*by_chance, step);
             assert!(script.script.len() > least, "{what:?}: {}", script.script.len());
-            let by_hand = run(entry, &script);
+            let by_hand = run(&script);
             assert_eq!(lines(&*by_chance), lines(&*by_hand), "{what:?}, {seed}");
         }
     }
@@ -179,8 +167,8 @@ fn chance_does_what_the_same_entries_of_a_script_do() {
 
 #[test]
 fn a_suspended_machine_loses_the_time_for_which_it_stood() {
-    let (entry, scenario) = gossip(fault(What::Suspend, Ns::ZERO));
-    let run = run(entry, &scenario);
+    let (_, scenario) = gossip(fault(What::Suspend, Ns::ZERO));
+    let run = run(&scenario);
     let (mut suspensions, end) = (0, scenario.until);
     for (node, lane) in run.trace().lanes().filter(|(node, _)| !node.is_client()) {
         let of = |kind| {
@@ -200,13 +188,13 @@ fn a_suspended_machine_loses_the_time_for_which_it_stood() {
 /// A slowdown never wakes a suspended machine, whatever its source.
 #[test]
 fn a_suspended_machine_that_is_slow_stays_suspended() {
-    let (entry, mut scenario) = gossip(fault(What::Slow, Ns::ms(5)));
+    let (_, mut scenario) = gossip(fault(What::Slow, Ns::ms(5)));
     scenario.faults.clear();
     let node = NodeId::server(1);
     scenario.push(Ns::s(1), Action::Pause { node, vm: true });
     scenario.push(Ns::s(2), Action::Slow { node, step: Ns::ms(5) });
     scenario.push(Ns::s(3), Action::Resume { node });
-    let run = run(entry, &scenario);
+    let run = run(&scenario);
     let clock = &run.trace().lane(node).expect("B is there").clock;
     assert_eq!(clock.monotonic(Ns::s(3)), Ns::s(1).0);
     assert_eq!(clock.monotonic(Ns::s(4)), Ns::s(2).0);

@@ -1,16 +1,15 @@
 //! Clocks of every kind keep the light-cone law, and a run that goes on after an edit is the run from the beginning; a past
 //! that is derived again reads the same clocks.
 
-use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::models::clocks::{add_deeds, add_settings, intervention};
 use lightcone_tests::random::Random;
-use lightcone_tests::run::in_turn;
+use lightcone_tests::run::{in_turn, json, run, whole};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -18,16 +17,6 @@ use rand_xoshiro::SplitMix64;
 const SCENARIOS: u64 = 400;
 /// How many edits of each.
 const EDITS: u64 = 3;
-
-fn computed(mut session: Box<dyn Session>) -> Box<dyn Session> {
-    let until = session.scenario().until;
-    assert_eq!(session.run_until(until, 1_000_000), Progress::Done);
-    session
-}
-
-fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    computed((entry.start)(scenario.clone()).expect("random scenarios are valid"))
-}
 
 fn dice(seed: u64) -> impl FnMut(u64) -> u64 {
     let mut rng = SplitMix64::seed_from_u64(seed);
@@ -57,10 +46,6 @@ fn edit(scenario: &Scenario, below: &mut impl FnMut(u64) -> u64) -> Scenario {
     edited
 }
 
-fn json(scenario: &Scenario) -> String {
-    serde_json::to_string(scenario).expect("a scenario is JSON")
-}
-
 /// A session whose past is derived again says of each node what it says of it now.
 fn same_everywhere(one: &dyn Session, other: &dyn Session) -> bool {
     let end = Key::end_of(one.scenario().until);
@@ -83,24 +68,21 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>, resumed: &mut 
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 2..=4);
     add_settings(&mut scenario, &mut below);
-    let calm = run(entry, &scenario);
+    let calm = run(&scenario);
     if below(2) == 0 {
         random.add_faults(&mut scenario, &*calm, entry.ops);
     }
     add_deeds(&mut scenario, 6, &mut below);
-    let mut old = run(entry, &scenario);
+    let mut old = run(&scenario);
     for _ in 0..EDITS {
         let edited = edit(&scenario, &mut below);
-        let new = run(entry, &edited);
-        let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit");
-        if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-            panic!("{}, {seed}: {difference}\n{cone:?}\n{}\n{}", entry.name, json(&scenario), json(&edited));
-        }
-        shares.push(share(&*old, &*new, &cone));
+        let new = run(&edited);
+        let share = assert_kept(law_of(entry), &*old, &*new);
+        shares.push(share);
         if let Some(again) = (entry.resume)(&*old, &edited).expect("random edits are valid") {
             *resumed += 1;
             assert!(
-                same_everywhere(&*new, &*computed(again)),
+                same_everywhere(&*new, &*whole(again)),
                 "{}, {seed}: an edit taken up\n{}\n{}",
                 entry.name,
                 json(&scenario),

@@ -7,20 +7,13 @@ use lightcone_protocols::find;
 use lightcone_protocols::kit::connection::Pair;
 use lightcone_protocols::nodes::stream::Stream;
 use lightcone_sim::Cursor;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_tests::law::{Share, broken, share};
+use lightcone_sim::session::Progress;
+use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
-
-fn run(scenario: &Scenario) -> Box<dyn Session> {
-    let entry = find(&scenario.protocol).expect("the protocol is registered");
-    let mut run = (entry.start)(scenario.clone()).expect("random scenarios are valid");
-    assert_eq!(run.run_until(scenario.until, 1_000_000), Progress::Done);
-    run
-}
+use lightcone_tests::run::run;
 
 /// A random scenario with random faults, its options drawn from the seed as well.
 fn random(protocol: &str, seed: u64, set: impl Fn(&mut Scenario)) -> (Random, Scenario) {
@@ -128,15 +121,8 @@ fn edits_stay_in_their_cone(protocol: &str, set: impl Fn(&mut Scenario)) {
         let entry = find(protocol).expect("the protocol is registered");
         let edited = random.edit(&scenario, &*old, entry.ops);
         let new = run(&edited);
-        let cone =
-            Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit of the script");
-        if let Some(difference) = broken(&*old, &*new, &cone) {
-            panic!(
-                "{protocol} {seed}: {difference}\n{}",
-                serde_json::to_string(&scenario).unwrap_or_default()
-            );
-        }
-        *cones.entry(share(&*old, &*new, &cone)).or_default() += 1;
+        let share = assert_kept(broken, &*old, &*new);
+        *cones.entry(share).or_default() += 1;
     }
     println!("{protocol}: {cones:?}");
     assert!(cones.get(&Share::Partial).is_some_and(|&count| count >= 100), "{cones:?}");

@@ -2,11 +2,9 @@
 //! interventions, and random faults. A run is the same however it is computed, and an edit changes nothing outside its
 //! light cone.
 
-use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, in_turn, whole};
@@ -14,10 +12,6 @@ use lightcone_tests::run::{begin, in_steps, in_turn, whole};
 /// How many scenarios of all protocols, and how many edits of each.
 const SCENARIOS: u64 = 900;
 const EDITS: u64 = 2;
-
-fn json(scenario: &Scenario) -> String {
-    serde_json::to_string(scenario).expect("a scenario is JSON")
-}
 
 fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
     let mut random = Random::new(seed);
@@ -42,11 +36,8 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
             offered::add_entries(seed + turn, &mut edited);
         }
         let new = whole(begin(entry, &edited));
-        let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit");
-        if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-            panic!("{}, {seed}: {difference}\n{cone:?}\n{}\n{}", entry.name, json(&scenario), json(&edited));
-        }
-        shares.push(share(&*old, &*new, &cone));
+        let share = assert_kept(law_of(entry), &*old, &*new);
+        shares.push(share);
         if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
             assert_eq!(new.hash(end), whole(again).hash(end), "{}, {seed}: taken up", entry.name);
         }

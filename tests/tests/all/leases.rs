@@ -4,13 +4,12 @@
 //! What a lease promises is not asked here: clocks differ in these runs by more than it allows.
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, whole};
 
@@ -52,13 +51,8 @@ fn reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
         for _ in 0..EDITS {
             let edited = random.edit(&scenario, &*old, entry.ops);
             let new = whole(begin(entry, &edited));
-            let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace()))
-                .expect("an edit of the script");
-            if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-                let json = serde_json::to_string(&edited).expect("a scenario is JSON");
-                panic!("the light-cone law is broken in scenario {seed}: {difference}\n{cone:?}\n{json}");
-            }
-            shares.push(share(&*old, &*new, &cone));
+            let share = assert_kept(law_of(entry), &*old, &*new);
+            shares.push(share);
             if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
                 assert_eq!(new.hash(end), whole(again).hash(end), "{seed}: taken up");
             }

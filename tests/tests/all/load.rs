@@ -1,14 +1,13 @@
 //! Random arrivals, random keys, and changes of the load.
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_tests::law::law_of;
-use lightcone_tests::run::{begin, whole};
+use lightcone_tests::law::{assert_kept, law_of};
+use lightcone_tests::run::{run, whole};
 
 /// One Raft server, whose two clients call this 400 times a second.
 fn scenario(op: &str) -> Scenario {
@@ -19,10 +18,6 @@ fn scenario(op: &str) -> Scenario {
     (workload.clients, workload.start, workload.mode) = (2, Ns::ZERO, WorkloadMode::Poisson(400));
     workload.ops = vec![WeightedOp { op: op.to_owned(), weight: 1 }];
     scenario
-}
-
-fn run(scenario: &Scenario) -> Box<dyn Session> {
-    whole(begin(find("raft").unwrap(), scenario))
 }
 
 /// When each call was made, and its words.
@@ -99,8 +94,7 @@ fn a_change_of_the_load_stays_in_its_cone_and_takes_over_the_run_before_it() {
                 .push(Ns::ms(6_000 + 130 * step), Action::Load { percent, client, over: None, until: None });
             let new = run(&edited);
             assert_ne!(old.hash(end), new.hash(end));
-            let cone = Cone::of_edit((&calm, old.trace()), (&edited, new.trace())).unwrap();
-            assert_eq!(law_of(entry)(&*old, &*new, &cone), None);
+            assert_kept(law_of(entry), &*old, &*new);
             for (from, to, whole_run) in [(&old, &edited, &new), (&new, &calm, &old)] {
                 let again = (entry.resume)(&**from, to).unwrap().expect("something is taken over");
                 assert_eq!(whole(again).hash(end), whole_run.hash(end), "{mode:?}, {step}");

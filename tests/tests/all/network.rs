@@ -2,27 +2,21 @@
 //! takes over what it cannot have changed is the run from the beginning.
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind};
-use lightcone_tests::law::{Share, broken, share};
+use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::models::network;
 use lightcone_tests::random::Random;
+use lightcone_tests::run::{json, run};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
 /// How many scenarios for each protocol.
 const SCENARIOS: u64 = 120;
-
-fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    let mut run = (entry.start)(scenario.clone()).expect("random scenarios are valid");
-    assert_eq!(run.run_until(scenario.until, 200_000), Progress::Done);
-    run
-}
 
 /// What happened in the runs.
 #[derive(Debug, Default)]
@@ -102,22 +96,17 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
             scenario.push(at, action);
         }
     }
-    let calm = run(entry, &scenario);
+    let calm = run(&scenario);
     random.add_faults(&mut scenario, &*calm, entry.ops);
-    let mut old = run(entry, &scenario);
+    let mut old = run(&scenario);
     for _ in 0..2 {
         census.add(&*old);
         let edit = edited(&scenario, &*old, &mut random, &mut rng, entry.ops);
-        let new = run(entry, &edit);
-        let json = |scenario: &Scenario| serde_json::to_string(scenario).expect("a scenario is JSON");
+        let new = run(&edit);
         let tell =
             |what: &str| panic!("{}, seed {seed}: {what}\n{}\n{}", entry.name, json(&scenario), json(&edit));
-        let cone =
-            Cone::of_edit((&scenario, old.trace()), (&edit, new.trace())).expect("an edit of the script");
-        if let Some(difference) = broken(&*old, &*new, &cone) {
-            tell(&difference);
-        }
-        let is_partial = share(&*old, &*new, &cone) == Share::Partial;
+        let share = assert_kept(broken, &*old, &*new);
+        let is_partial = share == Share::Partial;
         census.partial += u64::from(is_partial);
         census.partly_slowed += u64::from(is_partial && is_slowness(&scenario, &edit));
         if let Some(mut again) = (entry.resume)(&*old, &edit).expect("the edit is valid") {

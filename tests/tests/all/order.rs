@@ -9,11 +9,9 @@
 use std::ops::RangeInclusive;
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_tests::law::{Share, broken, share};
+use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
+use lightcone_tests::run::run;
 
 /// How many scenarios for each protocol.
 const SCENARIOS: u64 = 300;
@@ -24,14 +22,6 @@ struct Census {
     answered: u64,
     partial: u64,
     violated: u64,
-}
-
-fn run(scenario: Scenario) -> Box<dyn Session> {
-    let entry = find(&scenario.protocol).expect("the protocol is registered");
-    let until = scenario.until;
-    let mut run = (entry.start)(scenario).expect("random scenarios are valid");
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
 }
 
 /// Random scenarios of a protocol with these parameters, and for each a random edit; half of them where messages repeat.
@@ -47,22 +37,16 @@ fn survey(name: &str, servers: RangeInclusive<u64>, params: &[(&str, serde_json:
         if name != "counter" && seed % 2 == 0 {
             scenario.params.insert("resend".to_owned(), 60_000_000.into());
         }
-        let calm = run(scenario.clone());
+        let calm = run(&scenario);
         random.add_faults(&mut scenario, &*calm, entry.ops);
-        let old = run(scenario.clone());
+        let old = run(&scenario);
         census.violated += u64::from(!old.trace().violations().is_empty());
         census.answered += u64::from(old.trace().ops().any(|op| op.returned.is_some()));
 
         let edited = random.edit(&scenario, &*old, entry.ops);
-        let new = run(edited.clone());
-        let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit");
-        if let Some(difference) = broken(&*old, &*new, &cone) {
-            let json = serde_json::to_string(&scenario).expect("a scenario is JSON");
-            panic!(
-                "the light-cone law is broken in {name}, scenario {seed}: {difference}\n{json}\n{edited:?}"
-            );
-        }
-        census.partial += u64::from(share(&*old, &*new, &cone) == Share::Partial);
+        let new = run(&edited);
+        let share = assert_kept(broken, &*old, &*new);
+        census.partial += u64::from(share == Share::Partial);
     }
     println!("{name} {params:?}: {census:?}");
     assert!(census.partial * 3 >= SCENARIOS, "{census:?}");

@@ -4,13 +4,12 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::KINDS;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_tests::law::{Share, broken, share};
+use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::models::offered;
 use lightcone_tests::random::{Random, kind};
+use lightcone_tests::run::{json, run};
 
 /// How many scenarios for each protocol.
 const SCENARIOS: u64 = 2_500;
@@ -42,28 +41,20 @@ impl Census {
     }
 }
 
-fn run(entry: &ProtocolEntry, scenario: lightcone_sim::scenario::Scenario) -> Box<dyn Session> {
-    let until = scenario.until;
-    let mut run = (entry.start)(scenario).expect("random scenarios are valid");
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
-}
-
 fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64, census: &mut Census) {
     let mut random = Random::new(seed);
     let calm = random.scenario(entry, servers);
     let mut scenario = calm.clone();
-    let calm = run(entry, calm);
+    let calm = run(&calm);
     random.add_faults(&mut scenario, &*calm, entry.ops);
     random.add_model_deeds(&mut scenario, &*calm, false);
     offered::add_entries(seed, &mut scenario);
-    let old = run(entry, scenario.clone());
-    let json = || serde_json::to_string(&scenario).expect("a scenario is JSON");
+    let old = run(&scenario);
     assert!(
         old.trace().violations().is_empty(),
         "{:?} in scenario {seed}: {}",
         old.trace().violations()[0],
-        json()
+        json(&scenario)
     );
 
     census.runs += 1;
@@ -76,16 +67,9 @@ fn one(entry: &ProtocolEntry, servers: std::ops::RangeInclusive<u64>, seed: u64,
     }
 
     let edited = random.edit(&scenario, &*old, entry.ops);
-    let new = run(entry, edited.clone());
-    let cone =
-        Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit of the script");
-    if let Some(difference) = broken(&*old, &*new, &cone) {
-        panic!(
-            "the light-cone law is broken in scenario {seed}: {difference}\n{cone:?}\n{}\n{edited:?}",
-            json()
-        );
-    }
-    *census.cones.entry(share(&*old, &*new, &cone)).or_default() += 1;
+    let new = run(&edited);
+    let share = assert_kept(broken, &*old, &*new);
+    *census.cones.entry(share).or_default() += 1;
     for entry in scenario.script.iter().filter(|entry| !edited.script.contains(entry)) {
         *census.edits.entry(kind(&entry.action)).or_default() += 1;
     }

@@ -7,17 +7,11 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::{Progress, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{MAX_SERVERS, check};
+use lightcone_tests::run::run;
 
 fn gossip() -> Scenario {
     let entry = find("gossip").expect("it is registered");
     Scenario { until: Ns::s(3), ..(entry.scenario)(Some(MAX_SERVERS)) }
-}
-
-fn run(scenario: &Scenario) -> Box<dyn Session> {
-    let entry = find("gossip").expect("it is registered");
-    let mut run = (entry.start)(scenario.clone()).expect("a valid scenario");
-    assert_eq!(run.run_until(scenario.until, 1_000_000), Progress::Done);
-    run
 }
 
 fn halves() -> Vec<Vec<NodeId>> {

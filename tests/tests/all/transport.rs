@@ -8,19 +8,9 @@ use lightcone_sim::cone::Cone;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_tests::law::{Share, law_of, share};
+use lightcone_tests::law::{Share, assert_kept, law_of};
 use lightcone_tests::random::Random;
-
-fn computed(mut run: Box<dyn Session>) -> Box<dyn Session> {
-    let until = run.scenario().until;
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
-}
-
-fn run(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    computed((entry.start)(scenario.clone()).expect("random scenarios are valid"))
-}
+use lightcone_tests::run::{json, run, whole};
 
 /// A random scenario over connections, which are drawn from the seed as well.
 fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
@@ -37,7 +27,7 @@ fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
         random.add_settings(&mut scenario);
     }
     scenario.network.loss_ppm += 50_000 * (seed % 3) as u32;
-    let calm = run(entry, &scenario);
+    let calm = run(&scenario);
     random.add_faults(&mut scenario, &*calm, entry.ops);
     (random, scenario)
 }
@@ -53,19 +43,15 @@ struct Census {
 
 fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     let (mut random, scenario) = random(entry, seed);
-    let old = run(entry, &scenario);
+    let old = run(&scenario);
     let edited = match seed % 3 {
         0 => random.model_edit(&scenario, &*old),
         _ => random.edit(&scenario, &*old, entry.ops),
     };
-    let new = run(entry, &edited);
-    let cone = Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("it edits the script");
-    let json = |scenario: &Scenario| serde_json::to_string(scenario).unwrap_or_default();
-    if let Some(difference) = law_of(entry)(&*old, &*new, &cone) {
-        panic!("{} {seed}: {difference}\n{}\n{}", entry.name, json(&scenario), json(&edited));
-    }
+    let new = run(&edited);
+    let share = assert_kept(law_of(entry), &*old, &*new);
     if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
-        let again = computed(again);
+        let again = whole(again);
         let end = Key::end_of(edited.until);
         assert_eq!(again.hash(end), new.hash(end), "{} {seed}: {}", entry.name, json(&edited));
         assert_eq!(again.trace().order(), new.trace().order());
@@ -75,7 +61,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     let words = old.trace().messages().filter_map(|(id, _)| old.message(id));
     census.segments +=
         words.filter(|told| ["SYN", "SYN-ACK", "ACK", "RST"].contains(&told.kind)).count() as u64;
-    *census.shares.entry(share(&*old, &*new, &cone)).or_default() += 1;
+    *census.shares.entry(share).or_default() += 1;
     census.edits += 1;
 }
 
@@ -99,7 +85,7 @@ fn monitors_see_what_a_variant_breaks_over_connections() {
         let violated = (0..200).filter(|&seed| {
             let (_, mut scenario) = random(entry, seed);
             scenario.params.insert("variant".to_owned(), variant.into());
-            !run(entry, &scenario).trace().violations().is_empty()
+            !run(&scenario).trace().violations().is_empty()
         });
         assert!(violated.count() >= 1, "{name} {variant}: none of the runs violated anything");
     }
@@ -111,7 +97,7 @@ fn a_change_of_what_carries_messages_is_another_world() {
     let plain = (entry.scenario)(None);
     let mut other = plain.clone();
     other.params.insert("transport".to_owned(), "connections".into());
-    let (one, two) = (run(entry, &plain), run(entry, &other));
+    let (one, two) = (run(&plain), run(&other));
     assert!(Cone::of_edit((&plain, one.trace()), (&other, two.trace())).is_none());
     assert!(matches!((entry.resume)(&*one, &other), Ok(None)));
     assert!(matches!((entry.resume)(&*two, &plain), Ok(None)));

@@ -4,25 +4,15 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_sim::cone::Cone;
-use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{Progress, Session};
-use lightcone_tests::law::{Share, broken, share};
+use lightcone_tests::law::{Share, assert_kept, broken};
 use lightcone_tests::random::Random;
+use lightcone_tests::run::{json, run};
 use serde_json::Value;
 
 /// How many scenarios for each protocol as it is.
 const SCENARIOS: u64 = 400;
 /// How many with a clock that is wrong.
 const WRONG: u64 = 60;
-
-fn run(entry: &ProtocolEntry, scenario: Scenario) -> Box<dyn Session> {
-    let until = scenario.until;
-    let mut run = (entry.start)(scenario).expect("random scenarios are valid");
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
-}
 
 /// `set`: parameters that differ. With a clock that is wrong, what goes wrong stays within the cone as well.
 fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
@@ -35,31 +25,23 @@ fn survey(name: &str, set: &[(&str, Value)], scenarios: u64) {
         calm.workload.clients += if set.is_empty() { 0 } else { 3 };
         calm.params.extend(set.iter().map(|(name, value)| ((*name).to_owned(), value.clone())));
         let mut scenario = calm.clone();
-        random.add_faults(&mut scenario, &*run(entry, calm), entry.ops);
-        let old = run(entry, scenario.clone());
-        let json = || serde_json::to_string(&scenario).expect("a scenario is JSON");
+        random.add_faults(&mut scenario, &*run(&calm), entry.ops);
+        let old = run(&scenario);
         let violations = old.trace().violations();
         assert!(
             violations.is_empty() || !set.is_empty(),
             "{:?} in scenario {seed}: {}",
             violations[0],
-            json()
+            json(&scenario)
         );
         violated += u64::from(!violations.is_empty());
         answered += u64::from(old.trace().ops().any(|op| op.returned.is_some()));
         faults += scenario.script.iter().filter(|fault| old.trace().has_acted(fault.id)).count();
 
         let edited = random.edit(&scenario, &*old, entry.ops);
-        let new = run(entry, edited.clone());
-        let cone =
-            Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit of the script");
-        if let Some(difference) = broken(&*old, &*new, &cone) {
-            panic!(
-                "the light-cone law is broken in scenario {seed}: {difference}\n{cone:?}\n{}\n{edited:?}",
-                json()
-            );
-        }
-        *cones.entry(share(&*old, &*new, &cone)).or_default() += 1;
+        let new = run(&edited);
+        let share = assert_kept(broken, &*old, &*new);
+        *cones.entry(share).or_default() += 1;
     }
     println!(
         "{name} {set:?}: {scenarios} scenarios, {answered} with an answer, {violated} with a violation, {faults} \
