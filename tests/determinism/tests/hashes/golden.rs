@@ -46,9 +46,14 @@ fn every_run_comes_to_what_the_golden_file_says() {
 #[cfg(not(target_arch = "wasm32"))]
 #[test]
 fn a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
+    let golden: Vec<&str> = GOLDEN.lines().collect();
     for case in cases().expect("every scenario is valid") {
         let outcome = |stride| case.outcome(&*case.run(stride).expect("it ends")).expect("it has a hash");
-        assert_eq!(outcome(1_000_000), outcome(97), "{}", case.name);
+        let in_many = outcome(97);
+        // The test above computes the recorded runs in one go.
+        if !golden.contains(&format!("{}: {in_many}", case.name).as_str()) {
+            assert_eq!(outcome(1_000_000), in_many, "{}", case.name);
+        }
     }
 }
 
