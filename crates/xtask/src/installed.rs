@@ -11,7 +11,7 @@ use crate::{command, package};
 
 /// Writes the checkout, as it stands, to a repository, and returns its URL. Files that git does not know are left out.
 pub fn repository(project: &Project) -> Result<String, Failure> {
-    let folder = project.target().join("packages.git");
+    let folder = project.target().join("repositories");
     if folder.exists() {
         fs::remove_dir_all(&folder).map_err(|source| Failure::File {
             doing: "clear",
@@ -24,15 +24,18 @@ pub fn repository(project: &Project) -> Result<String, Failure> {
         git.arg("-C").arg(folder);
         git
     };
+    // The commit of what has been edited, if anything has.
+    let named = ["-c", "user.name=xtask", "-c", "user.email=xtask@localhost", "stash", "create"];
+    let edited = command::output(git(project.root()).args(named)).filter(|commit| !commit.trim().is_empty());
+    let commit = edited.or_else(|| command::output(git(project.root()).args(["rev-parse", "HEAD"])));
+    let commit = commit.as_deref().map_or("HEAD", str::trim);
+    // Each commit gets its own URL. Otherwise cargo may reuse crates that it compiled from an earlier commit.
+    let folder = folder.join(format!("{commit}.git"));
     command::run(
         Command::new("git").args(["init", "--quiet", "--bare", "--initial-branch=main"]).arg(&folder),
     )?;
     // The checkout of a server that tests often lacks older commits.
     command::run(git(&folder).args(["config", "receive.shallowUpdate", "true"]))?;
-    // The commit of what has been edited, if anything has.
-    let named = ["-c", "user.name=xtask", "-c", "user.email=xtask@localhost", "stash", "create"];
-    let edited = command::output(git(project.root()).args(named)).unwrap_or_default();
-    let commit = if edited.trim().is_empty() { "HEAD" } else { edited.trim() };
     let push = ["push", "--quiet", "--no-verify"];
     command::run(git(project.root()).args(push).arg(&folder).arg(format!("{commit}:refs/heads/main")))?;
     Ok(file_url(&folder.to_string_lossy()))
