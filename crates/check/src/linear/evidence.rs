@@ -3,11 +3,21 @@
 //! An operation is made weaker by forgetting its answer and its end: it may then take effect at any time after it began, or
 //! never. As long as no order is possible, that goes on; the operations that are left contradict each other, whatever became of
 //! all others.
+//!
+//! If values repeat, every earlier write of a stale value stays, since a weakened one could take effect late. So the evidence
+//! against linearizability may start at an *anchor*: an operation after which the state is known. Operations that had ended
+//! before it began cannot matter, and are left out.
 
 use super::must::{Link, Must, must};
 use super::search::{Call, Search, SearchResult};
-use super::table::Steps;
+use super::sequential::Leaves;
+use super::table::{Fact, Steps};
 use crate::judge::Budget;
+
+/// Evidence of at most so many operations needs no anchor.
+const SHORT: usize = 3;
+/// So many of the latest anchors are all tried. Beyond them, the distance doubles.
+const NEAR_ANCHORS: usize = 16;
 
 /// Finds out with a limited effort whether calls are impossible though only some of them are required.
 struct Trial<'a> {
@@ -49,11 +59,13 @@ impl Trial<'_> {
     }
 
     /// The first end of a call with which there is no order any more.
-    fn first_end(&mut self) -> u32 {
+    fn first_end(mut self) -> u32 {
         let mut ends: Vec<u32> =
             self.calls.iter().filter(|call| call.with_answer.is_some()).map(|call| call.ended).collect();
         ends.sort_unstable();
+        let all = self.calls;
         let first = ends.partition_point(|&end| {
+            self.calls = &all[..all.partition_point(|call| call.began < end)];
             let required: Vec<bool> = self.calls.iter().map(|call| call.ended <= end).collect();
             !self.is_impossible(&required)
         });
@@ -95,7 +107,9 @@ pub(super) fn first_end(
     spent: u64,
     whole: Budget,
 ) -> u32 {
-    Trial { steps, calls, begin, budget: price(spent, whole) }.first_end()
+    // Each round of the bisection may pass through all calls, however cheap the verdict was.
+    let budget = price(spent.saturating_add(16 * calls.len() as u64), whole);
+    Trial { steps, calls, begin, budget }.first_end()
 }
 
 /// What is left of impossible calls when nothing more can be made weaker.
@@ -126,4 +140,61 @@ pub(super) fn smallest(
         _ => Vec::new(),
     };
     Smallest { left: left(&required), circle }
+}
+
+/// Evidence from the latest anchor after which one object's calls are not linearizable, if it is clearer than `plain`.
+pub(super) fn anchored(
+    steps: &mut dyn Steps,
+    calls: &[Call],
+    plain: &Smallest,
+    spent: u64,
+    whole: Budget,
+) -> Option<Smallest> {
+    let last = calls.iter().filter(|call| call.with_answer.is_some()).max_by_key(|call| call.ended)?;
+    // A wrong `cas` is always shown with the value that it should have found.
+    if plain.left.len() <= SHORT && !is_write(steps, last) {
+        return None;
+    }
+    let mut budget = price(spent, whole);
+    for (anchor, state) in anchors(steps, calls, last) {
+        let (places, rest) = after(calls, anchor);
+        let required: Vec<bool> = rest.iter().map(|call| call.with_answer.is_some()).collect();
+        let mut trial = Trial { steps, calls: &rest, begin: &[state], budget };
+        if trial.is_impossible(&required) {
+            let others = left(&trial.shrink(required)).into_iter().map(|at| places[at as usize]);
+            let left: Vec<u32> = [anchor].into_iter().chain(others).collect();
+            return (left.len() <= plain.left.len().max(2)).then_some(Smallest { left, circle: Vec::new() });
+        }
+        budget = trial.budget;
+    }
+    None
+}
+
+fn is_write(steps: &dyn Steps, call: &Call) -> bool {
+    call.with_answer.is_some_and(|call| matches!(steps.fact(call).leaves, Leaves::This(_)))
+}
+
+/// The anchors to try, each with the state after it: the latest write before `last`, then writes and reads backwards.
+fn anchors(steps: &dyn Steps, calls: &[Call], last: &Call) -> Vec<(u32, u32)> {
+    let earlier = calls.iter().enumerate().rev().filter(|(_, call)| call.ended < last.began);
+    let all = earlier.filter_map(|(at, call)| match steps.fact(call.with_answer?) {
+        Fact { leaves: Leaves::This(state), .. } | Fact { leaves: Leaves::Same, needs: Some(state) } => {
+            Some((at as u32, state))
+        }
+        _ => None,
+    });
+    let write = all.clone().find(|&(at, _)| is_write(steps, &calls[at as usize]));
+    let spaced =
+        all.enumerate().filter(|(distance, _)| *distance < NEAR_ANCHORS || distance.is_power_of_two());
+    write.into_iter().chain(spaced.map(|(_, anchor)| anchor)).collect()
+}
+
+/// The calls that can take effect after an anchor, with their places. Those that overlap it need not, and are weakened.
+fn after(calls: &[Call], anchor: u32) -> (Vec<u32>, Vec<Call>) {
+    let Call { began, ended, .. } = calls[anchor as usize];
+    let rest = (0_u32..).zip(calls).filter(|&(at, call)| at != anchor && call.ended >= began);
+    rest.map(|(at, call)| {
+        (at, Call { with_answer: call.with_answer.filter(|_| call.began > ended), ..*call })
+    })
+    .unzip()
 }

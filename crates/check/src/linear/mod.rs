@@ -142,7 +142,13 @@ fn hold_within<S: Sequential>(
                 None => (parts.calls.clone(), parts.begin.clone()),
             };
             let spent = whole.steps - budget.steps;
-            let evidence = evidence::smallest(&mut parts.table, &calls, &begin, spent, for_evidence);
+            let plain = evidence::smallest(&mut parts.table, &calls, &begin, spent, for_evidence);
+            let evidence = match model {
+                Model::Linearizable => {
+                    evidence::anchored(&mut parts.table, &calls, &plain, spent, for_evidence).unwrap_or(plain)
+                }
+                _ => plain,
+            };
             Verdict::Violated(story::explain(history, &calls, &evidence, model))
         }
         Judgement::Unknown(SearchResult::TooLarge) => {

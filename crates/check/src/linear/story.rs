@@ -26,8 +26,9 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
     let phenomenon = story.impossible_read().or_else(|| story.old_read()).or_else(|| story.same_change());
     let phenomenon = phenomenon.or_else(|| story.two_texts()).or_else(|| story.holders());
     let (anomaly, text) = match phenomenon {
+        _ if let Some(text) = story.wrong_cas() => (phenomenon.map(|(anomaly, _)| anomaly), text),
         Some((anomaly, text)) => (Some(anomaly), text),
-        None => (None, story.all()),
+        None => (None, story.lead().unwrap_or_default() + &story.all()),
     };
     let edge = |link: &Link| {
         let operation = |at: u32| &history.operations[place(at) as usize];
@@ -67,9 +68,21 @@ fn written(operation: &Operation) -> Option<&Value> {
     }
 }
 
-/// The object, where it has a name.
-fn object(operation: &Operation) -> &str {
-    operation.key.as_deref().unwrap_or("it")
+/// The value of a register right after an operation, if the operation shows it.
+fn value_after(operation: &Operation) -> Option<&Value> {
+    if is_read(operation) {
+        Some(&operation.told)
+    } else {
+        written(operation).filter(|_| operation.outcome == Outcome::Ok)
+    }
+}
+
+/// The object's name. A bare number would look like a value.
+fn object(operation: &Operation) -> String {
+    match operation.key.as_deref() {
+        Some(key) if key.parse::<i64>().is_ok() => format!("key {key}"),
+        key => key.unwrap_or("it").to_owned(),
+    }
 }
 
 impl Story<'_> {
@@ -85,7 +98,7 @@ impl Story<'_> {
 
     /// What was read, with the name of the object: `x = 1`.
     fn found(&self, read: &Operation) -> String {
-        match (&read.key, &read.told) {
+        match (read.key.as_ref().map(|_| object(read)), &read.told) {
             (Some(key), Value::Null) => format!("nothing in {key}"),
             (Some(key), result) => format!("{key} = {}", self.shown(result)),
             (None, Value::Null) => "nothing".to_owned(),
@@ -177,6 +190,35 @@ impl Story<'_> {
         Some((name, format!("{client} read {} after {after}, and {again}.", self.found(read))))
     }
 
+    /// A `cas` that succeeded although an earlier operation had left another value.
+    fn wrong_cas(&self) -> Option<String> {
+        let [earlier, cas] = self.witnesses[..] else { return None };
+        let (value, from, to) = (value_after(earlier)?, cas.asked.get(0)?, value_after(cas)?);
+        (self.is_real && cas.f == "cas" && earlier.is_before(cas) && value != from).then(|| {
+            let [value, from, to] = [value, from, to].map(|value| self.shown(value));
+            format!(
+                "{}'s cas from {from} to {to} succeeded, but the value was {value}: {} before the cas began, and nobody \
+                 can have written {from} in between.",
+                self.history.client(cas),
+                self.sentence(earlier)
+            )
+        })
+    }
+
+    /// An opening sentence for three or more operations: the first impossible reply, and the last value known before it.
+    fn lead(&self) -> Option<String> {
+        let &last = self.witnesses.iter().max_by_key(|one| one.ended)?;
+        if !self.is_real || self.witnesses.len() < 3 {
+            return None;
+        }
+        let earlier = self.history.operations.iter().filter(|one| one.key == last.key && one.is_before(last));
+        let latest = earlier.filter(|one| one.outcome == Outcome::Ok).max_by_key(|one| one.began);
+        let needed = if is_read(last) { Some(&last.told) } else { last.asked.get(0) };
+        let value = latest.and_then(value_after).filter(|&value| Some(value) != needed);
+        let value = value.map(|value| format!(": the last known value was {}", self.shown(value)));
+        Some(format!("{}, which is impossible{}. ", self.sentence(last), value.unwrap_or_default()))
+    }
+
     /// Two reads of a text that has grown in two ways.
     fn two_texts(&self) -> Option<Phenomenon> {
         let [one, other] = self.witnesses[..] else { return None };
@@ -227,11 +269,15 @@ impl Story<'_> {
         Some(("two-holders", text))
     }
 
-    /// Any operations, one after the other.
+    /// Any operations, one after the other. Of many, the last are named.
     fn all(&self) -> String {
         let mut text = String::from("No order explains all that was returned: ");
-        for (at, &operation) in self.witnesses.iter().take(NAMED).enumerate() {
-            let before = at.checked_sub(1).map(|before| self.witnesses[before]);
+        let (earlier, named) = self.witnesses.split_at(self.witnesses.len().saturating_sub(NAMED));
+        if !earlier.is_empty() {
+            text += &format!("after {} more, ", earlier.len());
+        }
+        for (at, &operation) in named.iter().enumerate() {
+            let before = at.checked_sub(1).map(|before| named[before]);
             text += match before {
                 None => "",
                 Some(before) if self.is_before(before, operation) => ", then ",
@@ -239,9 +285,6 @@ impl Story<'_> {
                 Some(_) => "; ",
             };
             text += &self.sentence(operation);
-        }
-        if let Some(more @ 1..) = self.witnesses.len().checked_sub(NAMED) {
-            text += &format!(", and {more} more");
         }
         text + "."
     }

@@ -98,7 +98,9 @@ fn merging_texts_changes_no_verdict() {
             "{seed}"
         );
         let Verdict::Violated(evidence) = verdict else { continue };
-        for at in (0..parts.len()).filter(|&at| !evidence.operations.contains(&(at as u32))) {
+        let anchor = &history.operations[evidence.operations[0] as usize];
+        let later = (0..parts.len()).filter(|&at| !history.operations[at].is_before(anchor));
+        for at in later.filter(|&at| !evidence.operations.contains(&(at as u32))) {
             parts[at] = super::Part::Untold;
         }
         assert!(!is_possible(Data::Kv, Model::Linearizable, &history, &parts), "{seed}: {evidence:?}");

@@ -102,11 +102,18 @@ fn random_histories_are_judged_as_the_definitions_say() {
                     for at in (0..parts.len()).filter(|at| !left.contains(at)) {
                         parts[at] = weaker(parts[at], history.operations[at].outcome);
                     }
+                    // The first operation may be an anchor: those that had ended before it stay as they were.
+                    let (has_anchor, mut anchored) = (model == Model::Linearizable, parts.clone());
+                    for (at, part) in definition::parts(&history).into_iter().enumerate() {
+                        if has_anchor && history.operations[at].is_before(&history.operations[left[0]]) {
+                            anchored[at] = part;
+                        }
+                    }
                     assert!(
-                        !is_possible(data, model, &history, &parts),
+                        !is_possible(data, model, &history, &anchored),
                         "{seed} {data} {model} {evidence:?}"
                     );
-                    for at in left {
+                    for at in left.into_iter().skip(usize::from(has_anchor)) {
                         let mut fewer = parts.clone();
                         fewer[at] = weaker(parts[at], history.operations[at].outcome);
                         assert!(
@@ -172,6 +179,26 @@ fn a_stale_read_is_told_as_one() {
         text,
         "cleo read x = 1 after bob's write of 3 had ended, and nobody can have written 1 again."
     );
+}
+
+#[test]
+fn repeated_values_do_not_lengthen_the_evidence() {
+    let write = |value: u32| ("ada", "write", "7", json!(value), json!(value));
+    let read = |value: u32| ("bob", "read", "7", Value::Null, json!(value));
+    let cas = ("bob", "cas", "7", json!([1, 4]), json!([1, 4]));
+    for (wrong, text) in [
+        (read(1), "bob read key 7 = 1 after ada's write of 2 had ended"),
+        (cas, "bob's cas from 1 to 4 succeeded, but the value was 2: ada wrote 2 to key 7"),
+    ] {
+        let right = (0..60).flat_map(|round| [write(round % 3), read(round % 3)]);
+        let history = one_by_one(&right.clone().chain([wrong]).chain(right).collect::<Vec<_>>());
+        let Verdict::Violated(evidence) = verdict(&history, Data::CasRegister, Model::Linearizable, None)
+        else {
+            panic!("it is linearizable");
+        };
+        assert_eq!(evidence.operations, [118, 120]);
+        assert!(evidence.text.starts_with(text), "{}", evidence.text);
+    }
 }
 
 #[test]
