@@ -78,6 +78,8 @@ enum Stream {
     Network,
     Services,
     Nemesis(Nemesis),
+    Turns,
+    Final,
 }
 
 impl Stream {
@@ -88,6 +90,8 @@ impl Stream {
             Stream::Network => 2,
             Stream::Services => 3,
             Stream::Nemesis(kind) => 4 + kind as usize,
+            Stream::Turns => 4 + Nemesis::ALL.len(),
+            Stream::Final => 5 + Nemesis::ALL.len(),
         };
         let mut random = Random::seed_from_u64(options.test.seed);
         (0..number).for_each(|_| random.jump());

@@ -1,5 +1,7 @@
 //! Chooses the faults and their times. The runner carries them out.
 
+use std::collections::BTreeSet;
+
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use serde_json::{Map, Value, json};
@@ -110,10 +112,14 @@ fn choose(kind: Nemesis, count: usize, share: f64, random: &mut Random) -> Fault
             0 => split("one", 1),
             1 => split("majority", count / 2),
             2 => split("minority-third", third),
-            // Each node reaches its nearest neighbours on a ring: enough for a majority, and each node a different one.
-            _ => partition("majorities-ring", &|src, dest| {
-                src.abs_diff(dest).min(count - src.abs_diff(dest)) > majority / 2
+            // Each node hears a majority around itself on a ring. Among three nodes, that is itself and its predecessor.
+            _ if count <= 5 => partition("majorities-ring", &|src, dest| {
+                (count + src + majority / 2 - dest) % count >= majority
             }),
+            _ => {
+                let links = random_majorities(count, random);
+                partition("majorities-ring", &|src, dest| !links[src].contains(&dest))
+            }
         },
         Nemesis::OneWay if random.random() => partition("one-way", &|src, _| src == 0),
         Nemesis::OneWay => partition("one-way", &|_, dest| dest == 0),
@@ -126,6 +132,21 @@ fn choose(kind: Nemesis, count: usize, share: f64, random: &mut Random) -> Fault
         Nemesis::Loss => FaultKind::Loss(share),
         Nemesis::Duplicate => FaultKind::Duplicate(share),
         Nemesis::Reorder => FaultKind::Reorder(share),
+    }
+}
+
+/// Jepsen's `majorities-ring-stochastic`: links two of the least connected nodes until each node reaches a majority.
+fn random_majorities(count: usize, random: &mut Random) -> Vec<BTreeSet<usize>> {
+    let mut links: Vec<_> = (0..count).map(|node| BTreeSet::from([node])).collect();
+    let mut order: Vec<usize> = (0..count).collect();
+    loop {
+        order.shuffle(random);
+        order.sort_by_key(|&node| links[node].len());
+        let node = order[0];
+        let stranger = order.iter().find(|other| !links[node].contains(other));
+        let Some(&other) = stranger.filter(|_| links[node].len() <= count / 2) else { return links };
+        links[node].insert(other);
+        links[other].insert(node);
     }
 }
 
@@ -162,14 +183,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn partitions_are_symmetric_and_have_their_shapes() {
+    fn partitions_have_their_shapes() {
         let mut random = Random::seed_from_u64(1);
         for (count, _) in (1..=9).flat_map(|count| (0..40).map(move |round| (count, round))) {
             let FaultKind::Partition { shape, cut } = choose(Nemesis::Partition, count, 0.0, &mut random)
             else {
                 panic!("not a partition")
             };
-            assert!(cut.iter().all(|&(src, dest)| cut.contains(&(dest, src))));
+            let is_one_way = (shape, count) == ("majorities-ring", 3);
+            assert!(cut.iter().all(|&(src, dest)| cut.contains(&(dest, src)) != is_one_way));
+            assert!(!is_one_way || cut.iter().map(|link| link.1).collect::<BTreeSet<_>>().len() == 3);
             let reach =
                 (0..count as PartyId).map(|node| count - cut.iter().filter(|link| link.0 == node).count());
             let smallest = reach.min().unwrap();
@@ -177,7 +200,7 @@ mod tests {
                 "one" => assert_eq!(smallest, 1),
                 "majority" => assert_eq!(smallest, (count / 2).max(1)),
                 "minority-third" => assert_eq!(smallest, if count < 4 { count } else { (count - 1) / 3 }),
-                _ => assert!(smallest > count / 2 && (count < 4 || smallest < count), "{count}"),
+                _ => assert_eq!(smallest, count / 2 + 1),
             }
         }
     }

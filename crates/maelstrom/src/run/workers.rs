@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use lightcone_check::Outcome;
 use rand::RngExt;
+use rand::seq::SliceRandom;
 use serde_json::Value;
 
 use super::client::{Client, error_code};
@@ -48,6 +49,9 @@ pub(super) struct Workers {
     timeout: Nanos,
     operations: Random,
     gaps: Random,
+    turns: Random,
+    /// The workers in the order of their final operations. Of a set, only the read that begins last is judged.
+    final_order: Vec<usize>,
 }
 
 impl Workers {
@@ -55,6 +59,8 @@ impl Workers {
         let worker =
             |process| Worker { process, client: None, operation: None, final_count: 0, final_due: Some(0) };
         let rate = options.test.rate;
+        let mut final_order: Vec<usize> = (0..options.test.concurrency).collect();
+        final_order.shuffle(&mut Stream::Final.of(options));
         Workers {
             history: Vec::new(),
             invoked: 0,
@@ -73,6 +79,8 @@ impl Workers {
             timeout: nanos(options.timeout),
             operations: Stream::Operations.of(options),
             gaps: Stream::Gaps.of(options),
+            turns: Stream::Turns.of(options),
+            final_order,
         }
     }
 
@@ -92,7 +100,7 @@ impl Workers {
         self.history_bytes > limits::HISTORY
     }
 
-    /// Invokes the operations that are due, and returns when the next is. Workers take turns.
+    /// Invokes the operations that are due, and returns when the next is.
     pub fn generate(&mut self, network: &mut Network, now: Nanos, began: Nanos) -> Option<Nanos> {
         let (elapsed, count) = (now - began, self.workers.len());
         while !self.reached_op_limit() {
@@ -105,7 +113,11 @@ impl Workers {
             }
             let mut turns = (0..count).map(|offset| (self.turn + offset) % count);
             let index = turns.find(|&index| self.workers[index].operation.is_none())?;
-            self.turn = index + 1;
+            self.turn = match self.workload {
+                // Jepsen's `each-thread` and `reserve` break ties between workers at random.
+                Workload::Echo | Workload::LinKv => self.turns.random_range(0..count),
+                _ => index + 1,
+            };
             self.due = Some(due + self.gaps.random_range(0..=self.longest_gap));
             let operation = self.script.generate(index, elapsed, &mut self.operations);
             self.invoke(network, now, index, operation);
@@ -115,13 +127,15 @@ impl Workers {
 
     /// Invokes the final operations that are due, and returns when the next is.
     pub fn generate_final(&mut self, network: &mut Network, now: Nanos, began: Nanos) -> Option<Nanos> {
-        for index in 0..self.workers.len() {
+        for place in 0..self.workers.len() {
+            let index = self.final_order[place];
             while let worker @ Worker { operation: None, final_due: Some(_), .. } = &mut self.workers[index]
                 && worker.final_due <= Some(now)
             {
                 let next = self.script.generate_final(index, worker.final_count, now - began);
                 worker.final_count += 1;
-                worker.final_due = next.as_ref().map(|(_, pause)| now + pause);
+                worker.final_due =
+                    next.as_ref().map(|(_, pause)| now + self.gaps.random_range(0..=2 * pause));
                 if let Some((operation, _)) = next {
                     self.invoke(network, now, index, Operation { is_final: true, ..operation });
                 }

@@ -59,7 +59,7 @@ pub(super) trait Script {
         false
     }
 
-    /// A worker's next final operation, after `done` of them, and the pause that follows it.
+    /// A worker's next final operation, after `done` of them, and the mean pause that follows it.
     fn generate_final(&mut self, _worker: usize, done: usize, _elapsed: Nanos) -> Option<(Operation, Nanos)> {
         (done == 0).then(|| (Operation::new("read", Value::Null), 0))
     }
