@@ -266,7 +266,10 @@ impl<'a> Nodes<'a> {
             if let Some(how) = node.process.as_mut().and_then(Process::exit) {
                 self.read(network, now, Pipe::Output(id));
                 self.drain_errors(now, id);
-                self.problems.add(now, id, Mistake::Exited(how), self.logs.tail(id));
+                let is_starting = self.nodes[id as usize].handshake.is_some();
+                let advice = process::folder_advice(&self.options.arguments, self.logs.tail(id))
+                    .filter(|_| is_starting);
+                self.problems.add(now, id, Mistake::Exited(how, advice), self.logs.tail(id));
                 self.has_failed = true;
             } else if let Some(kind) = overdue.filter(|_| !self.has_failed) {
                 self.explain_silence(now, id, kind);
@@ -283,7 +286,13 @@ impl<'a> Nodes<'a> {
         if !output.contains(&format!("{kind}_ok")) {
             self.problems.add(now, id, Mistake::SilentAtStart(kind, waited), self.logs.tail(id));
         } else if output.contains('\n') {
-            self.problems.add(now, id, Mistake::NotFlushed(kind, waited), []);
+            // All nodes run one program, so it flushes if any node has answered in time.
+            let flushes = self
+                .nodes
+                .iter()
+                .any(|node| node.handshake.as_ref().is_none_or(|it| it.kind != "init" && kind == "init"));
+            let mistake = if flushes { Mistake::SlowStart } else { Mistake::NotFlushed };
+            self.problems.add(now, id, mistake(kind, waited), []);
         } else {
             self.problems.add(now, id, Mistake::NoNewline, [output.as_str()]);
         }

@@ -11,9 +11,11 @@ use crate::record::{Nanos, PartyId, Problem};
 #[derive(Debug)]
 pub(super) enum Mistake {
     CannotStart(String),
-    Exited(String),
+    /// The manner of the exit, and advice if the cause may be the working directory.
+    Exited(String, Option<String>),
     SilentAtStart(&'static str, Duration),
     NotFlushed(&'static str, Duration),
+    SlowStart(&'static str, Duration),
     NoNewline,
     BadHandshake(&'static str, String),
     LogLine,
@@ -71,14 +73,19 @@ impl Mistake {
         use Mistake::*;
         match self {
             CannotStart(why) => format!("{node} did not start: {why}"),
-            Exited(how) => format!("{node} {how}. A node must keep running and reading its input until the test ends."),
+            Exited(how, Some(advice)) => format!("{node} {how}. {advice}"),
+            Exited(how, None) => format!("{node} {how}. A node must keep running and reading its input until the test ends."),
             SilentAtStart(kind, waited) => format!(
                 "{node} did not answer `{kind}` within {} s. It must print a message of type `{kind}_ok` on standard output, \
                  and flush it.", waited.as_secs_f64()),
             NotFlushed(kind, waited) => format!(
                 "{node} answered `{kind}` only after {} s had passed and its input was closed. Flush standard output after each \
-                 message, and handle each line as it arrives. If the program is slow to start, raise --init-timeout.",
+                 message, and handle each line as it arrives. If the program is slow to start, or this machine is \
+                 busy, raise --init-timeout.",
                 waited.as_secs_f64()),
+            SlowStart(kind, waited) => format!(
+                "{node} answered `{kind}` only after {} s had passed, though other nodes were in time. This machine may be too \
+                 busy: raise --init-timeout.", waited.as_secs_f64()),
             NoNewline => format!("{node} printed text without a newline. End each message with one, and then flush."),
             BadHandshake(kind, why) => format!("{node} did not accept `{kind}`: {why}."),
             LogLine => format!(

@@ -183,6 +183,28 @@ fn explain(bin: &Path, error: &io::Error) -> String {
     }
 }
 
+/// Advice for a program that may have exited over a relative path: an argument is one, or its log tells of a missing file.
+pub(super) fn folder_advice<'a>(
+    arguments: &[OsString],
+    log: impl Iterator<Item = &'a str>,
+) -> Option<String> {
+    const COMPLAINTS: [&str; 6] =
+        ["no such file", "cannot find", "could not find", "not found", "no module named", "unable to access"];
+    let folder = env::temp_dir();
+    let fact = format!("As in Maelstrom, the program starts in another folder, {}", folder.display());
+    let arguments = arguments.iter().filter_map(|argument| argument.to_str());
+    for word in arguments.flat_map(|argument| [argument].into_iter().chain(argument.split([' ', '=']))) {
+        if let Ok(path) = fs::canonicalize(word)
+            && fs::canonicalize(folder.join(word)).ok().as_ref() != Some(&path)
+        {
+            return Some(format!("{fact}. Write `{}` in place of `{word}`.", path.display()));
+        }
+    }
+    let complains =
+        log.map(str::to_lowercase).any(|line| COMPLAINTS.iter().any(|words| line.contains(words)));
+    complains.then(|| format!("{fact}. If it names a file by a relative path, make the path absolute."))
+}
+
 fn is_temporary(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
 }
