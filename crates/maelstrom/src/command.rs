@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::flags::{self, Command, Flags};
-use crate::options::Options;
-use crate::store;
+use crate::flags::{self, Analysis, Command, Flags};
+use crate::options::{self, Options};
+use crate::{report, saved, store};
 
 /// Maelstrom's exit code for bad arguments.
 pub const BAD_ARGUMENTS: u8 = 254;
@@ -50,9 +50,9 @@ struct Refusal(u8, String);
 ///
 /// `test` takes over the process: it handles Ctrl+C, and kills every child that the process gains meanwhile.
 pub fn main(arguments: &[OsString], host: &mut Host<'_>) -> Next {
-    let first = arguments.first().and_then(|word| word.to_str());
     let result = match flags::parse(arguments) {
         Ok(Command::Test(flags)) => test(&flags, arguments, host),
+        Ok(Command::Analyze(flags)) => analyze(&flags, host),
         Ok(Command::Serve { port, store }) => match store::write_list(&store) {
             Ok(()) => Ok(Next::Serve { store, port }),
             Err(error) => Err(Refusal(
@@ -64,10 +64,6 @@ pub fn main(arguments: &[OsString], host: &mut Host<'_>) -> Next {
             let _ = write!(host.out, "{help}");
             Ok(Next::Exit { code: 0, open: None })
         }
-        Err(_) if first == Some("analyze") => Err(Refusal(
-            BAD_ARGUMENTS,
-            "to judge a saved run again, give its history.edn to `lightcone check`".to_owned(),
-        )),
         Err(error) => Err(Refusal(BAD_ARGUMENTS, flags::sentence(&error))),
     };
     result.unwrap_or_else(|Refusal(code, sentence)| {
@@ -75,6 +71,34 @@ pub fn main(arguments: &[OsString], host: &mut Host<'_>) -> Next {
         let _ = writeln!(host.err, "lightcone: {}", sentence.replace(char::is_control, " "));
         Next::Exit { code, open: None }
     })
+}
+
+/// The page in one script. Its absence is an error only if `--page` names a folder.
+fn page(folder: Option<&Path>, host: &Host<'_>) -> Result<Option<String>, Refusal> {
+    match (host.page)(folder) {
+        Err(sentence) if folder.is_some() => Err(Refusal(BAD_ARGUMENTS, sentence)),
+        page => Ok(page.ok()),
+    }
+}
+
+fn analyze(flags: &Analysis, host: &mut Host<'_>) -> Result<Next, Refusal> {
+    let bad = |sentence| Refusal(BAD_ARGUMENTS, sentence);
+    let folder = store::find(&flags.store, &flags.test).map_err(bad)?;
+    let mut record = saved::read(&folder).map_err(|error| {
+        bad(format!(
+            "cannot read {}: {error}. `lightcone check` judges a history.edn alone; name the run's models with --models",
+            folder.join(saved::FILE).display()
+        ))
+    })?;
+    record.test.strict |= flags.strict;
+    if let Some(models) = &flags.consistency_models {
+        record.test.consistency_models = options::consistency_models(models).map_err(bad)?;
+    }
+    let page = page(flags.page.as_deref(), host)?;
+    let report = report::write(&record, &folder, page.as_deref())
+        .map_err(|error| Refusal(CRASHED, error.to_string()))?;
+    let _ = write!(host.out, "{}", report.text).and_then(|()| host.out.flush());
+    Ok(Next::Exit { code: report.exit_code, open: report.html.filter(|_| flags.open) })
 }
 
 #[cfg(unix)]
@@ -88,10 +112,7 @@ fn test(flags: &Flags, arguments: &[OsString], host: &mut Host<'_>) -> Result<Ne
     use crate::run::{self, Console, Orphans};
 
     let mut options = Options::new(flags, arguments).map_err(|sentence| Refusal(BAD_ARGUMENTS, sentence))?;
-    let page = match (host.page)(flags.own.page.as_deref()) {
-        Err(sentence) if flags.own.page.is_some() => return Err(Refusal(BAD_ARGUMENTS, sentence)),
-        page => page.ok(),
-    };
+    let page = page(flags.own.page.as_deref(), host)?;
     let store = &flags.own.store;
     let failed =
         |error: io::Error| Refusal(CRASHED, format!("cannot record the run in {}: {error}", store.display()));
@@ -108,8 +129,13 @@ fn test(flags: &Flags, arguments: &[OsString], host: &mut Host<'_>) -> Result<Ne
         let record =
             run::run(&options, &folder, &interrupt, Console::new(host.err, io::stderr().is_terminal()));
         drop(orphans);
-        let report =
-            crate::report::write(&record.map_err(failed)?, &folder, page.as_deref()).map_err(failed)?;
+        let record = record.map_err(failed)?;
+        let report = std::thread::scope(|scope| {
+            let saving = scope.spawn(|| saved::write(&record, &folder));
+            let report = report::write(&record, &folder, page.as_deref());
+            saving.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).and(report)
+        });
+        let report = report.map_err(failed)?;
         store::write_list(store).map_err(failed)?;
         // The warnings come again beside the verdict, which they qualify.
         let _ = write!(host.out, "{warnings}{}", report.text).and_then(|()| host.out.flush());

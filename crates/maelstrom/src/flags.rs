@@ -27,6 +27,8 @@ pub(crate) enum Command {
     ///
     /// Programs run in real time, so a run is a recording: the seed fixes the workload and the faults, not the outcome.
     Test(Box<Flags>),
+    /// Judge a saved run again, with the flags that it had, and rewrite its results.
+    Analyze(Analysis),
     /// Serve the saved runs to the browser, on this machine only.
     Serve {
         /// The port.
@@ -36,6 +38,28 @@ pub(crate) enum Command {
         #[arg(long, value_name = "FOLDER", default_value = "store")]
         store: PathBuf,
     },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Analysis {
+    /// The run's folder, or its index: 0 is the first run, -1 the latest.
+    #[arg(short, long, value_name = "INDEX_OR_PATH", default_value = "-1", allow_negative_numbers = true)]
+    pub test: PathBuf,
+    /// Judge transactions by these models instead, separated by commas.
+    #[arg(long, value_name = "MODELS")]
+    pub consistency_models: Option<String>,
+    /// Count the findings that Maelstrom overlooks.
+    #[arg(long)]
+    pub strict: bool,
+    /// Show the run in the browser.
+    #[arg(long)]
+    pub open: bool,
+    /// The folder of the runs.
+    #[arg(long, value_name = "FOLDER", default_value = "store")]
+    pub store: PathBuf,
+    /// The folder of a built page, for the HTML file [default: the page in this program]
+    #[arg(long, value_name = "FOLDER")]
+    pub page: Option<PathBuf>,
 }
 
 #[derive(Debug, Args)]

@@ -12,4 +12,6 @@ pub mod report;
 pub mod run;
 
 mod flags;
+mod numbers;
+mod saved;
 mod store;

@@ -166,7 +166,7 @@ impl Options {
         let arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
         match flags::parse(&arguments).map_err(|error| flags::sentence(&error))? {
             Command::Test(flags) => Options::new(&flags, &arguments),
-            Command::Serve { .. } => Err("only `test` has options".to_owned()),
+            Command::Analyze(_) | Command::Serve { .. } => Err("only `test` has options".to_owned()),
         }
     }
 
@@ -243,7 +243,7 @@ fn test(flags: &Flags, nemeses: &[Nemesis], arguments: &[OsString]) -> Result<Te
     })
 }
 
-fn consistency_models(list: &str) -> Result<Vec<String>, String> {
+pub(crate) fn consistency_models(list: &str) -> Result<Vec<String>, String> {
     let known = |name: &str| {
         judge::model(name).map(|_| name.to_owned()).ok_or_else(|| {
             format!(

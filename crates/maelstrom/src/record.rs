@@ -1,11 +1,18 @@
 //! The record of a finished or interrupted run: plain data, which the runner writes and the judge and the report read.
 //!
-//! All times are [`Nanos`] on one clock, which starts just before the first node does.
+//! All times are [`Nanos`] on one clock, which starts just before the first node does. The names of fields and variants are
+//! also those in saved runs.
 
 use std::time::Duration;
 
 use lightcone_check::Outcome;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use crate::saved;
+
+/// A word of a fixed list. The alias keeps serde from borrowing it from the input.
+type Word = &'static str;
 
 /// A time since the start of the run, or a span, in nanoseconds.
 pub type Nanos = u64;
@@ -17,7 +24,7 @@ pub type PartyId = u32;
 pub type MessageId = u64;
 
 /// All that is known about one run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Record {
     /// What was asked for.
     pub test: Test,
@@ -50,10 +57,26 @@ impl Record {
     pub fn name(&self, party: PartyId) -> &str {
         &self.parties[party as usize].name
     }
+
+    pub(crate) fn worker(&self, process: u64) -> u64 {
+        process % self.test.concurrency.max(1) as u64
+    }
+
+    pub(crate) fn is_client(&self, party: PartyId) -> bool {
+        matches!(self.parties[party as usize].role, Role::Client { .. })
+    }
+
+    /// The kept messages from one node to another, with their ids. Faults of the network affect only these.
+    pub(crate) fn between_nodes(&self) -> impl Iterator<Item = (MessageId, &Message)> {
+        let is_node = |party: PartyId| self.parties[party as usize].role == Role::Node;
+        (0..)
+            .zip(&self.journal.messages)
+            .filter(move |(_, it)| it.src != it.dest && is_node(it.src) && is_node(it.dest))
+    }
 }
 
 /// The options that matter for judging and reporting a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Test {
     /// The command line, for people to read.
     pub command: String,
@@ -86,7 +109,7 @@ pub struct Test {
 }
 
 /// Maelstrom's workloads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Workload {
     Echo,
     UniqueIds,
@@ -134,7 +157,7 @@ impl Workload {
 }
 
 /// The share of operations that must end `ok`.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Availability {
     /// All of them.
     Total,
@@ -143,7 +166,7 @@ pub enum Availability {
 }
 
 /// Why a run ended.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ending {
     /// It ran to its end.
     #[default]
@@ -155,7 +178,7 @@ pub enum Ending {
 }
 
 /// A sender or receiver of messages.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
     /// Its address: `n0`, `lin-kv`, `c3`.
     pub name: String,
@@ -164,7 +187,7 @@ pub struct Party {
 }
 
 /// The kinds of party.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
     /// A process of the program under test.
     Node,
@@ -178,16 +201,18 @@ pub enum Role {
 }
 
 /// One line of `history.edn`.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
     /// `:time`.
     pub time: Nanos,
     /// `:process`; `None` is `:nemesis`.
     pub process: Option<u64>,
     /// `:type`: `None` is `:invoke`, and [`Outcome::Unknown`] is `:info`. The nemesis writes two `:info` entries an action.
+    #[serde(with = "saved::outcome")]
     pub outcome: Option<Outcome>,
     /// `:f`, without the colon.
-    pub f: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub f: Word,
     /// `:value`, in Maelstrom's shape, with strings where EDN has keywords. A completion that is not `ok` repeats the invocation's.
     ///
     /// | `f` | invocation | `ok` |
@@ -202,6 +227,9 @@ pub struct Entry {
     /// | `poll` | `[["poll"]]` | `[["poll", {"k": [[offset, msg]]}]]` |
     /// | `assign` | `["k"]` | the same |
     /// | `crash` | `null` | always `info` |
+    ///
+    /// A number that `Value` cannot hold exactly is a string: U+FDD0, then the number.
+    #[serde(with = "saved::exact")]
     pub value: Value,
     /// `:error`.
     pub error: Option<Error>,
@@ -214,7 +242,7 @@ pub struct Entry {
 }
 
 /// Why an operation did not end `ok`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Error {
     /// No reply came in time: `:net-timeout`.
     Timeout,
@@ -223,7 +251,8 @@ pub enum Error {
         /// The `code`.
         code: i64,
         /// Maelstrom's name of the code, such as `key-does-not-exist`, or `unknown`.
-        name: &'static str,
+        #[serde(deserialize_with = "saved::word")]
+        name: Word,
         /// The `text`.
         text: Option<String>,
     },
@@ -234,7 +263,7 @@ pub enum Error {
 }
 
 /// The messages of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Journal {
     /// The first messages, up to a limit on memory. A message's [`MessageId`] is its position.
     pub messages: Vec<Message>,
@@ -257,7 +286,7 @@ impl Journal {
 }
 
 /// Numbers of messages.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
     /// Maelstrom's `:send-count` and `:msg-count`.
     pub sent: u64,
@@ -266,7 +295,7 @@ pub struct Counts {
 }
 
 /// One message.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Message {
     /// The sender.
     pub src: PartyId,
@@ -283,7 +312,7 @@ pub struct Message {
 }
 
 /// What became of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fate {
     /// It was on its way when the run ended.
     InFlight,
@@ -294,7 +323,7 @@ pub enum Fate {
 }
 
 /// Why a message was lost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Loss {
     /// A partition or a one-way cut blocked the link.
     Partition,
@@ -307,7 +336,7 @@ pub enum Loss {
 }
 
 /// A line of a node's standard error.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogLine {
     /// When the runner read it.
     pub time: Nanos,
@@ -318,7 +347,7 @@ pub struct LogLine {
 }
 
 /// A fault, from its start to its end.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Fault {
     /// When it began.
     pub from: Nanos,
@@ -328,14 +357,21 @@ pub struct Fault {
     pub kind: FaultKind,
 }
 
+impl Fault {
+    pub(crate) fn is_active(&self, time: Nanos) -> bool {
+        self.from <= time && self.until.is_none_or(|until| time <= until)
+    }
+}
+
 /// The kinds of fault.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum FaultKind {
     /// Links are cut.
     Partition {
         /// `one`, `majority`, `minority-third`, `majorities-ring` or `one-way`.
-        shape: &'static str,
-        /// The blocked directions, as (sender, receiver). All shapes but `one-way` list both directions.
+        #[serde(deserialize_with = "saved::word")]
+        shape: Word,
+        /// The blocked directions, as (sender, receiver). Only `one-way` and a ring of three nodes are asymmetric.
         cut: Vec<(PartyId, PartyId)>,
     },
     /// These nodes are killed. They restart at the end, without their state.
@@ -351,7 +387,7 @@ pub enum FaultKind {
 }
 
 /// How long after their due time the runner delivered messages and sent requests.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lag {
     /// The median. An idle machine gives less than 1 ms.
     pub median: Nanos,
@@ -361,8 +397,15 @@ pub struct Lag {
     pub max: Nanos,
 }
 
+impl Lag {
+    /// Whether the machine was so busy that it may have changed the run's figures.
+    pub(crate) fn is_high(self) -> bool {
+        self.median > 2_000_000 || self.p99 > 15_000_000 || self.max > 100_000_000
+    }
+}
+
 /// A mistake of a program. Repeats of one kind are counted, not listed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Problem {
     /// When it first happened.
     pub time: Nanos,

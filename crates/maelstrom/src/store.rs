@@ -11,8 +11,16 @@ use crate::record::Workload;
 const HEAD: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Runs of lightcone maelstrom</title>\n";
 
 /// The files that the list links to, if a run has them.
-const FILES: [&str; 7] =
-    ["run.html", "story.svg", "messages.svg", "latency.svg", "rate.svg", "results.edn", "history.txt"];
+const FILES: [&str; 8] = [
+    "run.html",
+    "story.svg",
+    "messages.svg",
+    "latency.svg",
+    "rate.svg",
+    "results.edn",
+    "history.txt",
+    "jepsen.log",
+];
 
 /// Creates the folder of a run, and points `latest` at it.
 #[cfg_attr(not(unix), allow(dead_code, reason = "only the runner saves runs"))]
@@ -47,6 +55,11 @@ fn link(path: &Path, target: &Path) {
 
 /// A time since 1970 in Jepsen's format, in UTC: `20230222T171500.123Z`.
 fn timestamp(time: Duration) -> String {
+    log_time(time).replace(['-', ':'], "").replace(' ', "T").replace(',', ".") + "Z"
+}
+
+/// The same as Jepsen's log has it: `2023-02-22 17:15:00,123`.
+pub(crate) fn log_time(time: Duration) -> String {
     let (mut days, seconds) = (time.as_secs() / 86_400, time.as_secs() % 86_400);
     let (mut year, mut month) = (1970_u64, 1);
     loop {
@@ -60,15 +73,11 @@ fn timestamp(time: Duration) -> String {
         (days, year, month) = (rest, year + month / 12, month % 12 + 1);
     }
     let (day, hour, minute, second) = (days + 1, seconds / 3600, seconds / 60 % 60, seconds % 60);
-    format!("{year}{month:02}{day:02}T{hour:02}{minute:02}{second:02}.{:03}Z", time.subsec_millis())
+    format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02},{:03}", time.subsec_millis())
 }
 
-/// Writes `index.html`: all runs, the newest first.
-pub(crate) fn write_list(store: &Path) -> io::Result<()> {
-    let path = store.join("index.html");
-    if fs::read(&path).is_ok_and(|old| !old.starts_with(HEAD.as_bytes())) {
-        return Ok(());
-    }
+/// The time and the workload of each run, the oldest first.
+fn runs(store: &Path) -> Vec<(String, &'static str)> {
     let mut runs = Vec::new();
     for workload in Workload::ALL.map(Workload::name) {
         let entries = fs::read_dir(store.join(workload)).into_iter().flatten().flatten();
@@ -77,8 +86,31 @@ pub(crate) fn write_list(store: &Path) -> io::Result<()> {
         runs.extend(names.filter(is_time).map(|time| (time, workload)));
     }
     runs.sort();
+    runs
+}
+
+/// The folder of a run, given as a path or as an index. A negative index counts from the end. An error is a sentence.
+pub(crate) fn find(store: &Path, run: &Path) -> Result<PathBuf, String> {
+    let Some(index) = run.to_str().and_then(|text| text.parse::<isize>().ok()) else {
+        return Ok(run.parent().filter(|_| run.is_file()).unwrap_or(run).to_owned());
+    };
+    let runs = runs(store);
+    let place = usize::try_from(index).ok().or(runs.len().checked_add_signed(index));
+    match place.and_then(|place| runs.get(place)) {
+        Some((time, workload)) => Ok(store.join(workload).join(time)),
+        None if runs.is_empty() => Err(format!("{} has no runs. Run a test first", store.display())),
+        None => Err(format!("{} has no run {index}: its last is {}", store.display(), runs.len() - 1)),
+    }
+}
+
+/// Writes `index.html`: all runs, the newest first.
+pub(crate) fn write_list(store: &Path) -> io::Result<()> {
+    let path = store.join("index.html");
+    if fs::read(&path).is_ok_and(|old| !old.starts_with(HEAD.as_bytes())) {
+        return Ok(());
+    }
     let mut html = format!("{HEAD}<h1>Runs</h1>\n<ul>\n");
-    for (time, workload) in runs.iter().rev() {
+    for (time, workload) in runs(store).iter().rev() {
         html += &format!("<li>{time} {workload}:");
         for file in FILES.iter().filter(|file| store.join(workload).join(time).join(file).is_file()) {
             html += &format!(" <a href=\"{workload}/{time}/{file}\">{file}</a>");

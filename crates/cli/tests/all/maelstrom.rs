@@ -65,6 +65,28 @@ fn each_run_is_saved_and_the_last_is_the_latest() {
 }
 
 #[test]
+fn analyze_judges_a_saved_run_by_its_own_flags() {
+    let flags = "-w txn-list-append --consistency-models read-uncommitted --nemesis partition --op-limit 9 --bin node";
+    let (mut command, folder) = test("analyze", flags);
+    let store = folder.join("store");
+    let analyze = |words: &[&str]| {
+        lightcone(&[&["maelstrom", "analyze", "--store", store.to_str().unwrap()], words].concat())
+    };
+    assert!(analyze(&[]).err.contains("has no runs"));
+    let first = command.args([RIGHT, "txn-list-append", "--store"]).arg(&store).output().unwrap();
+    let log = || fs::read_to_string(store.join("latest/jepsen.log")).unwrap();
+    let (before, again) = (log(), analyze(&[]));
+    assert!(again.out.contains("No message was cut"), "{}", again.out);
+    assert_eq!((again.code, again.out, &log()), (0, String::from_utf8(first.stdout).unwrap(), &before));
+    assert!(before.lines().last().unwrap().starts_with("Everything looks good!"));
+    assert_eq!(analyze(&["-t", store.join("latest").to_str().unwrap()]).code, 0);
+    assert_eq!(analyze(&["-t", "-2"]).code, 254);
+    fs::write(store.join("latest/record.json.gz"), "damaged").unwrap();
+    assert_eq!(analyze(&[]).code, 254);
+    fs::remove_dir_all(folder).unwrap();
+}
+
+#[test]
 fn ctrl_c_saves_the_run_and_leaves_no_process() {
     let (mut command, folder) = test("interrupt", "--log-stderr --log-net-recv --bin sh -- -c");
     // The daemon leaves the node's process group, and its parent exits.

@@ -3,10 +3,7 @@
 use std::time::Duration;
 
 use super::{Element, Figures, Stats};
-use crate::record::{Ending, Lag, Record};
-
-/// With more lag than this, the runner itself may have caused or hidden a miss of a latency mark.
-const TOLERATED: Lag = Lag { median: 2_000_000, p99: 15_000_000, max: 100_000_000 };
+use crate::record::{Ending, Record};
 
 /// A figure that must stay below a limit.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,9 +48,9 @@ pub(super) fn of(record: &Record, stats: &Stats, figures: &Figures) -> Vec<Mark>
         () if !set.lost.is_empty() => Some("values were lost"),
         () => None,
     };
-    let has_lagged = lag.median > TOLERATED.median || lag.p99 > TOLERATED.p99 || lag.max > TOLERATED.max;
-    let untimely = unfit.or(has_lagged.then_some("this machine was too busy"));
-    let mark = |name, unit, below, measured: Option<f64>, withheld: Option<&'static str>| {
+    // Late acknowledgements cause retries, and stalls make batches larger, so lag also changes the number of messages.
+    let withheld = unfit.or(lag.is_high().then_some("this machine was too busy"));
+    let mark = |name, unit, below, measured: Option<f64>| {
         let result = match (withheld, measured) {
             (Some(why), _) => MarkResult::Withheld(why),
             (None, None) => MarkResult::Withheld("nothing was measured"),
@@ -65,8 +62,8 @@ pub(super) fn of(record: &Record, stats: &Stats, figures: &Figures) -> Vec<Mark>
     let per_operation = stats.per_operation(record.journal.servers.sent).map(f64::from);
     let latency = |quantile: usize| Element::quantiles(&set.stable).map(|all| all[quantile] as f64);
     vec![
-        mark("messages an operation", "", messages, per_operation, unfit),
-        mark("median stable latency", " ms", median, latency(1), untimely),
-        mark("maximum stable latency", " ms", most, latency(4), untimely),
+        mark("messages an operation", "", messages, per_operation),
+        mark("median stable latency", " ms", median, latency(1)),
+        mark("maximum stable latency", " ms", most, latency(4)),
     ]
 }

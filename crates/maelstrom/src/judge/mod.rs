@@ -21,6 +21,7 @@ pub use self::marks::{Mark, MarkResult};
 pub use self::set::{Element, QUANTILES, SetFigures};
 pub use self::stats::{Stats, Tally};
 pub use self::transactions::model;
+use crate::numbers;
 use crate::record::{Ending, Record, Workload};
 
 /// Maelstrom's `:valid?`. When verdicts are combined, the greatest wins.
@@ -97,6 +98,9 @@ pub fn judge(record: &Record) -> Judgement {
     let is_finished = record.ending == Ending::Finished;
     let stats = Stats::of(record, &calls);
     let mut workload = check_workload(record, &calls, is_finished);
+    for evidence in workload.failures.iter_mut().chain(&mut workload.stricter) {
+        evidence.text = numbers::unmarked(&evidence.text);
+    }
     let mut failures = workload.failures.clone();
     if is_finished {
         failures.extend(stats.failures(record, &calls));

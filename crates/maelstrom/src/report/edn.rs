@@ -6,7 +6,9 @@ use std::io::{self, Write};
 use lightcone_check::Outcome;
 use serde_json::Value;
 
+use crate::numbers;
 use crate::record::{Entry, Error, Record};
+use crate::saved::outcome;
 
 /// JSON as EDN.
 pub(super) struct Edn<'a> {
@@ -56,6 +58,9 @@ fn text(to: &mut Formatter<'_>, text: &str, as_keyword: bool) -> fmt::Result {
 impl Display for Edn<'_> {
     fn fmt(&self, to: &mut Formatter<'_>) -> fmt::Result {
         match self.value {
+            value if let Some(number) = numbers::long(value) => {
+                write!(to, "{number}{}", if numbers::is_integer(value) { 'N' } else { 'M' })
+            }
             Value::Null => to.write_str("nil"),
             Value::Bool(_) | Value::Number(_) => write!(to, "{}", self.value),
             Value::String(value) => text(to, value, self.style == Style::Keyword),
@@ -90,15 +95,6 @@ pub(super) fn quoted(text: &str) -> String {
     Value::from(text).to_string()
 }
 
-fn kind(entry: &Entry) -> &'static str {
-    match entry.outcome {
-        None => ":invoke",
-        Some(Outcome::Ok) => ":ok",
-        Some(Outcome::Fail) => ":fail",
-        Some(Outcome::Unknown) => ":info",
-    }
-}
-
 fn process(entry: &Entry) -> String {
     entry.process.map_or(":nemesis".to_owned(), |process| process.to_string())
 }
@@ -117,7 +113,7 @@ fn error(error: &Error) -> String {
 /// The line of `history.edn` at a position.
 pub(super) fn operation(record: &Record, index: usize) -> String {
     let entry = &record.history[index];
-    let (Entry { time, f, .. }, kind, process) = (entry, kind(entry), process(entry));
+    let (Entry { time, f, .. }, kind, process) = (entry, outcome::name(entry.outcome), process(entry));
     let error = entry.error.as_ref().map_or(String::new(), |it| format!(", :error {}", error(it)));
     let mark = match (entry.is_final, *f) {
         (true, "assign") => ", :seek-to-beginning? true",
@@ -135,8 +131,11 @@ pub(super) fn history(record: &Record, to: &mut dyn Write) -> io::Result<()> {
 }
 
 pub(super) fn history_text(record: &Record, to: &mut dyn Write) -> io::Result<()> {
-    record.history.iter().try_for_each(|entry| {
-        let error = entry.error.as_ref().map_or(String::new(), |it| format!("\t{}", error(it)));
-        writeln!(to, "{}\t{}\t:{}\t{}{error}", process(entry), kind(entry), entry.f, Edn::of(entry))
-    })
+    record.history.iter().try_for_each(|entry| writeln!(to, "{}", columns(entry)))
+}
+
+/// An entry as `history.txt` and `jepsen.log` have it.
+pub(super) fn columns(entry: &Entry) -> String {
+    let error = entry.error.as_ref().map_or(String::new(), |it| format!("\t{}", error(it)));
+    format!("{}\t{}\t:{}\t{}{error}", process(entry), outcome::name(entry.outcome), entry.f, Edn::of(entry))
 }

@@ -2,19 +2,24 @@
 //!
 //! | file | |
 //! |---|---|
-//! | `results.edn`, `history.edn`, `history.txt` | as Maelstrom writes them |
+//! | `results.edn`, `history.edn`, `history.txt`, `jepsen.log` | as Maelstrom writes them |
 //! | `run.html` | the page, with the run in it |
 //! | `story.svg` | the messages that explain a failure |
 //! | `messages.svg` | the first messages of the workload |
 //! | `latency.svg`, `rate.svg` | charts over time, with the faults |
 
+mod carriers;
 mod charts;
+mod deltas;
 mod edn;
+mod faults;
+mod log;
 mod pictures;
 mod recording;
 mod results;
 mod selection;
 mod spread;
+mod stale;
 mod story;
 mod summary;
 
@@ -25,6 +30,7 @@ use std::path::{Path, PathBuf};
 use self::selection::Selection;
 use self::story::Story;
 use crate::judge::{Judgement, judge};
+use crate::numbers;
 use crate::record::{Nanos, Record};
 
 /// What a reader must know about every picture of a run.
@@ -53,6 +59,7 @@ pub fn write(record: &Record, store: &Path, page: Option<&str>) -> io::Result<Re
     let (histories, files) = std::thread::scope(|scope| {
         let histories = scope.spawn(|| {
             stream(&store.join("history.edn"), |to| edn::history(record, to))?;
+            stream(&store.join("jepsen.log"), |to| log::write(record, &judgement, store, to))?;
             stream(&store.join("history.txt"), |to| edn::history_text(record, to))
         });
         let files = write_files(record, &judgement, story.as_ref(), store, page);
@@ -78,9 +85,13 @@ fn write_files(
     put("results.edn", &results::text(record, judgement))?;
     put("latency.svg", &charts::latency(record, &judgement.calls))?;
     put("rate.svg", &charts::rate(record, &judgement.calls))?;
+    // An earlier analysis may have left these with another verdict.
+    for name in [HTML, "story.svg"] {
+        let _ = fs::remove_file(store.join(name));
+    }
     let mut files = Vec::new();
     let no_page = || "this lightcone was built without its page (docs/installing.md)".to_owned();
-    match page.ok_or_else(no_page).and_then(|page| pictures::html(record, &judgement.calls, story, page)) {
+    match page.ok_or_else(no_page).and_then(|page| pictures::html(record, judgement, story, page)) {
         Ok((html, part)) => {
             put(HTML, &html)?;
             files.push((HTML, format!("the diagram, which --open shows: {part}")));
@@ -101,6 +112,7 @@ fn write_files(
     }
     files.push(("latency.svg, rate.svg", "charts over time".to_owned()));
     files.push(("results.edn, history.edn", "as Maelstrom writes them".to_owned()));
+    files.push(("jepsen.log", "the operations, the results and the verdict".to_owned()));
     Ok(files)
 }
 
@@ -115,6 +127,7 @@ fn about(path: &Path) -> impl FnOnce(io::Error) -> io::Error {
 
 /// A program's text on one line, cut after `most` characters. It cannot steer a terminal.
 fn shortened(text: &str, most: usize) -> String {
+    let text = numbers::unmarked(text);
     let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
     let short: String = chars.by_ref().take(most).collect();
     if chars.next().is_some() { short + "…" } else { short }

@@ -10,11 +10,11 @@ use lightcone_sim::recorded;
 use lightcone_sim::time::Ns;
 use serde_json::Map;
 
-use super::CAVEAT;
 use super::recording::{Drawn, IN_STORY, draw};
 use super::selection::Selection;
 use super::story::Story;
-use crate::judge::Calls;
+use super::{CAVEAT, summary};
+use crate::judge::{Calls, Judgement};
 use crate::record::{Fate, Nanos, Record};
 
 /// About how many bytes of a run go into the page. A link may unpack to [`link::MAX_UNPACKED`].
@@ -28,11 +28,11 @@ const LINE: f64 = 22.0;
 /// The page with as much of the run as it can open, and a clause on which part that is.
 pub(super) fn html(
     record: &Record,
-    calls: &Calls,
+    judgement: &Judgement,
     story: Option<&Story>,
     script: &str,
 ) -> Result<(String, String), String> {
-    let title = format!("Maelstrom: {}", record.test.workload.name());
+    let (calls, title) = (&judgement.calls, summary::title(record, judgement));
     for bytes in [BYTES, BYTES / 2, BYTES / 8] {
         let selection = Selection::within(record, story, bytes);
         let part = selection.describe(record, story.is_some());

@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_formats::maelstrom::label;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Lost, Recording};
@@ -18,6 +17,7 @@ use super::selection::{KEPT, Selection};
 use super::story::{self, Story};
 use super::{shortened, spread};
 use crate::judge::Calls;
+use crate::numbers;
 use crate::record::{Fate, Loss, Message, MessageId, Nanos, PartyId, Record, Role};
 
 /// A message that leaves within so many ns of a node's last event belongs to that event.
@@ -108,9 +108,9 @@ pub(super) fn draw(
     (title, remark): (&str, Option<&str>),
 ) -> Result<Drawn, String> {
     let workers =
-        record.history.iter().filter_map(|it| Some((it.client?, worker(record, it.process?)))).collect();
+        record.history.iter().filter_map(|it| Some((it.client?, record.worker(it.process?)))).collect();
     let body =
-        |&id: &MessageId| Some((id, serde_json::from_str(&record.journal.get(id)?.body).unwrap_or_default()));
+        |&id: &MessageId| Some((id, numbers::parse(&record.journal.get(id)?.body).unwrap_or_default()));
     let bodies = selection.messages.iter().filter_map(body).collect();
     let (events, arrows, sendings, receipts, endings, latest) = Default::default();
     let mut builder =
@@ -136,8 +136,8 @@ pub(super) fn draw(
     builder.finish(title, focus, story.map_or(&[][..], |story| &story.operations), calls)
 }
 
-fn worker(record: &Record, process: u64) -> u64 {
-    process % record.test.concurrency.max(1) as u64
+fn label(body: &Value) -> String {
+    numbers::unmarked(&lightcone_formats::maelstrom::label(body))
 }
 
 impl<'a> Builder<'a> {
@@ -205,7 +205,7 @@ impl<'a> Builder<'a> {
                     story::result(record, calls, place)
                 );
                 let event =
-                    Event::new(Lane::Worker(worker(record, call.process.unwrap_or(0))), end.time, words);
+                    Event::new(Lane::Worker(record.worker(call.process.unwrap_or(0))), end.time, words);
                 add(Event { failed: end.error.is_some(), ..event }, Some(place));
             }
         }
@@ -325,7 +325,10 @@ impl<'a> Builder<'a> {
             self.events[event].note = Some(sentence.clone());
         }
         let crash = || self.events.iter().rposition(|event| event.failed && event.is_in_story);
-        culprit.or(last).map(|(event, _)| event).or_else(crash)
+        let focus = culprit.or(last).map(|(event, _)| event).or_else(crash)?;
+        // The page opens with this event's attributes in sight, but its note may need scrolling.
+        self.events[focus].attributes.insert(0, format!("analysis={}", story.sentence));
+        Some(focus)
     }
 
     /// A worker's lane has the numbers of the story's clients, or else that of its first client.
@@ -336,7 +339,7 @@ impl<'a> Builder<'a> {
             Lane::Server(party) => self.record.name(party).to_owned(),
             Lane::Worker(number) => {
                 let processes = told.iter().filter_map(|&place| calls.entries(self.record, place)[0].process);
-                let own: BTreeSet<u64> = processes.filter(|&it| worker(self.record, it) == number).collect();
+                let own: BTreeSet<u64> = processes.filter(|&it| self.record.worker(it) == number).collect();
                 let own: Vec<String> = own.iter().map(u64::to_string).collect();
                 format!("client {}", if own.is_empty() { number.to_string() } else { own.join(", ") })
             }

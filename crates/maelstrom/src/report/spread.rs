@@ -1,14 +1,15 @@
 //! Explains a lost element: who knew it, and where it stopped spreading.
 //!
 //! Between nodes, anything goes. So a message counts as carrying an element if its sender knew the element and its body has that
-//! number anywhere but in its ids. The sentences say "with 7 in it", which is true whatever the number meant.
+//! number in one of the [`Carriers`]. The sentences say "with 7 in it", which is true whatever the number meant.
 
 use std::collections::BTreeMap;
 
-use super::moment;
+use super::carriers::Carriers;
 use super::story::{Story, names};
+use super::{faults, moment, stale};
 use crate::judge::Calls;
-use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record, Role};
+use crate::record::{Fate, FaultKind, Loss, Message, MessageId, Nanos, PartyId, Record};
 
 /// So many messages that spread the element are drawn, and so many that were lost.
 const DRAWN: usize = 6;
@@ -28,7 +29,9 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Opti
     let (having, lacking): (Vec<PartyId>, Vec<PartyId>) = last_reads.keys().copied().partition(has_it);
     let (having, without) = (names(record, &having), names(record, &lacking));
     story.causes.push(format!("In their last reads, {having} had {value}; {without} did not."));
-    let spread = Spread::of(record, value, (origin, began), asked);
+    stale::explain(record, calls, &[read], story);
+    let carriers = Carriers::infer(record, calls);
+    let spread = Spread::of(record, |message| carriers.carries(message, value), (origin, began), asked);
     story.messages.extend(spread.first_receipts.iter().take(DRAWN));
     let cut: Vec<&Attempts> = spread.stopped(&lacking);
     story.messages.extend(cut.iter().take(DRAWN).map(|attempts| attempts.last));
@@ -50,16 +53,23 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Opti
             .causes
             .push(killed(reader, since).unwrap_or_else(|| format!("So look at what {name} did with it.")));
     } else if let Some(attempts) = cut.iter().find(|it| it.dest == reader).or(cut.first()) {
-        let sentence = attempts.sentence(record, value)?;
-        story.messages.push(attempts.last);
-        story.culprit = Some((attempts.last, sentence.clone()));
-        story.causes.push(sentence);
+        story.blame(attempts.last, attempts.sentence(record, value)?);
         story.causes.extend(killed(attempts.src, began));
         story.causes.extend(match cut.len() - 1 {
             0 => None,
             1 => Some("It was also lost on one other link.".to_owned()),
             others => Some(format!("It was also lost on {others} other links.")),
         });
+    } else if !carriers.are_known
+        && record.between_nodes().any(|(_, it)| it.src == origin && it.sent >= began)
+    {
+        story.causes.push(format!("Lightcone cannot tell which of the nodes' messages carry {value}."));
+        let lost =
+            record.between_nodes().filter(|(_, it)| it.sent >= began && matches!(it.fate, Fate::Lost(..)));
+        if let Some((id, message)) = lost.min_by_key(|(_, it)| !lacking.contains(&it.dest)) {
+            story.blame(id, faults::lost(record, message));
+        }
+        story.causes.extend(killed(origin, began));
     } else if record.journal.omitted() == 0 {
         story.causes.push(match spread.links.is_empty() {
             true => format!("{} sent no message with {value} in it to any node.", record.name(origin)),
@@ -124,14 +134,20 @@ struct Spread {
 }
 
 impl Spread {
-    fn of(record: &Record, value: i64, (origin, began): (PartyId, Nanos), until: Nanos) -> Spread {
+    fn of(
+        record: &Record,
+        carries: impl Fn(&Message) -> bool,
+        (origin, began): (PartyId, Nanos),
+        until: Nanos,
+    ) -> Spread {
         let (mut known, mut links) = (BTreeMap::from([(origin, (began, None))]), BTreeMap::new());
-        let digits = value.to_string();
         for (message, id) in record.journal.messages.iter().zip(0..).take_while(|(it, _)| it.sent < until) {
             let &Message { src, dest, sent, .. } = message;
             let knows = known.get(&src).is_some_and(|&(since, _)| since <= sent);
-            let is_reply = matches!(record.parties[dest as usize].role, Role::Client { .. });
-            if !knows || is_reply || !has_number(&message.body, &digits) {
+            // Parsing takes long, and a link that has delivered the element needs no more of it.
+            let is_settled = links.get(&(src, dest)).is_some_and(|it: &Attempts| !it.are_all_lost)
+                && known[&dest].0 <= sent;
+            if !knows || is_settled || record.is_client(dest) || !carries(message) {
                 continue;
             }
             let attempts = links.entry((src, dest)).or_insert(Attempts {
@@ -162,15 +178,4 @@ impl Spread {
         stopped.sort_by_key(|attempts| attempts.last);
         stopped
     }
-}
-
-/// Whether JSON text has this number as a value or a key, other than as a message's id. Parsing every body would take too long.
-fn has_number(body: &str, digits: &str) -> bool {
-    let is_part = |c: char| c.is_alphanumeric() || matches!(c, '.' | '-' | '_');
-    body.match_indices(digits).any(|(at, _)| {
-        let (before, after) = (&body[..at], &body[at + digits.len()..]);
-        let key = before.trim_end().strip_suffix(':').map_or("", str::trim_end);
-        let is_id = key.ends_with("\"msg_id\"") || key.ends_with("\"in_reply_to\"");
-        !before.ends_with(is_part) && !after.starts_with(is_part) && !is_id
-    })
 }

@@ -3,9 +3,9 @@
 use lightcone_check::{Evidence, Outcome};
 use serde_json::Value;
 
-use super::{excerpt, moment, shortened, spread};
-use crate::judge::{Calls, Judgement};
-use crate::record::{Ending, Error, Fate, FaultKind, MessageId, Nanos, PartyId, Record, Role, Workload};
+use super::{deltas, excerpt, faults, moment, shortened, spread, stale};
+use crate::judge::{Calls, Figures, Judgement};
+use crate::record::{Ending, Error, Fate, FaultKind, MessageId, Nanos, PartyId, Record, Workload};
 
 /// So many operations are told. Of more, the last show best what is wrong.
 const OPERATIONS: usize = 8;
@@ -55,9 +55,39 @@ impl Story {
             spread::explain(record, calls, &mut story);
         } else {
             story.add_context(record, calls);
+            let wrong_sum = match &judgement.workload.figures {
+                Figures::Counter(figures) => figures.wrong_reads.first().copied(),
+                _ => None,
+            };
+            let suspects = wrong_sum.map_or_else(|| story.operations.clone(), |read| vec![read]);
+            if stale::explain(record, calls, &suspects, &mut story).is_none()
+                && let Some(read) = wrong_sum
+            {
+                deltas::explain(record, calls, read, &mut story);
+            }
         }
+        story.add_lag(record, calls);
         story.messages.retain(|&id| record.journal.get(id).is_some());
         Some(story)
+    }
+
+    /// Adds a cause and its message. The first such message is the culprit.
+    pub fn blame(&mut self, message: MessageId, sentence: String) {
+        self.messages.push(message);
+        self.culprit.get_or_insert_with(|| (message, sentence.clone()));
+        self.causes.push(sentence);
+    }
+
+    /// Warns if the runner's own lag was a tenth or more of a wait that ended in a timeout.
+    fn add_lag(&mut self, record: &Record, calls: &Calls) {
+        let is_doubtful = |&place: &usize| {
+            let [call, end] = calls.entries(record, place);
+            end.error == Some(Error::Timeout) && record.lag.max >= end.time.saturating_sub(call.time) / 10
+        };
+        if record.lag.is_high() && self.operations.iter().any(is_doubtful) {
+            let lag = moment(record.lag.max);
+            self.causes.push(format!("This machine was too busy, which may explain the timeout: the runner itself was up to {lag} late."));
+        }
     }
 
     fn of_crash(record: &Record) -> Option<Story> {
@@ -77,7 +107,6 @@ impl Story {
     /// Adds what each operation's node exchanged with other nodes and services meanwhile, and tells of the faults.
     fn add_context(&mut self, record: &Record, calls: &Calls) {
         let all = &record.journal.messages;
-        let is_client = |party: PartyId| matches!(record.parties[party as usize].role, Role::Client { .. });
         for &place in &self.operations {
             let ([call, end], Some(node)) = (calls.entries(record, place), calls.node(record, place)) else {
                 continue;
@@ -88,25 +117,20 @@ impl Story {
             let own = meanwhile.filter(|(it, _)| {
                 let ends = [it.src, it.dest];
                 ends.contains(&node)
-                    && ends.iter().all(|&party| !is_client(party) || Some(party) == call.client)
+                    && ends.iter().all(|&party| !record.is_client(party) || Some(party) == call.client)
             });
             self.messages.extend(own.map(|(_, id): (_, MessageId)| id).take(CONTEXT));
         }
         let lost = self.messages.iter().filter_map(|&id| Some((id, record.journal.get(id)?)));
         if let Some((_, message)) = lost.into_iter().find(|(_, it)| matches!(it.fate, Fate::Lost(..))) {
-            let (src, dest) = (record.name(message.src), record.name(message.dest));
-            let (what, at) = (spread::loss(record, message), moment(message.sent));
-            self.causes.push(format!("{src} sent a message to {dest} at {at}, but {what}."));
+            self.causes.push(faults::lost(record, message));
         }
         let times =
             || self.operations.iter().flat_map(|&it| calls.entries(record, it)).map(|entry| entry.time);
         let (Some(from), Some(to)) = (times().min(), times().max()) else { return };
         let faults =
             record.faults.iter().filter(|it| it.from <= to && it.until.is_none_or(|until| until >= from));
-        self.causes.extend(faults.take(3).map(|it| {
-            let until = it.until.map_or("the end".to_owned(), moment);
-            format!("Meanwhile, from {} to {until}: {}.", moment(it.from), fault(record, &it.kind))
-        }));
+        self.causes.extend(faults.take(3).map(|it| faults::meanwhile(record, it)));
     }
 }
 
@@ -195,7 +219,7 @@ pub(super) fn names(record: &Record, parties: &[PartyId]) -> String {
 pub(super) fn fault(record: &Record, kind: &FaultKind) -> String {
     let percent = |share: &f64| (share * 100.0).round();
     match kind {
-        FaultKind::Partition { shape: "majorities-ring", .. } => {
+        FaultKind::Partition { shape: "majorities-ring", cut } if !cut.is_empty() => {
             "partition into overlapping majorities".to_owned()
         }
         FaultKind::Partition { shape, cut } => {

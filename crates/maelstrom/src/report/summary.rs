@@ -5,9 +5,11 @@ use std::path::Path;
 use lightcone_check::Evidence;
 
 use super::story::{self, Story};
-use super::{CAVEAT, shortened};
+use super::{CAVEAT, faults, shortened};
 use crate::judge::{Element, Figures, Judgement, Mark, MarkResult, Tally, Validity};
 use crate::record::{Ending, Problem, Record};
+
+pub(super) const ABORTED: &str = "The run was aborted, so there is no verdict.";
 
 pub(super) fn text(
     record: &Record,
@@ -43,6 +45,7 @@ pub(super) fn text(
                 .collect(),
         );
     }
+    blocks.extend(Some(faults::without_effect(record)).filter(|lines| !lines.is_empty()));
     blocks.push(vec![verdict(record, judgement)]);
     blocks.iter().map(|lines| lines.join("\n") + "\n").collect::<Vec<_>>().join("\n")
 }
@@ -57,6 +60,7 @@ fn figures(record: &Record, Judgement { stats, workload, .. }: &Judgement) -> Ve
     let ratio =
         stats.per_operation(servers).map_or(String::new(), |ratio| format!(" ({ratio:.2} an operation)"));
     rows.push(("messages".to_owned(), format!("{servers} between servers{ratio}, {clients} with clients")));
+    rows.extend(faults::losses(record).map(|losses| ("faults".to_owned(), losses)));
     if let Figures::Set(set) = &workload.figures {
         let counts = format!(
             "{} stable, {} lost, {} never read",
@@ -116,12 +120,27 @@ fn mark(mark: &Mark) -> String {
     format!("  {name:26}{measured}, must be below {below}{unit}: {result}")
 }
 
+/// The title of the page. The verdict comes first, since a narrow window cuts the rest.
+pub(super) fn title(record: &Record, judgement: &Judgement) -> String {
+    let verdict = match judgement.validity {
+        _ if record.ending == Ending::Aborted => "Aborted",
+        Validity::Valid if misses_mark(judgement) => "Valid, but misses a mark",
+        Validity::Valid => "Valid",
+        Validity::Invalid => "Invalid",
+        Validity::Unknown => "No verdict",
+    };
+    format!("{verdict}: {} (Maelstrom)", record.test.workload.name())
+}
+
+fn misses_mark(judgement: &Judgement) -> bool {
+    judgement.marks.iter().any(|mark| mark.result == MarkResult::Missed)
+}
+
 /// "Everything looks good!" and "Analysis invalid!" are Jepsen's words, which scripts look for.
 fn verdict(record: &Record, judgement: &Judgement) -> String {
-    let has_missed = judgement.marks.iter().any(|mark| mark.result == MarkResult::Missed);
     match judgement.validity {
-        _ if record.ending == Ending::Aborted => "The run was aborted, so there is no verdict.".to_owned(),
-        Validity::Valid if has_missed => {
+        _ if record.ending == Ending::Aborted => ABORTED.to_owned(),
+        Validity::Valid if misses_mark(judgement) => {
             "The run is valid, but it misses a mark of the challenge.".to_owned()
         }
         Validity::Valid => "Everything looks good!".to_owned(),

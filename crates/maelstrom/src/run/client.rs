@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 
 use super::network::Network;
 use super::problems::{Mistake, quote};
+use crate::numbers::{self, is_integer};
 use crate::record::{Error, MessageId, Nanos, PartyId};
 
 /// The body of a reply.
@@ -29,10 +30,6 @@ impl Field {
     pub const fn list(name: &'static str) -> Field {
         Field { name, shape: "a list", fits: |value| is_list_of(value, |_| true) }
     }
-}
-
-pub(super) fn is_integer(value: &Value) -> bool {
-    value.is_i64() || value.is_u64()
 }
 
 /// Maelstrom takes `null` for an empty list, and programs in Go rely on that.
@@ -76,7 +73,7 @@ impl Client {
 
     /// Returns the body if it answers the open request, and `None` if it answers an earlier one.
     pub fn receive(&mut self, text: &str) -> Result<Option<Body>, Mistake> {
-        let body: Body = serde_json::from_str(text).map_err(|_| Mistake::BadJson)?;
+        let Ok(Value::Object(body)) = numbers::parse(text) else { return Err(Mistake::BadJson) };
         let in_reply_to = body.get("in_reply_to").filter(|id| !id.is_null()).ok_or(Mistake::NoInReplyTo)?;
         match in_reply_to.as_u64() {
             Some(id) if id == self.msg_id && self.deadline.take().is_some() => Ok(Some(body)),

@@ -1,30 +1,22 @@
 //! The services that nodes can use: `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 
 use rand::RngExt;
-use serde::Deserialize;
 use serde_json::Value;
 
 use super::problems::Mistake;
-use super::{Random, limits};
+use super::{Random, limits, wire};
+use crate::numbers;
 use crate::options::SERVICES;
 use crate::record::PartyId;
 
 /// The number of states that `seq-kv` can read from.
 const STATES: usize = 32;
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Request {
-    r#type: String,
-    msg_id: Value,
-    key: Value,
-    value: Value,
-    from: Value,
-    to: Value,
-    create_if_not_exists: Value,
-}
+/// A request's fields, each as the JSON text that the node wrote.
+struct Request<'a>(BTreeMap<Cow<'a, str>, &'a str>);
 
 /// What a request does to a key: the reply's fields, and the value to store. Keys and values are kept as JSON text.
 struct Effect {
@@ -32,25 +24,49 @@ struct Effect {
     write: Option<String>,
 }
 
-impl Request {
+impl<'a> Request<'a> {
+    fn parse(body: &'a str) -> Request<'a> {
+        let mut fields = BTreeMap::new();
+        // The syntax was checked when the message was sent.
+        let _ = wire::fields(body, |key, text| _ = fields.insert(key, text));
+        Request(fields)
+    }
+
+    fn get(&self, field: &str) -> &'a str {
+        self.0.get(field).copied().unwrap_or("null")
+    }
+
+    fn kind(&self) -> Cow<'a, str> {
+        wire::string(self.get("type")).unwrap_or_default()
+    }
+
     fn effect(&self, current: Option<&str>) -> Effect {
-        let ok = |kind: &str, value: &Value| Effect {
+        let ok = |kind: &str, field: &str| Effect {
             fields: format!(r#""type":"{kind}_ok""#),
-            write: Some(value.to_string()),
+            write: Some(self.get(field).to_owned()),
         };
-        let may_create = !matches!(self.create_if_not_exists, Value::Null | Value::Bool(false));
-        let from = self.from.to_string();
-        match (self.r#type.as_str(), current) {
-            ("write", _) => ok("write", &self.value),
+        let may_create = !matches!(self.get("create_if_not_exists"), "null" | "false");
+        let from = self.get("from");
+        match (&*self.kind(), current) {
+            ("write", _) => ok("write", "value"),
             ("read", Some(value)) => {
                 Effect { fields: format!(r#""type":"read_ok","value":{value}"#), write: None }
             }
-            ("cas", Some(value)) if value == from => ok("cas", &self.to),
+            ("cas", Some(value)) if are_equal(value, from) => ok("cas", "to"),
             ("cas", Some(value)) => error(22, format!("current value {value} is not {from}")),
-            ("cas", None) if may_create => ok("cas", &self.to),
+            ("cas", None) if may_create => ok("cas", "to"),
             _ => error(20, "key does not exist".to_owned()),
         }
     }
+}
+
+/// One spelling for equal JSON values, whatever their spaces, escapes and order of keys.
+fn canonical(json: &str) -> String {
+    numbers::parse(json).map_or_else(|_| json.to_owned(), |value| value.to_string())
+}
+
+fn are_equal(one: &str, other: &str) -> bool {
+    one == other || canonical(one) == canonical(other)
 }
 
 fn error(code: u32, text: String) -> Effect {
@@ -72,7 +88,7 @@ impl Store {
     }
 
     /// Runs a request, and returns the reply's fields.
-    fn apply(&mut self, key: &str, request: &Request) -> Result<String, Full> {
+    fn apply(&mut self, key: &str, request: &Request<'_>) -> Result<String, Full> {
         let Effect { fields, write } = request.effect(self.get(key));
         if let Some(value) = write {
             let size = |value: &str| key.len() + value.len() + limits::OVERHEAD;
@@ -104,7 +120,7 @@ impl Sequential {
         &mut self,
         caller: PartyId,
         key: &str,
-        request: &Request,
+        request: &Request<'_>,
         random: &mut Random,
     ) -> Result<String, Full> {
         let oldest = self.version - self.undo.len();
@@ -113,7 +129,7 @@ impl Sequential {
         let later_update = self.undo.iter().skip(version - oldest).find(|(updated, _)| updated == key);
         let value = later_update.map_or(self.newest.get(key), |(_, earlier)| earlier.as_deref());
         let effect = request.effect(value);
-        if effect.write.is_none() || effect.write.as_deref() == value {
+        if effect.write.is_none_or(|new| value.is_some_and(|old| are_equal(old, &new))) {
             self.callers.insert(caller, version);
             return Ok(effect.fields);
         }
@@ -153,9 +169,9 @@ impl Services {
         body: &str,
     ) -> (Option<String>, Option<Mistake>) {
         let name = SERVICES[service];
-        let mut request: Request = serde_json::from_str(body).unwrap_or_default();
-        let key = request.key.to_string();
-        let result = match (name, request.r#type.as_str()) {
+        let mut request = Request::parse(body);
+        let key = canonical(request.get("key"));
+        let result = match (name, &*request.kind()) {
             ("lin-tso", "ts") => {
                 self.next_timestamp += 1;
                 Ok(format!(r#""type":"ts_ok","ts":{}"#, self.next_timestamp - 1))
@@ -165,14 +181,14 @@ impl Services {
                 self.sequential.apply(caller, &key, &request, &mut self.random)
             }
             ("lww-kv", "read" | "write" | "cas") => {
-                request.create_if_not_exists = Value::Null;
+                request.0.remove("create_if_not_exists");
                 self.replicas[self.random.random_range(0..2)].apply(&key, &request)
             }
             _ => return (None, Some(Mistake::UnknownRequest(name))),
         };
         let mistake = result.is_err().then_some(Mistake::ServiceFull(name));
         let fields = result.unwrap_or_else(|Full| error(11, "the service is full".to_owned()).fields);
-        (Some(format!(r#"{{{fields},"in_reply_to":{}}}"#, request.msg_id)), mistake)
+        (Some(format!(r#"{{{fields},"in_reply_to":{}}}"#, request.get("msg_id"))), mistake)
     }
 }
 
@@ -210,6 +226,21 @@ mod tests {
     }
 
     #[test]
+    fn values_keep_their_text_and_compare_by_meaning() {
+        let mut services = services();
+        let mut ask =
+            |body: &str| services.handle(0, 0, &body.replace("BIG", "9876543210987654321098")).0.unwrap();
+        ask(r#"{"type":"write","key":BIG1,"value":{"b":1.50,"a":BIG1}}"#);
+        assert_eq!(
+            ask(r#"{"type":"read","key":BIG1,"msg_id":BIG7}"#),
+            r#"{"type":"read_ok","value":{"b":1.50,"a":98765432109876543210981},"in_reply_to":98765432109876543210987}"#
+        );
+        assert!(ask(r#"{"type":"read","key":BIG2}"#).contains("does not exist"));
+        assert!(ask(r#"{"type":"cas","key":BIG1,"from":{"b":1.50,"a":BIG2},"to":0}"#).contains("is not"));
+        assert!(ask(r#"{"type":"cas","key":BIG1,"from":{"a": BIG1, "b": 1.5},"to":0}"#).contains("cas_ok"));
+    }
+
+    #[test]
     fn seq_kv_is_stale_for_others_but_never_goes_back() {
         let mut services = services();
         let read = |services: &mut Services, caller| {
@@ -238,7 +269,7 @@ mod tests {
     #[test]
     fn a_full_store_refuses_to_grow() {
         let mut store = Store { bytes: limits::SERVICE - limits::OVERHEAD - 2, ..Store::default() };
-        let write = Request { r#type: "write".to_owned(), value: json!(1), ..Request::default() };
+        let write = Request::parse(r#"{"type":"write","value":1}"#);
         assert!(store.apply("1", &write).is_ok() && store.apply("1", &write).is_ok());
         assert!(store.apply("2", &write).is_err());
     }

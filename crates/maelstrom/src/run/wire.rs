@@ -33,30 +33,38 @@ pub(super) enum BadLine {
 }
 
 pub(super) fn parse(line: &str) -> Result<Envelope<'_>, BadLine> {
-    let mut rest = line.trim_ascii_start().strip_prefix('{').ok_or(BadLine::Text)?;
     let (mut src, mut dest, mut body, mut unknown) = (None, None, "{}", None);
-    let mut is_closed = eat(&mut rest, '}');
-    while !is_closed {
-        let key = string(value(&mut rest)?).filter(|_| eat(&mut rest, ':')).ok_or(BadLine::Syntax)?;
-        let text = value(&mut rest)?;
-        match &*key {
-            "src" => src = string(text),
-            "dest" => dest = string(text),
-            "body" if text != "null" => body = text,
-            "body" | "id" => {}
-            _ => unknown = Some(key),
-        }
-        is_closed = eat(&mut rest, '}');
-        if !is_closed && !eat(&mut rest, ',') {
-            return Err(BadLine::Syntax);
-        }
-    }
+    let rest = fields(line, |key, text| match &*key {
+        "src" => src = string(text),
+        "dest" => dest = string(text),
+        "body" if text != "null" => body = text,
+        "body" | "id" => {}
+        _ => unknown = Some(key),
+    })?;
     let (src, dest) = (src.ok_or(BadLine::Address("src"))?, dest.ok_or(BadLine::Address("dest"))?);
     match unknown {
         Some(key) => Err(BadLine::Key(key.into_owned())),
         None if !body.starts_with('{') => Err(BadLine::Body),
         None => Ok(Envelope { src, dest, body, has_rest: !rest.trim_ascii().is_empty() }),
     }
+}
+
+/// Calls `each` with every key of a JSON object and the text of its value. Returns the text after the object.
+pub(super) fn fields<'a>(
+    json: &'a str,
+    mut each: impl FnMut(Cow<'a, str>, &'a str),
+) -> Result<&'a str, BadLine> {
+    let mut rest = json.trim_ascii_start().strip_prefix('{').ok_or(BadLine::Text)?;
+    let mut is_closed = eat(&mut rest, '}');
+    while !is_closed {
+        let key = string(value(&mut rest)?).filter(|_| eat(&mut rest, ':')).ok_or(BadLine::Syntax)?;
+        each(key, value(&mut rest)?);
+        is_closed = eat(&mut rest, '}');
+        if !is_closed && !eat(&mut rest, ',') {
+            return Err(BadLine::Syntax);
+        }
+    }
+    Ok(rest)
 }
 
 /// Skips this character if it comes next.
@@ -74,7 +82,7 @@ fn value<'a>(rest: &mut &'a str) -> Result<&'a str, BadLine> {
     Ok(value)
 }
 
-fn string(json: &str) -> Option<Cow<'_, str>> {
+pub(super) fn string(json: &str) -> Option<Cow<'_, str>> {
     #[derive(Deserialize)]
     struct Text<'a>(#[serde(borrow)] Cow<'a, str>);
     serde_json::from_str::<Text<'_>>(json).ok().map(|text| text.0)

@@ -147,3 +147,10 @@ fn a_node_and_its_children_end_with_the_run() {
         assert!(is_gone, "{process}");
     }
 }
+
+#[test]
+fn a_relative_path_that_fails_is_explained() {
+    let direct = run(["node", "tests/nodes/right.mjs", "echo"].map(str::to_owned).into(), "");
+    assert_says(&direct, "/tests/nodes/right.mjs` in place of `tests/nodes/right.mjs`");
+    assert_says(&run(shell("echo 'main.py: No such file' >&2"), ""), "the program starts in another folder");
+}

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lightcone_check::Outcome;
 use lightcone_maelstrom::record::{Ending, Entry, Workload};
 
-use crate::common::{Run, node, run};
+use crate::common::{Run, node, run, shell};
 
 fn invocations(run: &Run) -> impl Iterator<Item = &Entry> {
     run.record.history.iter().filter(|entry| entry.outcome.is_none())
@@ -97,4 +97,44 @@ fn a_key_of_lin_kv_retires_after_twenty_processes() {
     let on_first_key = run.completions().filter(|entry| entry.value[0] == 0);
     assert_eq!(on_first_key.map(|entry| entry.process).collect::<BTreeSet<_>>().len(), 20);
     assert!(invocations(&run).all(|entry| (entry.f == "read") == (entry.process.unwrap() % 2 == 0)));
+}
+
+/// A node that starts in no time. It answers each request with these fields, in which `$id` is the request's `msg_id`.
+fn answering(fields: &str) -> Vec<String> {
+    shell(&format!(
+        r#"while read -r line; do
+            src=${{line#*'"src":"'}} kind=${{line#*'"type":"'}} id=${{line#*'"msg_id":'}}; id=${{id%%,*}}
+            printf '{{"src":"n0","dest":"%s","body":{{"type":"%s_ok","in_reply_to":%s,%s}}}}\n' "${{src%%\"*}}" "${{kind%%\"*}}" $id {fields:?}
+        done"#
+    ))
+}
+
+#[test]
+fn any_worker_may_begin_the_last_final_read() {
+    let last = |seed: u32| {
+        let run =
+            run(answering(r#""value":[]"#), &format!("-w g-set --concurrency 3 --op-limit 0 --seed {seed}"));
+        invocations(&run).last().unwrap().process.unwrap()
+    };
+    assert_eq!((1..=12).map(last).collect::<BTreeSet<_>>(), [0, 1, 2].into());
+}
+
+#[test]
+fn the_workers_of_lin_kv_do_not_take_turns() {
+    let run = run(node("right lin-kv"), "-w lin-kv --concurrency 20 --op-limit 20");
+    assert!(!invocations(&run).map(|entry| entry.process).is_sorted());
+}
+
+#[test]
+fn ids_that_differ_in_their_last_digit_are_unique() {
+    for (start, suffix) in
+        [("34028236692093846346337460743176821145", 'N'), ("0.12345678901234567890123", 'M')]
+    {
+        let unique = run(answering(&format!(r#""id":{start}$id"#)), "-w unique-ids");
+        assert_eq!(unique.report().exit_code, 0);
+        let history = std::fs::read_to_string(unique.folder.0.join("history.edn")).unwrap();
+        assert!(history.contains(&format!(":value {start}3{suffix}}}")), "{history}");
+        let text = run(answering(&format!(r#""id":{start}"#)), "-w unique-ids").report().text;
+        assert!(text.contains(&format!("got the id {start} twice")), "{text}");
+    }
 }

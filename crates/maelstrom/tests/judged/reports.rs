@@ -6,7 +6,9 @@ use std::path::PathBuf;
 use lightcone_check::{Outcome, Question, read, runs};
 use lightcone_formats::link::{self, Document};
 use lightcone_maelstrom::judge::judge;
-use lightcone_maelstrom::record::{Ending, Fate, Fault, FaultKind, LogLine, Loss, Problem, Record, Workload};
+use lightcone_maelstrom::record::{
+    Ending, Fate, Fault, FaultKind, LogLine, Loss, Party, Problem, Record, Role, Workload,
+};
 use lightcone_maelstrom::report::{self, Report};
 use lightcone_sim::recorded;
 use lightcone_sim::session::Session;
@@ -82,6 +84,8 @@ fn a_lost_broadcast_names_the_message_that_was_cut() {
         store.file("latency.svg").contains(">partition<") && store.file("rate.svg").contains(">read ok<")
     );
     let (document, session) = store.run();
+    assert_eq!(document.scenario.params["title"], "Invalid: broadcast (Maelstrom)");
+    assert!(store.file("jepsen.log").lines().last().unwrap().starts_with("Analysis invalid!"));
     let picked = document.view["pick"].as_str().unwrap().parse().unwrap();
     assert_eq!(session.words(picked), Some("gossip [7] to n2: the partition cut it"));
     assert_eq!(session.trace().event(picked).unwrap().at(), Ns::ms(111));
@@ -109,6 +113,64 @@ fn a_lost_broadcast_may_have_other_causes() {
     assert!(!store.0.text.contains("never sent"));
     received.faults.push(Fault { from: 500 * MS, until: Some(600 * MS), kind: FaultKind::Kill(vec![2]) });
     Store::of(&received, "killed").says("n2 was killed at 0.500 s, and lost its memory.");
+}
+
+#[test]
+fn a_count_of_hops_is_not_the_lost_value() {
+    let mut script = Script::new(Workload::Broadcast, 3);
+    for value in 0..3 {
+        let gossip = |hops: u32| json!({"type": "gossip", "value": value, "hops": hops});
+        script.wait(100).call(0, "broadcast", json!(value), Outcome::Ok).send(
+            (0, 1),
+            &gossip(0),
+            Fate::Delivered,
+        );
+        match value {
+            1 => cut(script.wait(1), &gossip(1)),
+            _ => _ = script.wait(1).send((1, 2), &gossip(1), Fate::Delivered),
+        }
+    }
+    script.final_reads(&[json!([0, 1, 2]), json!([0, 1, 2]), json!([0, 2])]);
+    Store::of(&script.record, "hops")
+        .says("n1 sent n2 a message with 1 in it at 0.222 s, but the partition cut it.");
+}
+
+#[test]
+fn a_wrong_sum_names_the_partition_that_lost_a_delta() {
+    let mut script = Script::new(Workload::GCounter, 3);
+    script.record.test.nemeses = vec!["partition".to_owned(), "loss".to_owned()];
+    cut(script.wait(100).call(1, "add", json!(4), Outcome::Ok), &json!({"type": "tell", "delta": 4}));
+    script.final_reads(&[json!(4), json!(4), json!(0)]);
+    let store = Store::of(&script.record, "delta");
+    store.says("n1 got a delta of 4. Then n1 sent a message to n2 at 0.110 s, but the partition cut it.");
+    store.says("from 0.050 s to 0.900 s: partition (n0 and n1 from n2)");
+    store.says("No message was lost by `--nemesis loss`");
+    assert!(!store.0.text.contains("No message was cut"));
+}
+
+#[test]
+fn a_wrong_sum_names_the_stale_reply_of_seq_kv() {
+    let mut script = Script::new(Workload::GCounter, 2);
+    script.record.parties.push(Party { name: "seq-kv".to_owned(), role: Role::Service });
+    script.call(0, "add", json!(2), Outcome::Ok).call(0, "add", json!(3), Outcome::Ok);
+    for (node, request, reply) in [
+        (0, json!({"type": "write", "key": "sum", "value": 2}), json!({"type": "write_ok"})),
+        (0, json!({"type": "cas", "key": "sum", "from": 2, "to": 5}), json!({"type": "cas_ok"})),
+        (1, json!({"type": "read", "key": "sum"}), json!({"type": "read_ok", "value": 2})),
+    ] {
+        script.wait(1).send((node, 4), &request, Fate::Delivered);
+        script.wait(1).send((4, node), &reply, Fate::Delivered);
+    }
+    script.final_reads(&[json!(5), json!(2)]);
+    Store::of(&script.record, "stale")
+        .says(r#"seq-kv answered n1 from an old state at 0.026 s: key "sum" was 2 there, but its newest value was 5."#);
+}
+
+#[test]
+fn a_timeout_on_a_busy_machine_is_doubted() {
+    let mut script = Script::new(Workload::Echo, 1);
+    script.call(0, "echo", json!("a"), Outcome::Unknown).record.lag.max = 900 * MS;
+    Store::of(&script.record, "busy").says("This machine was too busy, which may explain the timeout");
 }
 
 #[test]
@@ -213,6 +275,11 @@ fn check_reads_each_history_back_and_agrees() {
         assert_eq!(
             (history.operations.len(), logged.operations.len()),
             (record.history.len() / 2, record.history.len() / 2)
+        );
+        let log = read::history(store.file("jepsen.log").as_bytes(), None).unwrap();
+        assert!(
+            log.operations.iter().map(|it| &it.asked).eq(history.operations.iter().map(|it| &it.asked)),
+            "{line}"
         );
         let mut question = Question::all(runs::data(&history).unwrap());
         question.models.retain(|model| {

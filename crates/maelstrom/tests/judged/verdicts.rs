@@ -205,7 +205,7 @@ fn what_escapes_elle_is_a_stricter_finding() {
 }
 
 #[test]
-fn latency_marks_are_withheld_if_the_runner_lagged() {
+fn marks_are_withheld_if_the_runner_lagged() {
     let mut script = Script::new(Workload::Broadcast, 25);
     script.call(0, "broadcast", json!(0), Outcome::Ok).wait(441).read(1, json!([])).read(1, json!([0]));
     (0..75).for_each(|_| _ = script.send((0, 1), &json!({}), Fate::Delivered));
@@ -223,5 +223,5 @@ fn latency_marks_are_withheld_if_the_runner_lagged() {
     assert_eq!(results(&mut record, "3e"), [(25.0, missed), (450.0, met), (450.0, met)]);
     assert_eq!(results(&mut record, "3b"), []);
     record.lag.p99 = 50 * MS;
-    assert_eq!(results(&mut record, "3d"), [(25.0, met), (450.0, busy), (450.0, busy)]);
+    assert_eq!(results(&mut record, "3d"), [(25.0, busy), (450.0, busy), (450.0, busy)]);
 }

@@ -7,13 +7,14 @@ use serde_json::{Value, json};
 
 use super::transactions::Keys;
 use super::{Body, Field, Nanos, Operation, Options, Random, Script, Step, take};
-use crate::run::client::{is_integer, is_list_of};
+use crate::numbers::is_integer;
+use crate::run::client::is_list_of;
 use crate::run::nanos;
 
 /// The mean time between two restarts of one client.
 const CRASH_INTERVAL: Nanos = 30_000_000_000;
 
-/// The pause between two final polls of one client.
+/// The mean pause between two final polls of one client.
 const POLL_INTERVAL: Nanos = 200_000_000;
 
 /// An offset for each key.
@@ -46,6 +47,8 @@ struct Consumer {
 
 pub(super) struct Kafka {
     keys: Keys,
+    /// The send or poll from which an `assign` took its key. As in Jepsen, it comes next.
+    postponed: Option<(u64, Option<u32>)>,
     consumers: Vec<Consumer>,
     /// The highest offset that a successful send or poll showed.
     highest: Offsets,
@@ -60,6 +63,7 @@ impl Kafka {
     pub fn new(options: &Options) -> Kafka {
         Kafka {
             keys: Keys::new(options),
+            postponed: None,
             consumers: vec![Consumer::default(); options.test.concurrency],
             highest: Offsets::new(),
             highest_polled: Offsets::new(),
@@ -135,7 +139,9 @@ impl Script for Kafka {
             return Operation::new("crash", Value::Null);
         }
         let is_assign = random.random_ratio(1, 64);
-        match self.keys.draw(random) {
+        let next = self.postponed.unwrap_or_else(|| self.keys.draw(random));
+        self.postponed = is_assign.then_some(next);
+        match next {
             (key, _) if is_assign => Operation::new("assign", self.assignment(key.to_string(), random)),
             (key, Some(message)) => Operation::new("send", json!([["send", key.to_string(), message]])),
             (_, None) => Operation::new("poll", json!([["poll"]])),
