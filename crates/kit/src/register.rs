@@ -16,7 +16,7 @@ use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-use crate::client::{Call, Calls};
+use crate::client::{Call, Caller, Calls, Fallback, Timeout};
 use crate::readings::RealTime;
 use crate::words::TextOr;
 
@@ -162,8 +162,7 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
     pub fn on<P: Registers<Version = V>>(&mut self, event: Event<'_, P>, ctx: &mut Ctx<'_, P>) {
         match event {
             Event::Op { id, op, at } => {
-                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
-                self.next(ctx);
+                self.submit_call(&(), Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx);
             }
             Event::Timer(_) => {
                 let me = ctx.me();
@@ -172,8 +171,8 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
                         "{me} gives up without an answer, and does not know whether its call took effect."
                     )
                 });
-                self.calls.try_next_server(ctx.server_count());
-                self.done(Ret::NoAnswer, None, ctx);
+                self.record(&Ret::NoAnswer, None);
+                self.give_up(&(), Ret::NoAnswer, ctx);
             }
             Event::Message { .. } => {}
         }
@@ -183,28 +182,20 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
     pub fn on_answer<P: Registers<Version = V>>(&mut self, answer: &Answer<V>, ctx: &mut Ctx<'_, P>) {
         // An answer that comes twice, or after its client has given up, is none.
         if self.calls.current().is_some_and(|call| call.id == answer.id) {
-            ctx.cancel(P::patience());
-            self.done(answer.ret.clone(), answer.version.clone(), ctx);
+            self.record(&answer.ret, answer.version.clone());
+            self.answer(&(), answer.ret.clone(), ctx);
         }
     }
 
-    fn next<P: Registers<Version = V>>(&mut self, ctx: &mut Ctx<'_, P>) {
-        let Some(Call { id, op, .. }) = self.calls.start_next().cloned() else { return };
-        ctx.send(self.calls.server(), P::ask(id, op));
-        ctx.set_timer(P::patience(), PATIENCE, PATIENCE);
-    }
-
-    fn done<P: Registers<Version = V>>(&mut self, ret: Ret, version: Option<V>, ctx: &mut Ctx<'_, P>) {
-        let Some(Call { id, op, .. }) = self.calls.finish() else { return };
-        let (is_read, value) = match (&op, &ret) {
+    fn record(&mut self, ret: &Ret, version: Option<V>) {
+        let Some(Call { op, .. }) = self.calls.current() else { return };
+        let (is_read, value) = match (op, ret) {
             (Op::Put(_, value), Ret::Ok) => (false, Some(value.clone())),
             (Op::Get(_), Ret::Value(value)) => (true, value.clone()),
             _ => (false, None),
         };
         let count = self.told.get(op.key()).map_or(0, |told| told.count) + 1;
         self.told.insert(op.key().clone(), LastAnswer { count, is_read, value: version.zip(value) });
-        ctx.reply(id, ret);
-        self.next(ctx);
     }
 
     /// Its memory for the inspector.
@@ -218,6 +209,22 @@ impl<V: Clone + Debug + Ord + Hash + Send + Sync> Client<V> {
             Some((_, value)) => view.field("knows", format!("{key}={value}")),
             None => view,
         })
+    }
+}
+
+impl<V, P: Registers<Version = V>> Caller<P> for Client<V> {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(_: &(), ctx: &Ctx<'_, P>) -> Timeout<P::Timer> {
+        Timeout::new(P::patience(), PATIENCE, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<P::Msg> {
+        self.calls.current().map(|call| P::ask(call.id, call.op.clone()))
     }
 }
 

@@ -1,12 +1,17 @@
-//! What every client does alike: one call at a time, the rest in a queue, and a server to ask next.
-//!
-//! This part knows no protocol: it decides *which* call goes to *which* server, and the protocol's client sends the
-//! message, sets the timer and judges the answer. A client that hears "not me, ask D" follows the hint
-//! ([`Calls::redirect`]); one that hears nothing in time goes round the servers ([`Calls::try_next_server`]).
+//! The logic that clients share. [`Calls`] decides which call goes to which server. [`Caller`] adds time-out, retry and redirect,
+//! with the protocol's own messages and timers. [`Rotation`] makes sure that hints keep a client from no server.
+
+mod caller;
+mod rotation;
+
+use std::sync::Arc;
 
 use lightcone_sim::ids::{NodeId, OpId};
 
+pub use self::caller::{Caller, Fallback, Timeout};
+pub use self::rotation::Rotation;
 use crate::list::List;
+use crate::replicated::{Op, Request, Serial};
 
 /// An operation that someone asked this client for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -27,12 +32,13 @@ pub struct Calls<O: Clone> {
     current: Option<Call<O>>,
     waiting: List<Call<O>>,
     server: NodeId,
+    rotation: Rotation,
 }
 
 impl<O: Clone> Calls<O> {
     /// No calls yet; the first one goes to `server`.
     pub fn new(server: NodeId) -> Calls<O> {
-        Calls { current: None, waiting: List::new(), server }
+        Calls { current: None, waiting: List::new(), server, rotation: Rotation::default() }
     }
 
     /// Puts a call at the end of the queue.
@@ -92,9 +98,36 @@ impl<O: Clone> Calls<O> {
         self.server = NodeId::server(if next < servers { next as u16 } else { 0 });
     }
 
-    /// The call under way has its answer (or is given up); nothing is under way any more.
+    /// Goes on to the next of so many servers, unless hints have led the client there too often: see [`Rotation`].
+    pub fn seek_leader(&mut self, servers: usize) {
+        self.try_next_server(servers);
+        self.server = self.rotation.choose(self.server, (0..servers as u16).map(NodeId::server));
+    }
+
+    fn fall_back(&mut self, fallback: Fallback, servers: usize) {
+        match fallback {
+            Fallback::Next(among) => self.try_next_server(among),
+            Fallback::SeekLeader => self.seek_leader(servers),
+            Fallback::Same | Fallback::All => {}
+        }
+    }
+
+    /// Ends the call under way, and the search for a leader.
     pub fn finish(&mut self) -> Option<Call<O>> {
+        self.rotation = Rotation::default();
         self.current.take()
+    }
+
+    /// Ends the call under way without an answer. The next call goes on with the search for a leader.
+    pub fn abandon(&mut self) -> Option<Call<O>> {
+        self.current.take()
+    }
+}
+
+impl Calls<Op> {
+    /// The call under way as a request to a replicated state machine.
+    pub fn numbered(&self, client: NodeId, serial: Serial) -> Option<Arc<Request>> {
+        self.current().map(|call| Arc::new(Request { client, serial, id: call.id, op: call.op.clone() }))
     }
 }
 

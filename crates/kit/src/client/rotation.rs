@@ -1,0 +1,33 @@
+//! Keeps a client that follows hints from going in circles.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::sorted::Map;
+
+/// A server gets a second try, because its first hint may have come just before an election.
+const TRIES: u8 = 2;
+
+/// Counts the retries that each server has had since the client's last answer.
+///
+/// "After a time-out, ask the next server" is not enough for a client that follows hints. If the next server is cut off together
+/// with a deposed leader, it sends the client back there for ever. So no server gets a third retry before each has had one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Rotation {
+    retries: Map<NodeId, u8>,
+}
+
+impl Rotation {
+    /// Chooses the server for a retry: `next`, or if that has had its tries, the first untried server after it.
+    pub fn choose(&mut self, next: NodeId, servers: impl Iterator<Item = NodeId>) -> NodeId {
+        let untried = servers.filter(|server| !self.retries.contains_key(server));
+        let chosen = match untried.min_by_key(|&server| (server < next, server)) {
+            Some(untried) if self.retries.get(&next) == Some(&TRIES) => untried,
+            Some(_) => next,
+            None => {
+                self.retries.clear();
+                next
+            }
+        };
+        *self.retries.or_default(chosen) += 1;
+        chosen
+    }
+}
