@@ -120,7 +120,7 @@ pub(crate) enum Command {
     /// Try to break a protocol: run many hostile variations of a scenario, and shrink the first failure to a short story.
     ///
     /// Each run has its own faults, options, size and operations, except those that the flags or a scenario file fix. It is judged
-    /// on what the protocol promises: its invariants, a consistency model, and service after healing.
+    /// on what the protocol promises: its invariants, a consistency model, and service during and after faults.
     ///
     /// Exit codes: 0 nothing found, 1 found, 2 bad input.
     #[command(mut_arg("scenario", |arg| arg.required(false).default_value("").hide_default_value(true).help("A protocol's name, a scenario file, a link, or `-` for standard input")))]

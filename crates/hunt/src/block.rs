@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use lightcone_sim::promise::Guarantee;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -14,7 +15,7 @@ use crate::coverage::{Moments, Situation};
 use crate::dice::Dice;
 use crate::draw::{self, Mix};
 use crate::hunt::Hunt;
-use crate::trial::{Finding, Trial};
+use crate::trial::{Finding, Scope, Trial};
 
 /// The number of runs in a block. Blocks share nothing.
 pub const BLOCK: u64 = 2_000;
@@ -24,6 +25,9 @@ const LAST_EVENT: usize = 1_200;
 
 /// A block begins with so many runs that have few faults, because their failures shrink well. Then storms are mixed in.
 const CALM_RUNS: u64 = 200;
+
+/// This percentage of runs get a second ending, with a fault that lasts.
+const LASTING: u64 = 8;
 
 /// A situation keeps runs of so many systems.
 const SYSTEMS: usize = 4;
@@ -149,8 +153,23 @@ impl Block {
         if let Some(failure) = judgement.failure {
             return Some(Finding { scenario: trial.scenario, failure });
         }
+        let finding = self.try_lasting_fault(&trial, &mut Dice::new(!seed));
         self.learn(trial, plan, dice);
-        None
+        finding
+    }
+
+    /// Judges service during faults, on a second ending of some runs. No chain goes on from there, because the fault never ends.
+    fn try_lasting_fault(&mut self, parent: &Trial, dice: &mut Dice) -> Option<Finding> {
+        let scope = Scope { only: Some(Guarantee::ServiceDuringFaults), ..self.hunt.scope };
+        let is_wanted =
+            self.hunt.scope.only.map_or_else(|| dice.percent(LASTING), |only| Some(only) == scope.only);
+        if !is_wanted {
+            return None;
+        }
+        let scenario = draw::lasting_fault(parent, dice)?;
+        let (trial, judgement) = Trial::until_served_in(&self.hunt, scenario, scope).ok()?;
+        self.tally.events += trial.session.trace().order().len() as u64;
+        Some(Finding { scenario: trial.scenario, failure: judgement.failure? })
     }
 
     /// The next run of the present chain, or the first of another.

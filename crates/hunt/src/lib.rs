@@ -6,7 +6,7 @@
 //! | what to hunt | [`Hunt`] |
 //! | draw a system, then add faults at moments of its run | `draw` |
 //! | go on from runs that reached something new | [`Block`], `coverage` |
-//! | judge invariants, clients' history, convergence, and service after healing | [`judge`] |
+//! | judge invariants, clients' history, convergence, and service during and after faults | [`judge`] |
 //! | remove all that the failure does not need | [`Shrinker`] |
 //! | tell it | [`story`] |
 //!
@@ -22,6 +22,7 @@ mod dice;
 mod draw;
 mod history;
 mod hunt;
+mod quorum;
 mod script;
 mod search;
 mod service;

@@ -1,4 +1,4 @@
-//! Judges service after healing.
+//! Judges service during faults and after healing.
 
 use lightcone_check::{Outcome, runs};
 use lightcone_sim::ids::{EventId, NodeId};
@@ -9,8 +9,8 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, OpRecord, Trace};
 
-use crate::script;
 use crate::trial::Evidence;
+use crate::{quorum, script};
 
 /// A healed system has so long to serve each client.
 pub(crate) const GRACE: Ns = Ns::s(10);
@@ -25,7 +25,48 @@ pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &P
     if !is_healed(trace, scenario, promises, from) {
         return None;
     }
-    let client = clients(trace).find(|&client| {
+    unserved(session, scenario, from, "all servers are up and all links work", |_| true)
+}
+
+/// The time that a quorum has to serve each client. A client may have to wait for each missing server in turn.
+pub(crate) fn quorum_grace(scenario: &Scenario) -> Ns {
+    GRACE.max(Ns::s(scenario.nodes.into()))
+}
+
+/// A client that has called throughout the last [`quorum_grace`] of a run, could reach a quorum, and was not served.
+pub(crate) fn violation_during_faults(
+    session: &dyn Session,
+    scenario: &Scenario,
+    promises: &Promises,
+) -> Option<Evidence> {
+    let trace = session.trace();
+    let from = Ns(scenario.until.0.checked_sub(quorum_grace(scenario).0)?);
+    // After a change of members, the declared quorum may be none.
+    let changes_members =
+        || trace.ops().filter_map(|call| session.op(call.id)).any(|(op, _)| op.contains("remove-server "));
+    if !is_steady(trace, scenario, promises, from)
+        || is_healed(trace, scenario, promises, from)
+        || changes_members()
+    {
+        return None;
+    }
+    let servers = quorum::find(trace, promises, from)?;
+    let names: Vec<String> = servers.iter().map(NodeId::to_string).collect();
+    let although = format!("it can reach a working quorum ({})", names.join(", "));
+    unserved(session, scenario, from, &although, |client| {
+        quorum::is_open_to(trace, scenario, &servers, client, from)
+    })
+}
+
+fn unserved(
+    session: &dyn Session,
+    scenario: &Scenario,
+    from: Ns,
+    although: &str,
+    is_entitled: impl Fn(NodeId) -> bool,
+) -> Option<Evidence> {
+    let (trace, until) = (session.trace(), scenario.until);
+    let client = clients(trace).filter(|&client| is_entitled(client)).find(|&client| {
         let is_calling = |at: Ns| {
             calls(trace, client).any(|(_, began, ended)| {
                 began <= at && (began + RECENT >= at || ended.is_none_or(|ended| ended >= at))
@@ -38,7 +79,8 @@ pub(crate) fn violation(session: &dyn Session, scenario: &Scenario, promises: &P
     let (op, answer) = session.op(call.id)?;
     let fate = answer.map_or_else(|| "is still open".to_owned(), |answer| format!("got “{answer}”"));
     let text = format!(
-        "{client} is not served for {GRACE}, although all servers are up and all links work. Its call “{op}” at {began} {fate}."
+        "{client} is not served for {}, although {although}. Its call “{op}” at {began} {fate}.",
+        until - from
     );
     Some((scenario.named_of_all(text), until, None))
 }
@@ -54,16 +96,22 @@ pub(crate) fn are_all_served(session: &dyn Session, since: Ns) -> bool {
 
 /// Whether no fault is left from this time on.
 pub(crate) fn is_healed(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
+    is_steady(trace, scenario, promises, from)
+        && trace.cuts().iter().all(|cut| cut.to.0 <= from)
+        && (0..scenario.nodes).all(|server| trace.status(NodeId::server(server), Key::end_of(from)).is_some())
+}
+
+/// Whether no fault begins or ends after this time, and only crashes and cuts last.
+fn is_steady(trace: &Trace, scenario: &Scenario, promises: &Promises, from: Ns) -> bool {
     // A crash inside a step can come later than its entry says.
     let is_steady = |node: NodeId| {
         let events = trace.lane(node).map_or(&[][..], |lane| &lane.events);
         let mut late = events.iter().rev().take_while(|event| event.at() > from);
-        trace.status(node, Key::end_of(from)).is_some() && late.all(|event| event.kind.is_activation())
+        late.all(|event| event.kind.is_activation())
     };
     script::last_fault(scenario) <= from
         && script::do_all_faults_end(scenario)
         && promises.hazards_of_network(&scenario.network) == Hazards::NONE
-        && trace.cuts().iter().all(|cut| cut.to.0 <= from)
         && (0..scenario.nodes).map(NodeId::server).all(is_steady)
 }
 

@@ -46,7 +46,7 @@ impl Failure {
 
     /// Whether the clients' history shows it. An invariant and convergence are judged on the servers' state.
     pub fn is_of_clients(&self) -> bool {
-        matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service)
+        matches!(self.guarantee, Guarantee::Model(_) | Guarantee::Service | Guarantee::ServiceDuringFaults)
             && convergence::field(self.guarantee).is_none()
     }
 
@@ -161,6 +161,9 @@ impl Case<'_> {
                         None
                     }),
                 Guarantee::Service => service::violation(self.session, self.scenario, self.promises),
+                Guarantee::ServiceDuringFaults => {
+                    service::violation_during_faults(self.session, self.scenario, self.promises)
+                }
                 _ => None,
             };
             judgement.failure =
@@ -240,18 +243,25 @@ impl Trial {
     ) -> Result<(Trial, Judgement), BadScenario> {
         let calm = script::last_fault(&scenario);
         let least = scenario.until.max(calm + AFTERMATH).min(MAX_UNTIL);
-        let until = least.max(calm + service::GRACE).min(MAX_UNTIL);
+        let is_lasting = scope.only == Some(Guarantee::ServiceDuringFaults);
+        // An answer that is under way when a lasting fault begins proves nothing.
+        let (since, grace) = if is_lasting {
+            (calm + AFTERMATH, service::quorum_grace(&scenario))
+        } else {
+            (calm, service::GRACE)
+        };
+        let until = least.max(since + grace).min(MAX_UNTIL);
         // Convergence is due only after the last call, and the workload may go on after the last fault.
         let converges = hunt.promises.list.iter().any(|one| convergence::field(one.guarantee).is_some());
         let until = if converges { (until + service::GRACE).min(MAX_UNTIL) } else { until };
         let trial = Trial::start(hunt, Scenario { until, ..scenario })?;
         let field = trial.case().converging_field(scope);
-        let waits = trial.case().is_service_judged(scope);
+        let waits = is_lasting || trial.case().is_service_judged(scope);
         let network = trial.promises.hazards_of_network(&trial.scenario.network);
         let is_unsettled = |Trial { session, .. }: &Trial| {
             let differ =
                 |field| convergence::difference(&**session, field, session.trace().reached()).is_some();
-            waits && !service::are_all_served(&**session, calm) || field.is_some_and(differ)
+            waits && !service::are_all_served(&**session, since) || field.is_some_and(differ)
         };
         let most = if network == Hazards::NONE { until } else { calm + PATIENCE };
         let (trial, judgement) =

@@ -61,12 +61,20 @@ pub fn voided(promises: &Promises, scenario: &Scenario) -> Vec<String> {
     let sentence = |(beyond, names)| {
         format!("The faults of this run include {beyond}. The protocol does not promise {names} then.")
     };
-    let is_served = |promise: &Promise| {
-        promise.guarantee == Guarantee::Service && promise.under.is_some_and(|under| hazards.is_within(under))
+    let holds = |guarantee| {
+        let is_kept = |promise: &Promise| {
+            promise.guarantee == guarantee && promise.under.is_some_and(|under| hazards.is_within(under))
+        };
+        promises.list.iter().any(is_kept)
     };
-    let unhealed = stays_down(scenario).filter(|_| promises.list.iter().any(is_served)).map(|node| {
+    let unhealed = stays_down(scenario).filter(|_| holds(Guarantee::Service)).map(|node| {
         let node = scenario.named_of_all(node.to_string());
-        format!("{node} stays down. The protocol promises service only once all faults are over.")
+        let condition = if holds(Guarantee::ServiceDuringFaults) {
+            "while the client reaches a quorum"
+        } else {
+            "once all faults are over"
+        };
+        format!("{node} stays down. The protocol promises service only {condition}.")
     });
     groups.into_iter().map(sentence).chain(unhealed).collect()
 }
@@ -137,6 +145,10 @@ mod tests {
         assert_eq!(
             voided(&promises, &scenario),
             ["C stays down. The protocol promises service only once all faults are over."]
+        );
+        assert_eq!(
+            voided(&promises.clone().service_during_faults(Hazards::ASYNCHRONOUS), &scenario),
+            ["C stays down. The protocol promises service only while the client reaches a quorum."]
         );
         scenario.push(Ns::s(2), Action::Recover { node });
         assert!(voided(&promises, &scenario).is_empty());

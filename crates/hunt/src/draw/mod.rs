@@ -1,6 +1,7 @@
 //! Draws runs: a system to begin with, and faults to add to a run.
 
 mod faults;
+mod lasting;
 mod messages;
 mod storm;
 mod system;
@@ -10,6 +11,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 use self::faults::{Aim, Kind};
+pub(crate) use self::lasting::lasting_fault;
 pub(crate) use self::storm::storm;
 pub use self::system::setting_value;
 pub(crate) use self::system::system;

@@ -31,7 +31,10 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
         if !hunt.is_own || dice.percent(50) {
             scenario.script.retain(script::is_call);
         }
-        let serves = promises.list.iter().any(|promise| promise.guarantee == Guarantee::Service);
+        let serves = promises
+            .list
+            .iter()
+            .any(|promise| matches!(promise.guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults));
         if !hunt.fixed.workload {
             clients(&mut scenario, &promises, serves, dice);
         }
@@ -99,7 +102,9 @@ pub fn setting_value(text: &str) -> Value {
 
 /// The faults that one of the promises tolerates. Beyond the promises, one or two other kinds are added.
 fn hazards(hunt: &Hunt, promises: &Promises, dice: &mut Dice) -> Hazards {
-    let promised: Vec<Hazards> = promises.list.iter().filter_map(|promise| promise.under).collect();
+    // Service during faults has faults of its own: see `lasting_fault`.
+    let drawn = promises.list.iter().filter(|promise| promise.guarantee != Guarantee::ServiceDuringFaults);
+    let promised: Vec<Hazards> = drawn.filter_map(|promise| promise.under).collect();
     let mut hazards = dice.pick(&promised).copied().unwrap_or(Hazards::NONE);
     let others: Vec<Hazard> = Hazards::ALL.beyond(hazards).iter().filter(|_| hunt.scope.is_beyond).collect();
     for _ in 0..dice.one_of([1, 1, 2, others.len()]) {

@@ -146,9 +146,11 @@ impl Shrinker {
             return true;
         };
         if let Some(mut scenario) = edited {
-            // These two fail at the end of a run, however long it is.
+            // Service and convergence fail at the end of a run, however long it is.
             let guarantee = best.failure.guarantee;
-            if guarantee != Guarantee::Service && convergence::field(guarantee).is_none() {
+            if !matches!(guarantee, Guarantee::Service | Guarantee::ServiceDuringFaults)
+                && convergence::field(guarantee).is_none()
+            {
                 scenario.until = scenario.until.max(best.failure.at + SLACK);
             }
             self.attempt(scenario, is_random);
@@ -185,7 +187,7 @@ impl Shrinker {
         let mut aims = self.best.as_ref().map_or_else(Vec::new, |best| aim::aims(&best.trial, &scenario));
         for _ in 0..=aims.len().min(6) {
             let played = match scope.only {
-                Some(Guarantee::Service) => Trial::until_served_in(
+                Some(Guarantee::Service | Guarantee::ServiceDuringFaults) => Trial::until_served_in(
                     &self.hunt,
                     Scenario { until: Ns::ZERO, ..scenario.clone() },
                     scope,

@@ -22,6 +22,8 @@ pub enum Guarantee {
     Model(&'static str),
     /// Once all faults are over, each client that calls is served.
     Service,
+    /// While the other servers stay down or cut off, a [quorum](Promises::quorum) serves each client that can reach it.
+    ServiceDuringFaults,
 }
 
 impl fmt::Display for Guarantee {
@@ -30,6 +32,7 @@ impl fmt::Display for Guarantee {
             Guarantee::Invariants => "invariants",
             Guarantee::Invariant(name) | Guarantee::Model(name) => name,
             Guarantee::Service => "service after healing",
+            Guarantee::ServiceDuringFaults => "service during faults",
         })
     }
 }
@@ -53,6 +56,9 @@ pub struct Promises {
     pub list: Vec<Promise>,
     /// A crash or a lie of more servers than this is [`Hazard::ManyCrashes`] or [`Hazard::ManyLiars`]. `None`: a minority.
     pub faulty: Option<u16>,
+    /// `(needed, group)`: service during faults needs so many servers of each group of consecutive servers. `None`: a majority of
+    /// all servers.
+    pub quorum: Option<(u16, u16)>,
     /// The longest latency that the protocol's time-outs allow for. A longer one is a [`Hazard::Delay`].
     pub latency: Ns,
     /// Whether the protocol needs each link to keep its messages in order. Then a latency that varies is a [`Hazard::Delay`].
@@ -84,6 +90,7 @@ impl Promises {
         Promises {
             list: vec![Promise { guarantee: Guarantee::Invariants, under: under.into() }],
             faulty: None,
+            quorum: None,
             latency: Ns::ms(40),
             is_in_order: false,
             time_server: None,
@@ -113,6 +120,16 @@ impl Promises {
     /// Clients are served once these faults are over. `None`: not with these parameters.
     pub fn service(self, under: impl Into<Option<Hazards>>) -> Promises {
         self.and(Guarantee::Service, under.into())
+    }
+
+    /// A quorum serves the clients that can reach it, in runs with these faults. `None`: not with these parameters.
+    pub fn service_during_faults(self, under: impl Into<Option<Hazards>>) -> Promises {
+        self.and(Guarantee::ServiceDuringFaults, under.into())
+    }
+
+    /// Sets [`Promises::quorum`].
+    pub fn quorum(self, needed: u16, group: u16) -> Promises {
+        Promises { quorum: Some((needed, group)), ..self }
     }
 
     /// Sets [`Promises::faulty`].
@@ -165,7 +182,16 @@ impl Promises {
     /// The promises in words, with one sentence for all that tolerate the same faults.
     pub fn sentences(&self) -> Vec<String> {
         let mut groups: Vec<(Option<Hazards>, Vec<String>)> = Vec::new();
+        let mut by_quorum = None;
         for Promise { guarantee, under } in &self.list {
+            if *guarantee == Guarantee::ServiceDuringFaults && under.is_some() {
+                let quorum = self.quorum.map_or_else(
+                    || "a majority".to_owned(),
+                    |(needed, group)| format!("{needed} of each {group} servers"),
+                );
+                by_quorum = Some((*under, vec![format!("{guarantee}, if the client reaches {quorum}")]));
+                continue;
+            }
             match groups.iter_mut().find(|(other, _)| other == under) {
                 Some((_, names)) => names.push(guarantee.to_string()),
                 None => groups.push((*under, vec![guarantee.to_string()])),
@@ -175,7 +201,7 @@ impl Promises {
             let faults = under.map_or_else(|| "not promised".to_owned(), |under| self.faults_in_words(under));
             format!("{}: {faults}", names.join(", "))
         };
-        groups.into_iter().map(sentence).collect()
+        groups.into_iter().chain(by_quorum).map(sentence).collect()
     }
 
     fn faults_in_words(&self, under: Hazards) -> String {

@@ -1,0 +1,50 @@
+//! Draws a fault that never ends, but leaves a quorum.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::promise::Guarantee;
+use lightcone_sim::protocol::Weight;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+
+use crate::dice::Dice;
+use crate::quorum;
+use crate::script::Writer;
+use crate::trial::Trial;
+
+/// The same run, but the servers that a quorum can spare crash or are cut off for good. Clients keep their links.
+/// `None`: the protocol promises no service then.
+pub(crate) fn lasting_fault(parent: &Trial, dice: &mut Dice) -> Option<Scenario> {
+    let Trial { promises, session, .. } = parent;
+    let under = promises.list.iter().find(|one| one.guarantee == Guarantee::ServiceDuringFaults)?.under?;
+    let end = parent.scenario.until.0 / Ns::ms(1).0;
+    let (trace, at) = (session.trace(), dice.ms(end / 2, end));
+    let leads = |&node: &NodeId| {
+        trace.status(node, Key::end_of(at)).is_some_and(|status| status.weight == Weight::Thick)
+    };
+    let (mut groups, needed) = quorum::groups(trace, promises);
+    let mut missing = Vec::new();
+    for group in &mut groups {
+        while group.len() > needed && (missing.is_empty() || dice.percent(85)) {
+            let leader = group.iter().position(leads).filter(|_| dice.percent(75));
+            missing.push(group.remove(leader.unwrap_or_else(|| dice.place(group.len()))));
+        }
+    }
+    if missing.is_empty() {
+        return None;
+    }
+    missing.sort();
+    let mut scenario = Scenario { until: at, ..parent.scenario.clone() };
+    let mut writer = Writer::new(&mut scenario);
+    if dice.percent(75) {
+        writer.push(
+            at,
+            Action::Partition { groups: vec![groups.concat(), missing], until: None, one_way: false },
+        );
+    } else {
+        for node in missing {
+            writer.push(at, Action::Crash { node });
+        }
+    }
+    promises.hazards(&scenario).is_within(under).then_some(scenario)
+}

@@ -1,0 +1,60 @@
+//! Finds the quorum that a lasting fault leaves.
+
+use lightcone_sim::ids::NodeId;
+use lightcone_sim::order::Key;
+use lightcone_sim::promise::Promises;
+use lightcone_sim::scenario::{Action, Scenario};
+use lightcone_sim::time::Ns;
+use lightcone_sim::trace::Trace;
+
+use crate::coverage::servers;
+
+/// The groups of servers, and how many of each make a quorum.
+pub(crate) fn groups(trace: &Trace, promises: &Promises) -> (Vec<Vec<NodeId>>, usize) {
+    let count = trace.nodes().servers;
+    let (needed, group) = promises.quorum.unwrap_or((count / 2 + 1, count));
+    let all: Vec<NodeId> = servers(trace).collect();
+    (all.chunks(group.max(1).into()).map(<[NodeId]>::to_vec).collect(), needed.into())
+}
+
+/// Running servers that make a quorum, with all links among them and none to any other running server.
+///
+/// A server that keeps some links can depose leaders for ever, so a partial partition leaves no such quorum.
+pub(crate) fn find(trace: &Trace, promises: &Promises, from: Ns) -> Option<Vec<NodeId>> {
+    let (groups, needed) = groups(trace, promises);
+    let up: Vec<NodeId> =
+        servers(trace).filter(|&node| trace.status(node, Key::end_of(from)).is_some()).collect();
+    up.iter().find_map(|&first| {
+        let side: Vec<NodeId> =
+            up.iter().copied().filter(|&other| links(trace, first, other, from) == [true; 2]).collect();
+        let has_enough =
+            |group: &Vec<NodeId>| group.iter().filter(|node| side.contains(node)).count() >= needed;
+        let is_apart = |&member: &NodeId| {
+            up.iter().all(|other| links(trace, member, *other, from) == [side.contains(other); 2])
+        };
+        (groups.iter().all(has_enough) && side.iter().all(is_apart)).then_some(side)
+    })
+}
+
+/// Whether a client has all its links to a quorum, and the script sends none of its calls elsewhere.
+pub(crate) fn is_open_to(
+    trace: &Trace,
+    scenario: &Scenario,
+    quorum: &[NodeId],
+    client: NodeId,
+    from: Ns,
+) -> bool {
+    let is_sent_elsewhere = scenario.script.iter().any(|entry| match entry.action {
+        Action::Op { client: caller, node: Some(server), .. } => {
+            entry.at > from && caller == client && !quorum.contains(&server)
+        }
+        _ => false,
+    });
+    !is_sent_elsewhere && quorum.iter().all(|&server| links(trace, client, server, from) == [true; 2])
+}
+
+/// For each direction between two nodes, whether it works from this time on.
+fn links(trace: &Trace, one: NodeId, other: NodeId, from: Ns) -> [bool; 2] {
+    [(one, other), (other, one)]
+        .map(|link| trace.cuts().iter().all(|cut| (cut.sender, cut.receiver) != link || cut.to.0 <= from))
+}
