@@ -31,10 +31,7 @@ impl Producer {
             Event::Op { id, op, at } => {
                 self.calls.submit(Call { id, op, at: at.filter(|node| *node < kafka.controller()) });
             }
-            Event::Timer(_) => {
-                self.calls.try_next_server(usize::from(kafka.brokers));
-                self.finish("no answer".to_owned(), ctx);
-            }
+            Event::Timer(_) => self.give_up(kafka, "no answer", ctx),
             Event::Message { msg: Msg::Answer(id, answer), .. }
                 if self.calls.current().is_some_and(|call| call.id == *id) =>
             {
@@ -78,8 +75,7 @@ impl Producer {
             }
             Answer::TooFewReplicas => {
                 // That broker may have been deposed without knowing it.
-                self.calls.try_next_server(usize::from(kafka.brokers));
-                self.finish("refused: too few replicas".to_owned(), ctx);
+                self.give_up(kafka, "refused: too few replicas", ctx);
             }
         }
     }
@@ -87,6 +83,15 @@ impl Producer {
     fn send(&self, ctx: &mut Ctx<'_, Kafka>) {
         if let Some(call) = self.calls.current() {
             ctx.send(self.calls.server(), Msg::Request(call.id, call.op.clone()));
+        }
+    }
+
+    /// Ends the call without success. The next call goes to another broker.
+    fn give_up(&mut self, kafka: &Kafka, answer: &str, ctx: &mut Ctx<'_, Kafka>) {
+        self.calls.seek_leader(usize::from(kafka.brokers));
+        ctx.cancel(Timer::Patience);
+        if let Some(call) = self.calls.abandon() {
+            ctx.reply(call.id, answer.to_owned());
         }
     }
 
