@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ecow::{EcoString, eco_format};
 use lightcone_consistency::backup::log::Version;
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::register::{self, Answer, PATIENCE, Ret};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
@@ -38,7 +38,7 @@ impl Client {
         let current = self.calls.current().map(|call| call.id);
         let ret = match event {
             Event::Op { id, op, at } => {
-                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
+                self.submit_call(&(), Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx);
                 None
             }
             Event::Message { msg: Msg::Answer(answer), .. } if current == Some(answer.id) => {
@@ -51,21 +51,13 @@ impl Client {
             }
             Event::Message { .. } => None,
             Event::Timer(_) => {
-                self.calls.try_next_server(ctx.server_count());
-                Some(Ret::NoAnswer.to_string())
+                // Saved scripts that crash inside this step count the cancel among its effects.
+                ctx.cancel(Timer::Patience);
+                return self.give_up(&(), Ret::NoAnswer.to_string(), ctx);
             }
         };
-        if let Some((id, ret)) = current.zip(ret) {
-            self.calls.finish();
-            ctx.cancel(Timer::Patience);
-            ctx.reply(id, ret);
-        }
-        if let Some(Call { id, op, .. }) = self.calls.start_next().cloned() {
-            if let Op::Register(register::Op::Put(key, value)) = &op {
-                self.ledger.attempt(&eco_format!("{key}={value}"));
-            }
-            ctx.send(self.calls.server(), Msg::Ask(id, op));
-            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+        if let Some(ret) = ret {
+            self.answer(&(), ret, ctx);
         }
     }
 
@@ -90,5 +82,27 @@ impl Client {
             .field("asks", self.calls.server())
             .field("acknowledged", self.acknowledged.len())
             .field("last tally", self.tally.text_or("none"))
+    }
+}
+
+impl Caller<Failover> for Client {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(_: &(), ctx: &Ctx<'_, Failover>) -> Timeout<Timer> {
+        Timeout::new(Timer::Patience, PATIENCE, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.calls.current().map(|call| Msg::Ask(call.id, call.op.clone()))
+    }
+
+    fn prepare(&mut self, _: &(), _: &mut Ctx<'_, Failover>) {
+        if let Some(Call { op: Op::Register(register::Op::Put(key, value)), .. }) = self.calls.current() {
+            self.ledger.attempt(&eco_format!("{key}={value}"));
+        }
     }
 }
