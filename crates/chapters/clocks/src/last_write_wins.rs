@@ -9,7 +9,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::readings::{RealTime, ms};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -321,42 +321,43 @@ impl Client {
         match event {
             Event::Op { id, op, at } => {
                 let any = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
-                self.calls.submit(Call { id, op, at: Some(at.unwrap_or(any)) });
+                self.submit_call(&(), Call { id, op, at: Some(at.unwrap_or(any)) }, ctx);
             }
             Event::Message { msg: Msg::Ok(op, stamp), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
                     return; // It was told before.
                 }
-                if let Some(Call { op: Op::Put(key, value), .. }) = self.calls.finish() {
+                if let Some(Call { op: Op::Put(key, value), .. }) = self.calls.current().cloned() {
                     let count = self.written.get(&key).map_or(0, |(count, ..)| *count);
                     self.written.insert(key, (count + 1, *stamp, value));
                 }
-                ctx.cancel(());
-                ctx.reply(*op, "ok".to_owned());
+                self.answer(&(), "ok".to_owned(), ctx);
             }
             Event::Message { msg: Msg::Value(op, value), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
                     return;
                 }
-                self.calls.finish();
-                ctx.cancel(());
-                ctx.reply(*op, value.clone().unwrap_or_else(|| "nil".to_owned()));
+                self.answer(&(), value.clone().unwrap_or_else(|| "nil".to_owned()), ctx);
             }
             Event::Message { .. } => {}
-            Event::Timer(()) => {
-                self.calls.try_next_server(ctx.server_count());
-                return self.ask(ctx);
-            }
-        }
-        if self.calls.start_next().is_some() {
-            self.ask(ctx);
+            Event::Timer(()) => self.retry(&(), ctx),
         }
     }
+}
 
-    fn ask(&self, ctx: &mut Ctx<'_, LastWriteWins>) {
-        let Some(call) = self.calls.current() else { return };
-        ctx.send(self.calls.server(), Msg::Ask(call.id, call.op.clone()));
-        ctx.set_timer((), PATIENCE, PATIENCE);
+impl Caller<LastWriteWins> for Client {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(_: &(), ctx: &Ctx<'_, LastWriteWins>) -> Timeout<()> {
+        Timeout::new((), PATIENCE, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.calls.current().map(|call| Msg::Ask(call.id, call.op.clone()))
     }
 }
 

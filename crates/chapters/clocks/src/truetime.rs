@@ -9,7 +9,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
 use lightcone_kit::readings::{RealTime, ms};
 use lightcone_kit::tree::TreeMap;
@@ -324,29 +324,34 @@ impl Client {
             Event::Op { id, op, at } => {
                 // A call goes to any server: nothing but time has to order them.
                 let any = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
-                self.calls.submit(Call { id, op, at: Some(at.unwrap_or(any)) });
+                self.submit_call(&(), Call { id, op, at: Some(at.unwrap_or(any)) }, ctx);
             }
             Event::Message { msg: Msg::Committed(op, commit, s), .. } => {
                 if self.calls.current().is_none_or(|call| call.id != *op) {
                     return; // It was told before.
                 }
-                self.calls.finish();
-                ctx.cancel(Timer::Patience);
                 (self.acknowledged, self.last) = (self.acknowledged + 1, Some((*s, commit.clone())));
-                ctx.reply(*op, *s);
+                self.answer(&(), *s, ctx);
             }
             Event::Message { .. } => {}
-            Event::Timer(_) => return self.ask(ctx),
-        }
-        if self.calls.start_next().is_some() {
-            self.ask(ctx);
+            Event::Timer(_) => self.retry(&(), ctx),
         }
     }
+}
 
-    fn ask(&self, ctx: &mut Ctx<'_, TrueTime>) {
-        let Some(call) = self.calls.current() else { return };
-        ctx.send(self.calls.server(), Msg::Commit(call.id, call.op.clone()));
-        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+impl Caller<TrueTime> for Client {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Commit> {
+        &mut self.calls
+    }
+
+    fn timeout(_: &(), _: &Ctx<'_, TrueTime>) -> Timeout<Timer> {
+        Timeout::new(Timer::Patience, PATIENCE, Fallback::Same)
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.calls.current().map(|call| Msg::Commit(call.id, call.op.clone()))
     }
 }
 

@@ -276,6 +276,7 @@ impl Protocol for Abd {
         Promises::default()
             .model("linearizable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
             .sizes(&[3, 4, 5])
             .workload(hunted::REGISTERS)
     }

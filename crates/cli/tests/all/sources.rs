@@ -50,6 +50,15 @@ fn a_link_from_a_run_that_differs_says_from_where() {
     assert_eq!((changed.code, changed.err.as_str()), (0, ""));
 }
 
+/// Release 9c1913a made this link. There, the client goes back and forth between C and D, which are cut off.
+#[test]
+fn a_released_link_with_a_trapped_client_opens_and_says_that_its_run_differs() {
+    let said = lightcone(&["run", include_str!("trapped_client_link.txt").trim()]);
+    assert_eq!(said.code, 0);
+    assert!(said.err.contains("this run differs from when it was saved"), "{}", said.err);
+    assert!(said.out.contains("asked to put y 4"), "{}", said.out);
+}
+
 #[test]
 fn what_is_no_scenario_is_exit_code_2_and_one_sentence() {
     let not_utf8 = TempFile::new("bytes.json", "");

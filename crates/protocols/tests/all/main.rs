@@ -6,6 +6,7 @@ mod compare;
 mod hold_all;
 mod hunted;
 mod landmarks;
+mod minorities;
 mod monitors;
 mod names;
 mod paths;

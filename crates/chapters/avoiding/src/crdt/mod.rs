@@ -30,7 +30,7 @@ mod scenarios;
 pub mod text;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::numbers::Gauge;
@@ -218,24 +218,13 @@ impl Crdt {
     fn on_client(&self, calls: &mut Calls<Op>, event: Event<'_, Crdt>, ctx: &mut Ctx<'_, Crdt>) {
         let pending_id = calls.current().map(|call| call.id);
         match event {
-            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Op { id, op, at } => calls.submit_call(&(), Call { id, op, at }, ctx),
             Event::Message { msg: Msg::Answer(id, ret), .. } if pending_id == Some(*id) => {
-                calls.finish();
-                ctx.cancel(Timer::Patience);
-                ctx.reply(*id, ret.clone());
+                calls.answer(&(), ret.clone(), ctx)
             }
-            // Whether it was done nobody knows, and some operations must not be done twice.
-            Event::Timer(_) => {
-                if let Some(call) = calls.finish() {
-                    calls.try_next_server(ctx.server_count());
-                    ctx.reply(call.id, Ret::NoAnswer);
-                }
-            }
+            // The operation may have been done, and some must not be done twice.
+            Event::Timer(_) => calls.give_up(&(), Ret::NoAnswer, ctx),
             Event::Message { .. } => {}
-        }
-        if let Some(call) = calls.start_next().cloned() {
-            ctx.send(calls.server(), Msg::Ask(call.id, call.op));
-            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
         }
     }
 }
@@ -402,5 +391,21 @@ impl Protocol for Crdt {
                 "type=last-writer-wins-map",
             ])
             .workload(ops)
+    }
+}
+
+impl Caller<Crdt> for Calls<Op> {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        self
+    }
+
+    fn timeout(_: &(), ctx: &Ctx<'_, Crdt>) -> Timeout<Timer> {
+        Timeout::new(Timer::Patience, PATIENCE, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.current().map(|call| Msg::Ask(call.id, call.op.clone()))
     }
 }

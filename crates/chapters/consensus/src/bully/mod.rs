@@ -22,7 +22,7 @@ mod explored;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -225,27 +225,12 @@ impl Bully {
     fn on_client(&self, calls: &mut Calls<Who>, event: Event<'_, Bully>, ctx: &mut Ctx<'_, Bully>) {
         let pending_id = calls.current().map(|call| call.id);
         match event {
-            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Op { id, op, at } => calls.submit_call(self, Call { id, op, at }, ctx),
             Event::Message { msg: Msg::Follows(id, coordinator), .. } if pending_id == Some(*id) => {
-                calls.finish();
-                ctx.cancel(Timer::NoAnswer);
-                ctx.reply(*id, Coordinator(*coordinator));
+                calls.answer(self, Coordinator(*coordinator), ctx)
             }
-            Event::Timer(_) => {
-                calls.try_next_server(ctx.server_count());
-                return self.ask(calls, ctx);
-            }
+            Event::Timer(_) => calls.retry(self, ctx),
             Event::Message { .. } => {}
-        }
-        if calls.start_next().is_some() {
-            self.ask(calls, ctx);
-        }
-    }
-
-    fn ask(&self, calls: &Calls<Who>, ctx: &mut Ctx<'_, Bully>) {
-        if let Some(call) = calls.current() {
-            ctx.send(calls.server(), Msg::Who(call.id));
-            ctx.set_timer(Timer::NoAnswer, self.params.silence, self.params.silence);
         }
     }
 }
@@ -392,4 +377,20 @@ impl Protocol for Bully {
 /// A coordinator's colour, which all that follow it have.
 fn colour(coordinator: NodeId) -> u64 {
     u64::from(coordinator.number()) + 1
+}
+
+impl Caller<Bully> for Calls<Who> {
+    type Config = Bully;
+
+    fn calls(&mut self) -> &mut Calls<Who> {
+        self
+    }
+
+    fn timeout(bully: &Bully, ctx: &Ctx<'_, Bully>) -> Timeout<Timer> {
+        Timeout::new(Timer::NoAnswer, bully.params.silence, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.current().map(|call| Msg::Who(call.id))
+    }
 }

@@ -1,6 +1,6 @@
 //! The client: runs one transaction after another.
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::commit::{Decision, Op};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
@@ -33,32 +33,7 @@ impl Client {
         ctx: &mut Ctx<'_, Commit>,
     ) {
         let at = at.filter(|&node| Commit::plays(&commit.managers, node));
-        self.calls.submit(Call { id, op, at });
-        self.start_next(commit, ctx);
-    }
-
-    /// The number is on disk before it is sent, so that no two transactions share one.
-    fn start_next(&mut self, commit: &Commit, ctx: &mut Ctx<'_, Commit>) {
-        if self.calls.start_next().is_some() {
-            ctx.persist(|disk| disk.last = disk.last.saturating_add(1));
-            self.txn = Some(Txn { number: ctx.stable().last, client: ctx.me() });
-            self.send(commit, ctx);
-        }
-    }
-
-    fn send(&self, commit: &Commit, ctx: &mut Ctx<'_, Commit>) {
-        let (Some(txn), Some(Call { op: Op::Run { no }, .. })) = (self.txn, self.calls.current()) else {
-            return;
-        };
-        ctx.send(self.calls.server(), Msg::Run { txn, no: no.clone() });
-        let patience = commit.params.client_timeout;
-        ctx.set_timer(Timer::Retry, patience, patience);
-    }
-
-    /// Any manager can tell how it ended, and the number keeps it from being run twice.
-    pub(super) fn on_timeout(&mut self, commit: &Commit, ctx: &mut Ctx<'_, Commit>) {
-        self.calls.try_next_server(commit.managers.len());
-        self.send(commit, ctx);
+        self.submit_call(commit, Call { id, op, at }, ctx);
     }
 
     pub(super) fn on_outcome(
@@ -72,10 +47,30 @@ impl Client {
             return; // An answer that was given before.
         }
         self.txn = None;
-        ctx.cancel(Timer::Retry);
-        if let Some(call) = self.calls.finish() {
-            ctx.reply(call.id, Ret { txn, decision });
-        }
-        self.start_next(commit, ctx);
+        self.answer(commit, Ret { txn, decision }, ctx);
+    }
+}
+
+impl Caller<Commit> for Client {
+    type Config = Commit;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    /// Any manager can tell the outcome, and the number keeps a transaction from running twice.
+    fn timeout(commit: &Commit, _: &Ctx<'_, Commit>) -> Timeout<Timer> {
+        Timeout::new(Timer::Retry, commit.params.client_timeout, Fallback::Next(commit.managers.len()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        let Op::Run { no } = &self.calls.current()?.op;
+        Some(Msg::Run { txn: self.txn?, no: no.clone() })
+    }
+
+    /// The number is on disk before it is sent, so that no two transactions share one.
+    fn prepare(&mut self, _: &Commit, ctx: &mut Ctx<'_, Commit>) {
+        ctx.persist(|disk| disk.last = disk.last.saturating_add(1));
+        self.txn = Some(Txn { number: ctx.stable().last, client: ctx.me() });
     }
 }

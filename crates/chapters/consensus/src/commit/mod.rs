@@ -44,6 +44,7 @@ mod scenarios;
 
 use std::ops::Range;
 
+use lightcone_kit::client::Caller;
 use lightcone_kit::commit::{Decision, Op, Vote};
 use lightcone_kit::hunted;
 use lightcone_kit::synod::Acceptor;
@@ -332,7 +333,7 @@ impl Protocol for Commit {
             (State::Client(client), Event::Message { msg: Msg::Outcome { txn, decision }, .. }) => {
                 client.on_outcome(self, *txn, *decision, ctx);
             }
-            (State::Client(client), Event::Timer(_)) => client.on_timeout(self, ctx),
+            (State::Client(client), Event::Timer(_)) => client.retry(self, ctx),
             (State::Client(client), Event::Op { id, op, at }) => client.on_op(self, id, op, at, ctx),
             // Whatever else arrives is for a role that this node does not play.
             _ => {}

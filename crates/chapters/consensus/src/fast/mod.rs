@@ -272,6 +272,8 @@ impl Protocol for Fast {
         Promises::default()
             .model("linearizable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.quorums.classic as u16, self.quorums.acceptors as u16)
             .sizes(&[3, 4, 5, 6])
             .option(&["recovery=uncoordinated", "recovery=uncoordinated", "fast=false"])
             .workload(hunted::PROPOSALS)

@@ -220,6 +220,8 @@ impl Protocol for Generalized {
         Promises::default()
             .model("linearizable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.quorums.fast.max(self.quorums.classic) as u16, self.quorums.acceptors as u16)
             .sizes(&[3, 4, 5])
             .option(&["commute=false"])
             .workload(hunted::STORE)

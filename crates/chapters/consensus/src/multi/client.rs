@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_kit::replicated::{Op, Outcome, Request};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::Multi;
@@ -26,62 +26,14 @@ impl Client {
         Client { calls: Calls::new(NodeId::server(first as u16)), request: None }
     }
 
-    pub(super) fn on_op(
-        &mut self,
-        multi: &Multi,
-        id: OpId,
-        op: Op,
-        at: Option<NodeId>,
-        ctx: &mut Ctx<'_, Multi>,
-    ) {
-        self.calls.submit(Call { id, op, at });
-        self.start_next(multi, ctx);
-    }
-
-    fn start_next(&mut self, multi: &Multi, ctx: &mut Ctx<'_, Multi>) {
-        if let Some(call) = self.calls.start_next() {
-            let (id, op) = (call.id, call.op.clone());
-            self.number_and_send(multi, id, op, ctx);
-        }
-    }
-
-    /// The number is on disk before it is sent, so that it is never used twice.
-    fn number_and_send(&mut self, multi: &Multi, id: OpId, op: Op, ctx: &mut Ctx<'_, Multi>) {
-        ctx.persist(|disk| disk.serial = disk.serial.next());
-        self.request = Some(Arc::new(Request { client: ctx.me(), serial: ctx.stable().serial, id, op }));
-        self.send(multi, ctx);
-    }
-
-    fn send(&self, multi: &Multi, ctx: &mut Ctx<'_, Multi>) {
-        let Some(request) = self.request.clone() else { return };
-        let patience = multi.params.client_timeout;
-        ctx.send(self.calls.server(), Msg::Request(request));
-        ctx.set_timer(Timer::Retry, patience, patience);
-    }
-
-    /// No answer, or nobody leads: the next server may know more.
-    pub(super) fn on_timeout(&mut self, multi: &Multi, ctx: &mut Ctx<'_, Multi>) {
-        if self.request.is_some() {
-            self.calls.try_next_server(multi.servers);
-            let next = self.calls.server();
-            ctx.note(|| {
-                format!("The same request goes to {next}. Its number keeps it from being executed twice.")
-            });
-            self.send(multi, ctx);
-        }
-    }
-
     pub(super) fn on_reply(&mut self, multi: &Multi, from: NodeId, reply: &Reply, ctx: &mut Ctx<'_, Multi>) {
-        let Some(request) = self.request.clone().filter(|request| request.serial == reply.serial) else {
+        if self.request.as_ref().is_none_or(|request| request.serial != reply.serial) {
             return;
-        };
+        }
         match &reply.answer {
             Answer::Outcome(Outcome::Done(ret)) => {
                 self.request = None;
-                self.calls.finish();
-                ctx.cancel(Timer::Retry);
-                ctx.reply(request.id, ret.clone());
-                self.start_next(multi, ctx);
+                self.answer(multi, ret.clone(), ctx);
             }
             Answer::Outcome(Outcome::Stale { latest }) => {
                 let latest = *latest;
@@ -91,17 +43,41 @@ impl Client {
                     )
                 });
                 ctx.persist(|disk| disk.serial = disk.serial.max(latest));
-                self.number_and_send(multi, request.id, request.op.clone(), ctx);
+                self.begin(multi, ctx);
             }
             Answer::NotLeader { hint } if from == self.calls.server() => {
-                if self.calls.redirect(*hint, multi.servers) {
-                    self.send(multi, ctx);
-                } else {
-                    let wait = multi.params.heartbeat_interval;
-                    ctx.set_timer(Timer::Retry, wait, wait + wait);
-                }
+                self.follow_hint(multi, *hint, multi.params.heartbeat_interval, ctx);
             }
             Answer::NotLeader { .. } => {}
         }
+    }
+}
+
+impl Caller<Multi> for Client {
+    type Config = Multi;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(multi: &Multi, _: &Ctx<'_, Multi>) -> Timeout<Timer> {
+        Timeout::new(Timer::Retry, multi.params.client_timeout, Fallback::SeekLeader)
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.request.clone().map(Msg::Request)
+    }
+
+    /// The number is on disk before it is sent, so that it is never used twice.
+    fn prepare(&mut self, _: &Multi, ctx: &mut Ctx<'_, Multi>) {
+        ctx.persist(|disk| disk.serial = disk.serial.next());
+        self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);
+    }
+
+    fn prepare_retry(&mut self, _: &Multi, _: NodeId, ctx: &mut Ctx<'_, Multi>) {
+        let next = self.calls.server();
+        ctx.note(|| {
+            format!("The same request goes to {next}. Its number keeps it from being executed twice.")
+        });
     }
 }

@@ -56,6 +56,7 @@ mod server;
 use std::ops::Range;
 
 use itertools::Itertools;
+use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::one_log::OneCommandASlot;
 use lightcone_kit::quorum::{Quorum, majority};
@@ -374,8 +375,8 @@ impl Protocol for Multi {
                 Event::Message { from, msg: Msg::Reply(reply) } => client.on_reply(self, from, reply, ctx),
                 // Nobody asks a client.
                 Event::Message { .. } => {}
-                Event::Timer(_) => client.on_timeout(self, ctx),
-                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+                Event::Timer(_) => client.retry(self, ctx),
+                Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),
             },
         }
     }
@@ -425,6 +426,8 @@ impl Protocol for Multi {
         Promises::invariants(under)
             .model("linearizable", under)
             .service(under)
+            .service_during_faults((self.params.grid == 0).then_some(under))
+            .quorum(self.prepare_quorum().max(self.accept_quorum()) as u16, self.servers as u16)
             .sizes(&[3, 4, 5, 5])
             .option(&[
                 "prepare_quorum=4 accept_quorum=2",

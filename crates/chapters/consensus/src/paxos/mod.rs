@@ -38,6 +38,7 @@
 
 use std::ops::Range;
 
+use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -326,8 +327,10 @@ impl Protocol for Paxos {
             (State::Client(client), Event::Message { msg: Msg::Chosen { value }, .. }) => {
                 client.on_chosen(self, value, ctx);
             }
-            (State::Client(client), Event::Timer(Timer::Resend)) => client.on_resend(self, ctx),
-            (State::Client(client), Event::Op { id, op, at }) => client.on_op(self, id, op, at, ctx),
+            (State::Client(client), Event::Timer(Timer::Resend)) => client.retry(self, ctx),
+            (State::Client(client), Event::Op { id, op, at }) => {
+                client.submit_call(self, Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx)
+            }
             // Whatever else arrives is for a role that this node does not play.
             _ => {}
         }
@@ -379,9 +382,11 @@ impl Protocol for Paxos {
     }
 
     fn promises(&self) -> Promises {
+        let all_play_all_roles = self.proposers == self.acceptors && self.acceptors == self.learners;
         Promises::default()
             .model("linearizable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(all_play_all_roles.then_some(Hazards::ASYNCHRONOUS))
             .sizes(&[3, 4, 5])
             .option(&["proposers=2 acceptors=3 learners=2"])
             .workload(hunted::PROPOSALS)

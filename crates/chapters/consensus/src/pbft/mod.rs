@@ -52,6 +52,7 @@ mod replica;
 mod scenarios;
 mod view_change;
 
+use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::one_log::OneCommandASlot;
 use lightcone_kit::replicated::{Op, Ret};
 use lightcone_kit::{hunted, waits};
@@ -224,8 +225,10 @@ impl Protocol for Pbft {
                 }
                 // Nobody asks a client.
                 Event::Message { .. } => {}
-                Event::Timer(_) => client.on_timeout(self, ctx),
-                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+                Event::Timer(_) => client.retry(self, ctx),
+                Event::Op { id, op, at } => {
+                    client.submit_call(self, Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx)
+                }
             },
         }
     }
@@ -281,6 +284,8 @@ impl Protocol for Pbft {
         Promises::invariants(under)
             .model("linearizable", under)
             .service(under)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.servers - (self.servers - 1) / 3, self.servers)
             .faulty((self.servers - 1) / 3)
             .sizes(&[4, 4, 4, 7])
             .workload(hunted::REGISTERS)

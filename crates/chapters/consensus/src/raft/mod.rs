@@ -80,6 +80,7 @@ mod transfer;
 
 use std::sync::Arc;
 
+use lightcone_kit::client::Caller;
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -89,7 +90,6 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 
-use client::ClientStep;
 use server::Step;
 
 pub use messages::{
@@ -184,16 +184,12 @@ impl Protocol for Raft {
                     Event::Op { .. } => {}
                 }
             }
-            State::Client(client) => {
-                let mut step = ClientStep { raft: self, client, ctx };
-                match event {
-                    Event::Message { from, msg: Msg::Reply(reply) } => step.on_reply(from, reply),
-                    // Nobody asks a client.
-                    Event::Message { .. } => {}
-                    Event::Timer(timer) => step.on_timer(timer),
-                    Event::Op { id, op, at } => step.on_op(id, op, at),
-                }
-            }
+            State::Client(client) => match event {
+                Event::Message { from, msg: Msg::Reply(reply) } => client.on_reply(self, from, reply, ctx),
+                Event::Timer(Timer::Retry) => client.retry(self, ctx),
+                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+                Event::Message { .. } | Event::Timer(_) => {}
+            },
         }
     }
 
@@ -270,9 +266,12 @@ impl Protocol for Raft {
         let is_live = is_undisturbed && self.params.noop;
         let changes: &[&str] =
             &["add-server {s}", "remove-server {s}", "add-learner {s}", "add-server {s} remove-server {s}"];
+        // A majority of the servers need not be a majority of the members.
+        let has_all_voters = self.params.members == 0;
         Promises::invariants(under)
             .model("linearizable", under)
             .service(is_live.then_some(under))
+            .service_during_faults((is_live && has_all_voters).then_some(under))
             .sizes(&[3, 3, 4, 5])
             .option(&["pre_vote=true"])
             .option(&["check_quorum=true"])

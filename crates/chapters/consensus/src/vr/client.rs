@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_kit::replicated::{Op, Outcome, Request, Serial};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::Vr;
@@ -25,39 +25,6 @@ impl Client {
         Client { calls: Calls::new(NodeId::server(0)), request: None }
     }
 
-    pub(super) fn on_op(&mut self, vr: &Vr, id: OpId, op: Op, at: Option<NodeId>, ctx: &mut Ctx<'_, Vr>) {
-        self.calls.submit(Call { id, op, at });
-        self.start_next(vr, ctx);
-    }
-
-    fn start_next(&mut self, vr: &Vr, ctx: &mut Ctx<'_, Vr>) {
-        if let Some(call) = self.calls.start_next() {
-            let (id, op) = (call.id, call.op.clone());
-            self.number_and_send(vr, id, op, ctx);
-        }
-    }
-
-    /// The number is on disk before it is sent, so that it is never used twice.
-    fn number_and_send(&mut self, vr: &Vr, id: OpId, op: Op, ctx: &mut Ctx<'_, Vr>) {
-        ctx.persist(|disk| disk.serial = disk.serial.next());
-        let request = Arc::new(Request { client: ctx.me(), serial: ctx.stable().serial, id, op });
-        self.request = Some(request.clone());
-        ctx.send(self.calls.server(), Msg::Request(request));
-        ctx.set_timer(Timer::Retry, vr.params.client_timeout, vr.params.client_timeout);
-    }
-
-    /// "If a client doesn't receive a timely response to a request, it re-sends the request to all replicas" (§4.1).
-    pub(super) fn on_timeout(&mut self, vr: &Vr, ctx: &mut Ctx<'_, Vr>) {
-        let Some(request) = self.request.clone() else { return };
-        ctx.note(|| {
-            "No answer: there may be another primary. The request goes to all replicas (§4.1).".to_owned()
-        });
-        for server in ctx.servers() {
-            ctx.send(server, Msg::Request(request.clone()));
-        }
-        ctx.set_timer(Timer::Retry, vr.params.client_timeout, vr.params.client_timeout);
-    }
-
     pub(super) fn on_reply(
         &mut self,
         vr: &Vr,
@@ -66,21 +33,49 @@ impl Client {
         outcome: &Outcome,
         ctx: &mut Ctx<'_, Vr>,
     ) {
-        let Some(request) = self.request.clone().filter(|request| request.serial == serial) else { return };
+        if self.request.as_ref().is_none_or(|request| request.serial != serial) {
+            return;
+        }
         self.calls.redirect(Some(vr.primary(view)), vr.servers);
         match outcome {
             Outcome::Done(ret) => {
                 self.request = None;
-                self.calls.finish();
-                ctx.cancel(Timer::Retry);
-                ctx.reply(request.id, ret.clone());
-                self.start_next(vr, ctx);
+                self.answer(vr, ret.clone(), ctx);
             }
             // A client that has lost its disk learns its number from the client-table (§4.5).
             Outcome::Stale { latest } => {
                 ctx.persist(|disk| disk.serial = disk.serial.max(*latest));
-                self.number_and_send(vr, request.id, request.op.clone(), ctx);
+                self.begin(vr, ctx);
             }
         }
+    }
+}
+
+impl Caller<Vr> for Client {
+    type Config = Vr;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(vr: &Vr, _: &Ctx<'_, Vr>) -> Timeout<Timer> {
+        Timeout::new(Timer::Retry, vr.params.client_timeout, Fallback::All)
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.request.clone().map(Msg::Request)
+    }
+
+    /// The number is on disk before it is sent, so that it is never used twice.
+    fn prepare(&mut self, _: &Vr, ctx: &mut Ctx<'_, Vr>) {
+        ctx.persist(|disk| disk.serial = disk.serial.next());
+        self.request = self.calls.numbered(ctx.me(), ctx.stable().serial);
+    }
+
+    /// "If a client doesn't receive a timely response to a request, it re-sends the request to all replicas" (§4.1).
+    fn prepare_retry(&mut self, _: &Vr, _: NodeId, ctx: &mut Ctx<'_, Vr>) {
+        ctx.note(|| {
+            "No answer: there may be another primary. The request goes to all replicas (§4.1).".to_owned()
+        });
     }
 }

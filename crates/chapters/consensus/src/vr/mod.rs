@@ -49,6 +49,7 @@ mod replica;
 mod scenarios;
 mod view_change;
 
+use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::{Op, Ret, Serial};
@@ -276,8 +277,8 @@ impl Protocol for Vr {
                 }
                 // Nobody asks a client.
                 Event::Message { .. } => {}
-                Event::Timer(_) => client.on_timeout(self, ctx),
-                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+                Event::Timer(_) => client.retry(self, ctx),
+                Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),
             },
         }
     }
@@ -319,9 +320,12 @@ impl Protocol for Vr {
     fn promises(&self) -> Promises {
         // Replicas have no disks. If more than a minority lose their memory, none may be able to recover (§4.3).
         let under = Hazards::ASYNCHRONOUS.with(&[Hazard::Amnesia]);
+        // A replica that is still recovering does not count towards a majority.
+        let no_recovery = under.without(&[Hazard::ManyCrashes, Hazard::Restart]);
         Promises::invariants(under)
             .model("linearizable", under)
             .service(under.without(&[Hazard::ManyCrashes]))
+            .service_during_faults(no_recovery)
             .sizes(&[3, 3, 5])
             .workload(hunted::STORE)
     }

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{Index, Outcome, Request, Ret, Serial};
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
+use lightcone_kit::replicated::{Index, Outcome, Request, Serial};
+use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
 use super::messages::{Answer, Ask, Msg, Timer};
@@ -29,52 +29,10 @@ impl Client {
         Client { calls: Calls::new(first_server(me, servers)), asked: None, seen: Index(0) }
     }
 
-    pub(super) fn on_op(&mut self, zab: &Zab, id: OpId, op: Op, at: Option<NodeId>, ctx: &mut Ctx<'_, Zab>) {
-        self.calls.submit(Call { id, op, at });
-        self.start_next(zab, ctx);
-    }
-
-    fn start_next(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
-        if self.calls.start_next().is_some() {
-            self.begin(zab, ctx);
-        }
-    }
-
-    /// Begins the call under way. A read may need a `sync` before it.
-    fn begin(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
-        let Some(Call { id, op, .. }) = self.calls.current().cloned() else { return };
-        let ask = |serial| match op {
-            Op::Store(op) if !op.is_read() => {
-                Ask::Write(Arc::new(Request { client: ctx.me(), serial, id, op }))
-            }
-            Op::Store(op) if !zab.params.sync_reads => Ask::Read(op),
-            Op::Store(_) | Op::Sync => Ask::Sync,
-        };
-        let ask = ask(ctx.stable().serial.next());
-        self.ask(zab, ask, ctx);
-    }
-
     /// Each question has a number of its own, on disk before it is sent.
-    fn ask(&mut self, zab: &Zab, ask: Ask, ctx: &mut Ctx<'_, Zab>) {
+    fn number(&mut self, ask: Ask, ctx: &mut Ctx<'_, Zab>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.asked = Some((ctx.stable().serial, ask));
-        self.send(zab, ctx);
-    }
-
-    fn send(&self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
-        let Some((serial, ask)) = self.asked.clone() else { return };
-        ctx.send(self.calls.server(), Msg::Request { serial, ask, seen: self.seen });
-        ctx.set_timer(Timer::Retry, zab.params.client_timeout, zab.params.client_timeout);
-    }
-
-    /// The next server may know more. A write keeps its number, so that it is not executed twice.
-    pub(super) fn on_timeout(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
-        let Some((_, ask)) = &self.asked else { return };
-        let is_write = matches!(ask, Ask::Write(_));
-        self.calls.try_next_server(zab.servers);
-        let next = self.calls.server();
-        ctx.note(|| format!("The client connects to {next}, and asks again."));
-        if is_write { self.send(zab, ctx) } else { self.begin(zab, ctx) }
     }
 
     pub(super) fn on_reply(
@@ -93,11 +51,15 @@ impl Client {
                 self.seen = self.seen.max(seen);
                 match (&ask, call.op) {
                     (Ask::Sync, Op::Store(op)) if from == self.calls.server() => {
-                        self.ask(zab, Ask::Read(op), ctx)
+                        self.number(Ask::Read(op), ctx);
+                        self.send(zab, ctx);
                     }
                     // That server has caught up, and the client has gone elsewhere.
                     (Ask::Sync, Op::Store(_)) => {}
-                    _ => self.finish(zab, call.id, ret.clone(), ctx),
+                    _ => {
+                        self.asked = None;
+                        self.answer(zab, ret.clone(), ctx);
+                    }
                 }
             }
             // It has lost its disk, and with it its count.
@@ -106,19 +68,49 @@ impl Client {
                 self.begin(zab, ctx);
             }
             Answer::Elsewhere if from == self.calls.server() => {
-                let wait = zab.params.ping_interval;
-                ctx.set_timer(Timer::Retry, wait, wait + wait);
+                self.retry_soon(zab, zab.params.ping_interval, ctx);
             }
             Answer::Elsewhere => {}
         }
     }
+}
 
-    fn finish(&mut self, zab: &Zab, id: OpId, ret: Ret, ctx: &mut Ctx<'_, Zab>) {
-        self.asked = None;
-        self.calls.finish();
-        ctx.cancel(Timer::Retry);
-        ctx.reply(id, ret);
-        self.start_next(zab, ctx);
+impl Caller<Zab> for Client {
+    type Config = Zab;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(zab: &Zab, _: &Ctx<'_, Zab>) -> Timeout<Timer> {
+        Timeout::new(Timer::Retry, zab.params.client_timeout, Fallback::Next(zab.servers))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.asked.clone().map(|(serial, ask)| Msg::Request { serial, ask, seen: self.seen })
+    }
+
+    /// A read may need a `sync` before it.
+    fn prepare(&mut self, zab: &Zab, ctx: &mut Ctx<'_, Zab>) {
+        let Some(Call { id, op, .. }) = self.calls.current().cloned() else { return };
+        let ask = |serial| match op {
+            Op::Store(op) if !op.is_read() => {
+                Ask::Write(Arc::new(Request { client: ctx.me(), serial, id, op }))
+            }
+            Op::Store(op) if !zab.params.sync_reads => Ask::Read(op),
+            Op::Store(_) | Op::Sync => Ask::Sync,
+        };
+        let ask = ask(ctx.stable().serial.next());
+        self.number(ask, ctx);
+    }
+
+    /// A write keeps its number, so that it is not executed twice.
+    fn prepare_retry(&mut self, zab: &Zab, _: NodeId, ctx: &mut Ctx<'_, Zab>) {
+        let next = self.calls.server();
+        ctx.note(|| format!("The client connects to {next}, and asks again."));
+        if !matches!(self.asked, Some((_, Ask::Write(_)))) {
+            self.prepare(zab, ctx);
+        }
     }
 }
 

@@ -48,6 +48,7 @@ mod op;
 mod scenarios;
 mod server;
 
+use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::Ret;
@@ -288,8 +289,8 @@ impl Protocol for Zab {
                 }
                 // Nobody asks a client.
                 Event::Message { .. } => {}
-                Event::Timer(_) => client.on_timeout(self, ctx),
-                Event::Op { id, op, at } => client.on_op(self, id, op, at, ctx),
+                Event::Timer(_) => client.retry(self, ctx),
+                Event::Op { id, op, at } => client.submit_call(self, Call { id, op, at }, ctx),
             },
         }
     }
@@ -334,6 +335,7 @@ impl Protocol for Zab {
             .model("sequential", Hazards::ASYNCHRONOUS)
             .model("linearizable", self.params.sync_reads.then_some(Hazards::ASYNCHRONOUS))
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
             .sizes(&[3, 3, 5])
             .option(&["sync_reads=true"])
             .option(&["client_timeout=150ms"])

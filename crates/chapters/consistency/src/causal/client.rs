@@ -1,6 +1,6 @@
 //! The client: tracks the dependencies of its next write.
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::register::{Op, PATIENCE, Ret};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
@@ -29,50 +29,61 @@ impl Client {
         let me = ctx.me();
         match event {
             Event::Op { id, op, at } => {
-                self.calls.submit(Call { id, op, at: at.filter(|node| !node.is_client()) });
+                self.submit_call(params, Call { id, op, at: at.filter(|node| !node.is_client()) }, ctx);
             }
             Event::Message { msg: Msg::Answer(id, ret, write), .. } if self.waits_for(*id) => {
-                ctx.cancel(Timer::Patience);
-                self.done(ret.clone(), *write, ctx);
+                if let Some(write) = *write {
+                    self.depend_on(write);
+                }
+                self.answer(params, ret.clone(), ctx);
             }
-            Event::Message { .. } => return,
+            Event::Message { .. } => {}
             Event::Timer(_) => {
                 ctx.note(|| {
                     format!(
                         "{me} gives up without an answer, and does not know whether its call took effect."
                     )
                 });
-                self.done(Ret::NoAnswer, None, ctx);
+                self.give_up(params, Ret::NoAnswer, ctx);
             }
         }
-        self.next(params, ctx);
     }
 
     fn waits_for(&self, id: OpId) -> bool {
         self.calls.current().is_some_and(|call| call.id == id)
     }
 
-    fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Causal>) {
+    fn depend_on(&mut self, write: WriteId) {
+        let Some(Call { op, .. }) = self.calls.current() else { return };
+        if let Op::Put(..) = op {
+            self.context = Context::new(); // The write depends on all of it.
+        }
+        self.context.insert(write, op.key().clone());
+    }
+}
+
+impl Caller<Causal> for Client {
+    type Config = Params;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(_: &Params, _: &Ctx<'_, Causal>) -> Timeout<Timer> {
+        Timeout::new(Timer::Patience, PATIENCE, Fallback::Same)
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.calls.current().map(|call| Msg::Ask(call.id, call.op.clone(), self.context.clone()))
+    }
+
+    fn prepare(&mut self, params: &Params, ctx: &mut Ctx<'_, Causal>) {
         let me = ctx.me();
-        let Some(Call { id, op, .. }) = self.calls.start_next().cloned() else { return };
         let server = self.calls.server();
         if server != self.home && !params.context {
             ctx.note(|| format!("{me} moves to {server}, and leaves its context behind."));
             self.context = Context::new();
         }
         self.home = server;
-        ctx.send(server, Msg::Ask(id, op, self.context.clone()));
-        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
-    }
-
-    fn done(&mut self, ret: Ret, write: Option<WriteId>, ctx: &mut Ctx<'_, Causal>) {
-        let Some(Call { id, op, .. }) = self.calls.finish() else { return };
-        if let Some(write) = write {
-            if let Op::Put(..) = op {
-                self.context = Context::new(); // The write depends on all of it.
-            }
-            self.context.insert(write, op.key().clone());
-        }
-        ctx.reply(id, ret);
     }
 }

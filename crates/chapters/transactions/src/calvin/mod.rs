@@ -214,6 +214,8 @@ impl Protocol for Calvin {
         Promises::default()
             .model("strict-serializable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
             .sizes(&[3, 6, 6])
             .option(&["epoch=50ms"])
             .workload(hunted::TRANSACTIONS)

@@ -203,6 +203,8 @@ impl Protocol for Cockroach {
             .model("serializable", hunted::LEASES)
             .model("strict-serializable by key", in_bounds)
             .service(in_bounds)
+            .service_during_faults(in_bounds)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
             .skew(Ns(self.params.max_offset.0 / 2))
             .sizes(&[3, 6, 6])
             .option(&["idle=300ms"])

@@ -183,6 +183,8 @@ impl Protocol for GlobalGroup {
         Promises::default()
             .model("strict-serializable", Hazards::ASYNCHRONOUS)
             .service(Hazards::ASYNCHRONOUS)
+            .service_during_faults(Hazards::ASYNCHRONOUS)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
             .sizes(&[9])
             .workload(&[
                 "txn r x, append y {c}{n}",

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_consensus::multi;
+use lightcone_kit::client::Rotation;
 use lightcone_kit::txn::outcome::Txn;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, MsgView, Protocol};
@@ -34,19 +35,27 @@ impl Call {
     }
 }
 
+/// A leader is also silent while it waits for a lock or for another group. So the [`Rotation`] ignores so many time-outs.
+const ORDINARY_TIMEOUTS: u8 = 4;
+
 /// Who leads each group, as far as is known.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Leaders(Map<u16, NodeId>);
+pub struct Leaders {
+    by_group: Map<u16, NodeId>,
+    /// The ordinary time-outs since each group's last answer, and the retries after those.
+    rotations: Map<u16, (u8, Rotation)>,
+}
 
 impl Leaders {
     /// Whom to ask.
     pub fn of(&self, group: u16, groups: &Groups) -> NodeId {
-        self.0.get(&group).copied().unwrap_or_else(|| groups.first_leader(group))
+        self.by_group.get(&group).copied().unwrap_or_else(|| groups.first_leader(group))
     }
 
     /// This server leads its group, or knows that this one does.
     pub fn learn(&mut self, leader: NodeId, groups: &Groups) {
-        self.0.insert(groups.of(leader), leader);
+        self.by_group.insert(groups.of(leader), leader);
+        self.rotations.remove(&groups.of(leader));
     }
 
     /// No answer came: the next server of the group may know more.
@@ -54,7 +63,7 @@ impl Leaders {
         let current = self.of(group, groups);
         let mut others = groups.members(group).skip_while(|&node| node != current).skip(1);
         let next = others.next().or_else(|| groups.members(group).next());
-        self.0.insert(group, next.unwrap_or(current));
+        self.by_group.insert(group, next.unwrap_or(current));
     }
 }
 
@@ -150,8 +159,17 @@ impl<Q: Clone> Asking<Q> {
     /// No answer came for long: other servers may know more.
     pub fn doubt(&mut self, groups: &Groups) {
         let silent = self.round.waiting.values().map(|(group, _)| *group).collect_vec();
-        for group in silent {
+        for &group in &silent {
             self.leaders.doubt(group, groups);
+        }
+        for group in (0..groups.count()).filter(|group| silent.contains(group)) {
+            let next = self.leaders.of(group, groups);
+            let (timeouts, rotation) = self.leaders.rotations.or_default(group);
+            if *timeouts < ORDINARY_TIMEOUTS {
+                *timeouts += 1;
+            } else {
+                self.leaders.by_group.insert(group, rotation.choose(next, groups.members(group)));
+            }
         }
     }
 
@@ -173,7 +191,8 @@ impl<Q: Clone> Asking<Q> {
         match leader {
             Some(leader) => {
                 ctx.send(leader, GroupMsg::Ask(*call, what.clone()));
-                self.leaders.learn(leader, groups);
+                // A hint is no answer, so the rotation goes on.
+                self.leaders.by_group.insert(*group, leader);
             }
             None => self.leaders.doubt(*group, groups),
         }

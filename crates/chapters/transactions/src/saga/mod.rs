@@ -19,7 +19,7 @@ mod service;
 use std::fmt;
 use std::str::FromStr;
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -188,28 +188,16 @@ impl Saga {
         match event {
             Event::Op { id, op, at } => {
                 let at = if op == Op::Look { at } else { Some(COORDINATOR) };
-                calls.submit(Call { id, op, at });
+                calls.submit_call(self, Call { id, op, at }, ctx);
             }
             Event::Message { msg: Msg::Answer(id, ret), .. } => {
                 if calls.current().is_none_or(|call| call.id != *id) {
                     return;
                 }
-                calls.finish();
-                ctx.cancel(());
-                ctx.reply(*id, *ret);
+                calls.answer(self, *ret, ctx);
             }
-            Event::Timer(()) => return self.ask(calls, ctx),
-            Event::Message { .. } => return,
-        }
-        if calls.start_next().is_some() {
-            self.ask(calls, ctx);
-        }
-    }
-
-    fn ask(&self, calls: &Calls<Op>, ctx: &mut Ctx<'_, Saga>) {
-        if let Some(call) = calls.current() {
-            ctx.send(calls.server(), Msg::Ask(call.id, call.op));
-            ctx.set_timer((), self.params.patience, self.params.patience);
+            Event::Timer(()) => calls.retry(self, ctx),
+            Event::Message { .. } => {}
         }
     }
 }
@@ -320,5 +308,21 @@ impl Protocol for Saga {
             .sizes(&[4])
             .option(&["patience=100ms"])
             .workload(&["book", "book", "book no=C", "book no=D", "look"])
+    }
+}
+
+impl Caller<Saga> for Calls<Op> {
+    type Config = Saga;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        self
+    }
+
+    fn timeout(saga: &Saga, _: &Ctx<'_, Saga>) -> Timeout<()> {
+        Timeout::new((), saga.params.patience, Fallback::Same)
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.current().map(|call| Msg::Ask(call.id, call.op))
     }
 }

@@ -170,6 +170,8 @@ impl Protocol for Shards {
         Promises::invariants(hunted::LEASES)
             .model("strict-serializable by key", hunted::LEASES)
             .service(hunted::LEASES)
+            .service_during_faults(hunted::LEASES)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
             .sizes(&[3, 6])
             .workload(hunted::ONE_ITEM)
             .workload(hunted::TRANSACTIONS)

@@ -198,6 +198,8 @@ impl Protocol for Spanner {
             .model("serializable", true_time)
             .model("strict-serializable", is_strict.then_some(true_time))
             .service(true_time)
+            .service_during_faults(true_time)
+            .quorum(self.params.replicas / 2 + 1, self.params.replicas)
             .sizes(&[3, 6, 6])
             .option(&["behind=200ms", "idle=500ms", "idle=500ms"])
             .workload(hunted::TRANSACTIONS)

@@ -26,7 +26,7 @@ mod messages;
 mod termination;
 
 use itertools::Itertools;
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -261,23 +261,12 @@ impl ThreePhaseCommit {
     ) {
         let pending_id = calls.current().map(|call| call.id);
         match event {
-            Event::Op { id, op, at } => calls.submit(Call { id, op, at }),
+            Event::Op { id, op, at } => calls.submit_call(&(), Call { id, op, at }, ctx),
             Event::Message { msg: Msg::Outcome(id, outcome), .. } if pending_id == Some(*id) => {
-                calls.finish();
-                ctx.cancel(Timer::Patience);
-                ctx.reply(*id, *outcome);
+                calls.answer(&(), *outcome, ctx)
             }
-            Event::Timer(_) => {
-                if let Some(call) = calls.finish() {
-                    calls.try_next_server(ctx.server_count());
-                    ctx.reply(call.id, Outcome::Unknown);
-                }
-            }
+            Event::Timer(_) => calls.give_up(&(), Outcome::Unknown, ctx),
             Event::Message { .. } => {}
-        }
-        if let Some(call) = calls.start_next().cloned() {
-            ctx.send(calls.server(), Msg::Run(call.id, call.op.0));
-            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
         }
     }
 }
@@ -381,5 +370,21 @@ impl Protocol for ThreePhaseCommit {
             .latency(Ns(self.params.answer_within.0 / 20 * 9))
             .sizes(&[3, 4, 5])
             .workload(hunted::COMMITS)
+    }
+}
+
+impl Caller<ThreePhaseCommit> for Calls<Run> {
+    type Config = ();
+
+    fn calls(&mut self) -> &mut Calls<Run> {
+        self
+    }
+
+    fn timeout(_: &(), ctx: &Ctx<'_, ThreePhaseCommit>) -> Timeout<Timer> {
+        Timeout::new(Timer::Patience, PATIENCE, Fallback::Next(ctx.server_count()))
+    }
+
+    fn message(&self) -> Option<Msg> {
+        self.current().cloned().map(|call| Msg::Run(call.id, call.op.0))
     }
 }

@@ -1,10 +1,9 @@
 //! The client: runs one transaction after another, and asks again until it hears how each ended.
 
-use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::commit::{Decision, Op};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
-use lightcone_sim::time::Ns;
 
 use super::messages::{Msg, Ret, Timer, Txn};
 use super::{COORDINATOR, TwoPhaseCommit};
@@ -36,26 +35,7 @@ impl Client {
             let me = ctx.me();
             ctx.note(|| format!("{other} is not the coordinator, so {me} asks {COORDINATOR}."));
         }
-        self.calls.submit(Call { id, op, at: None });
-        self.start_next(protocol, ctx);
-    }
-
-    fn start_next(&mut self, protocol: &TwoPhaseCommit, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        if self.calls.start_next().is_some() {
-            self.ask(protocol, ctx);
-        }
-    }
-
-    fn ask(&self, protocol: &TwoPhaseCommit, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        let Some(Call { id, op: Op::Run { no }, .. }) = self.calls.current() else { return };
-        ctx.send(COORDINATOR, Msg::Run { op: *id, no: no.clone() });
-        let least = protocol.params.client_timeout;
-        ctx.set_timer(Timer::Outcome, least, least + Ns(least.0 / 2));
-    }
-
-    /// Asks again. The coordinator knows a call by its identity, so it runs once at most.
-    pub(super) fn on_timeout(&self, protocol: &TwoPhaseCommit, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        self.ask(protocol, ctx);
+        self.submit_call(protocol, Call { id, op, at: None }, ctx);
     }
 
     pub(super) fn on_outcome(
@@ -69,9 +49,24 @@ impl Client {
         if self.calls.current().is_none_or(|call| call.id != op) {
             return; // An answer that was given before.
         }
-        self.calls.finish();
-        ctx.cancel(Timer::Outcome);
-        ctx.reply(op, Ret { txn, decision });
-        self.start_next(protocol, ctx);
+        self.answer(protocol, Ret { txn, decision }, ctx);
+    }
+}
+
+impl Caller<TwoPhaseCommit> for Client {
+    type Config = TwoPhaseCommit;
+
+    fn calls(&mut self) -> &mut Calls<Op> {
+        &mut self.calls
+    }
+
+    fn timeout(protocol: &TwoPhaseCommit, _: &Ctx<'_, TwoPhaseCommit>) -> Timeout<Timer> {
+        Timeout::new(Timer::Outcome, protocol.params.client_timeout, Fallback::Same).with_jitter()
+    }
+
+    /// The coordinator knows a call by its identity, so a repeated call runs once at most.
+    fn message(&self) -> Option<Msg> {
+        let Call { id, op: Op::Run { no }, .. } = self.calls.current()?;
+        Some(Msg::Run { op: *id, no: no.clone() })
     }
 }

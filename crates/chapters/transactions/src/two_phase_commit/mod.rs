@@ -42,6 +42,7 @@
 //!
 //! Where to find what: [`coordinator`], [`participant`], [`client`], what they say in [`messages`], and [`monitors`].
 
+use lightcone_kit::client::Caller;
 use lightcone_kit::commit::Op;
 use lightcone_kit::hunted;
 use lightcone_kit::list::List;
@@ -253,7 +254,7 @@ impl Protocol for TwoPhaseCommit {
                 self.on_decision_timeout(participant, txn, ctx);
             }
             (State::Client(client), Event::Op { id, op, at }) => client.on_op(self, id, op, at, ctx),
-            (State::Client(client), Event::Timer(Timer::Outcome)) => client.on_timeout(self, ctx),
+            (State::Client(client), Event::Timer(Timer::Outcome)) => client.retry(self, ctx),
             (State::Client(client), Event::Message { msg: Msg::Outcome { op, txn, decision }, .. }) => {
                 client.on_outcome(self, *op, *txn, *decision, ctx);
             }
