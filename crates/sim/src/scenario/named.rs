@@ -14,10 +14,10 @@ use crate::entry::{Fields, Read};
 use crate::ids::{NodeId, excerpt};
 use crate::order::Key;
 use crate::registry::ProtocolEntry;
-use crate::scenario::{Action, Entry, Scenario, Target, shorthand};
+use crate::scenario::{Action, Entry, Scenario, Target, node_names, shorthand};
 use crate::session::{Pending, PendingWhat, Progress, Session};
 use crate::time::Ns;
-use crate::validate::{BadScenario, bad, check_entry};
+use crate::validate::{BadScenario, bad, check_entry, read_draft};
 
 /// At most so many entries of a script describe their target.
 pub const MAX_NAMED: usize = 1_000;
@@ -26,7 +26,11 @@ pub const MAX_EVENTS: u64 = 2_000_000;
 
 /// The entries of a script whose targets have no ids yet.
 #[derive(Clone, Debug, Default)]
-pub struct NamedEntries(pub(super) Vec<NamedEntry>);
+pub struct NamedEntries {
+    pub(super) entries: Vec<NamedEntry>,
+    /// The scenario as it was written, if it calls nodes by name. Only the protocol knows the names of tiers.
+    pub(super) written: Option<Value>,
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct NamedEntry {
@@ -107,19 +111,43 @@ impl Description {
 }
 
 impl NamedEntries {
+    /// Adds the parts that call nodes by name to a scenario that has been [fitted](ProtocolEntry::fit): its script, clocks, links
+    /// and places. [`NamedEntries::resolve`] begins with this.
+    ///
+    /// # Errors
+    /// One of these parts is invalid, or no node has such a name.
+    pub fn resolve_nodes(&mut self, scenario: &mut Scenario) -> Result<(), BadScenario> {
+        let Some(mut written) = self.written.take() else { return Ok(()) };
+        node_names::to_ids(&mut written, scenario);
+        let (whole, named) = read_draft(written).map_err(|BadScenario(why)| {
+            let names: Vec<&str> = scenario.names.values().take(20).map(String::as_str).collect();
+            let is_about_name = why.contains("is not a node") && !names.is_empty();
+            BadScenario(if is_about_name {
+                format!("{why}, and the names are {}", names.join(", "))
+            } else {
+                why
+            })
+        })?;
+        (scenario.script, scenario.clocks) = (whole.script, whole.clocks);
+        (scenario.network.links, scenario.network.places) = (whole.network.links, whole.network.places);
+        *self = named;
+        Ok(())
+    }
+
     /// Finishes what only the protocol can tell: turns times among the parameters into nanoseconds, finds the targets, and adds
     /// the entries to the script.
     ///
     /// # Errors
     /// The scenario is invalid, nothing fits a description at its entry's time, or a limit is exceeded.
     pub fn resolve(mut self, scenario: &mut Scenario, protocol: &ProtocolEntry) -> Result<(), BadScenario> {
+        self.resolve_nodes(scenario)?;
         shorthand::params_to_ns(scenario, protocol);
-        if self.0.len() > MAX_NAMED {
+        if self.entries.len() > MAX_NAMED {
             return bad(format!("at most {MAX_NAMED} script entries may describe their target; use ids"));
         }
-        self.0.sort_by_key(|named| (named.entry.at, named.entry.rank));
+        self.entries.sort_by_key(|named| (named.entry.at, named.entry.rank));
         let (first, mut budget) = (scenario.script.len(), MAX_EVENTS);
-        for named in self.0 {
+        for named in self.entries {
             check_entry(&named.entry)?;
             let Entry { id, at, .. } = named.entry;
             // `--until` may end the run before the entry.

@@ -11,7 +11,9 @@ use crate::faults::What;
 use crate::ids::excerpt;
 use crate::protocol::Protocol;
 use crate::scenario::named::{Description, NamedEntries, NamedEntry};
-use crate::scenario::{Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, shorthand};
+use crate::scenario::{
+    Action, ClockSpec, Entry, Latency, Reorder, Scenario, Timing, VERSION, node_names, shorthand, spelling,
+};
 use crate::sorted::Set;
 use crate::time::Ns;
 
@@ -65,8 +67,9 @@ pub fn parse(json: &str) -> Result<Scenario, BadScenario> {
 
 /// Reads a scenario from a JSON value, entry by entry, so that an error names its entry.
 pub fn from_value(value: Value) -> Result<Scenario, BadScenario> {
-    let (scenario, named) = draft_from_value(value)?;
-    match named.0.first() {
+    let (mut scenario, mut named) = draft_from_value(value)?;
+    named.resolve_nodes(&mut scenario)?;
+    match named.entries.first() {
         None => Ok(scenario),
         Some(NamedEntry { entry, .. }) => bad(format!(
             "script entry {} needs the id of its target, such as A#7 or A@5: only a scenario file can describe it",
@@ -77,6 +80,13 @@ pub fn from_value(value: Value) -> Result<Scenario, BadScenario> {
 
 /// The same for a scenario whose entries may describe their targets. These entries are not in the script yet.
 pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
+    let written = node_names::set_aside(&mut value);
+    let (scenario, named) = read_draft(value)?;
+    Ok((scenario, NamedEntries { written, ..named }))
+}
+
+/// Reads a scenario that calls all nodes by their ids.
+pub(super) fn read_draft(mut value: Value) -> Result<(Scenario, NamedEntries), BadScenario> {
     let Some(object) = value.as_object_mut() else {
         return bad(
             "a scenario is a JSON object with `version`, `protocol`, `nodes`, `seed`, `until` and `script`",
@@ -99,8 +109,9 @@ pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), Ba
     let script = object.remove("script").unwrap_or(Value::Array(Vec::new()));
     let Value::Array(mut script) = script else { return bad("`script` must be a list of entries") };
     script.extend(shorthand::fault_ends(object.get_mut("faults")).map_err(BadScenario)?);
-    let mut scenario = Scenario::deserialize(value)
-        .map_err(|error| BadScenario(format!("the scenario is invalid: {}", line(&error))))?;
+    let mut scenario = Scenario::deserialize(value).map_err(|error| {
+        BadScenario(format!("the scenario is invalid: {}{}", line(&error), spelling::hint_for(&error)))
+    })?;
     if script.len() > MAX_ENTRIES {
         return bad(format!("`script` has {} entries; at most {MAX_ENTRIES} are allowed", script.len()));
     }
@@ -113,7 +124,7 @@ pub fn draft_from_value(mut value: Value) -> Result<(Scenario, NamedEntries), Ba
         let description = Description::take(&mut entry).map_err(invalid)?;
         let entry = Entry::deserialize(entry).map_err(|error| invalid(line(&error)))?;
         match description {
-            Some(description) => named.0.push(NamedEntry { entry, description }),
+            Some(description) => named.entries.push(NamedEntry { entry, description }),
             None => scenario.script.push(entry),
         }
     }
@@ -211,12 +222,13 @@ fn check_each_param(factory: &Factory, scenario: &Scenario) -> Result<(), BadSce
     for (name, value) in &scenario.params {
         if !all.contains_key(name) {
             let known: Vec<&str> = all.keys().map(String::as_str).collect();
+            let hint = spelling::hint(name, &known);
             let known = if known.is_empty() {
                 "it has none".to_owned()
             } else {
                 format!("it has {}", known.join(", "))
             };
-            return bad(format!("{} has no parameter `{}`: {known}", factory.name, excerpt(name)));
+            return bad(format!("{} has no parameter `{}`: {known}{hint}", factory.name, excerpt(name)));
         }
         let was_text = all.insert(name.clone(), value.clone()).is_some_and(|usual| usual.is_string());
         if let Some(error) = read_error(&all) {

@@ -1,0 +1,96 @@
+//! Names in the place of node ids, in a scenario as a person writes it: `db`, `web 2`, `web.2`, or `web` for a whole tier.
+
+use std::mem::take;
+
+use serde_json::Value;
+
+use crate::ids::NodeId;
+use crate::scenario::Scenario;
+use crate::validate::MAX_ENTRIES;
+
+/// The lists whose items name nodes. The keys of `clocks` do so, too.
+const LISTS: [&str; 3] = ["/script", "/network/links", "/network/places"];
+/// The fields of such an item that hold one node.
+const FIELDS: [&str; 7] = ["/node", "/client", "/from", "/to", "/timer/node", "/message/from", "/message/to"];
+
+/// Gives the ids that a text stands for. A text without any stays as it is.
+type Lookup<'a> = &'a mut dyn FnMut(&str) -> Vec<String>;
+
+/// `DB` is an id only in a scenario with that many servers. A text such as `50ms` is no node at all.
+fn is_name(text: &str, servers: u64) -> bool {
+    let is_id = |node: NodeId| node.is_client() || text.len() == 1 || u64::from(node.number()) < servers;
+    text.starts_with(|c: char| !c.is_ascii_digit()) && !text.parse().is_ok_and(is_id)
+}
+
+/// If a scenario uses names, empties all parts that name nodes, and returns the scenario as it was.
+pub(super) fn set_aside(written: &mut Value) -> Option<Value> {
+    let (servers, mut has_names) = (written["nodes"].as_u64().unwrap_or(0), false);
+    replace(written, &mut |text| {
+        has_names |= is_name(text, servers);
+        Vec::new()
+    });
+    let whole = has_names.then(|| written.clone())?;
+    for path in LISTS {
+        written.pointer_mut(path).and_then(Value::as_array_mut).into_iter().for_each(Vec::clear);
+    }
+    written.as_object_mut()?.remove("clocks");
+    Some(whole)
+}
+
+/// Replaces the names that `scenario` gives to its nodes by their ids.
+pub(super) fn to_ids(written: &mut Value, scenario: &Scenario) {
+    replace(written, &mut |text| {
+        if !is_name(text, scenario.nodes.into()) {
+            return Vec::new();
+        }
+        let fits = |name: &str| {
+            let member = name.rsplit_once(' ').filter(|(_, number)| number.parse::<u32>().is_ok());
+            name == text || member.is_some_and(|(tier, _)| tier == text || text.rsplit_once('.') == member)
+        };
+        scenario.names.iter().filter(|(_, name)| fits(name)).map(|(node, _)| node.to_string()).collect()
+    });
+}
+
+fn replace(written: &mut Value, lookup: Lookup<'_>) {
+    for path in LISTS {
+        let Some(Value::Array(list)) = written.pointer_mut(path) else { continue };
+        for field in FIELDS {
+            repeat_for_nodes(list, field, lookup);
+        }
+        for item in list {
+            if let Some(Value::Array(nodes)) = item.get_mut("nodes") {
+                repeat_for_nodes(nodes, "", lookup);
+            }
+            let groups = item.get_mut("groups").and_then(Value::as_array_mut).into_iter().flatten();
+            groups.filter_map(Value::as_array_mut).for_each(|nodes| repeat_for_nodes(nodes, "", lookup));
+        }
+    }
+    let Some(Value::Object(clocks)) = written.get_mut("clocks") else { return };
+    for (name, clock) in take(clocks) {
+        let ids = Some(lookup(&name)).filter(|ids| !ids.is_empty());
+        for id in ids.unwrap_or_else(|| vec![name]) {
+            clocks.insert(id, clock.clone());
+        }
+    }
+}
+
+/// Replaces each item that has a name in `field` by one copy for each node of that name.
+fn repeat_for_nodes(list: &mut Vec<Value>, field: &str, lookup: Lookup<'_>) {
+    for mut item in take(list) {
+        // A list of this length is refused anyway, so it need not grow further.
+        let name = item.pointer(field).and_then(Value::as_str).filter(|_| list.len() <= MAX_ENTRIES);
+        let ids = name.map(&mut *lookup).unwrap_or_default();
+        for id in &ids {
+            if field == "/to" && ids.len() > 1 && item["from"] == *id {
+                continue;
+            }
+            item.pointer_mut(field).into_iter().for_each(|place| *place = id.as_str().into());
+            list.push(item.clone());
+            // Further copies of a script entry get ids of their own.
+            item.as_object_mut().and_then(|fields| fields.remove("id"));
+        }
+        if ids.is_empty() {
+            list.push(item);
+        }
+    }
+}
