@@ -37,6 +37,12 @@ pub trait Observer {
 
     /// A node finished a request.
     fn served(&mut self, _node: NodeId, _now: Ns, _served: Served) {}
+
+    /// A node took a step. `gauges` computes the gauges that hold until its next step or crash.
+    fn stepped(&mut self, _node: NodeId, _now: Ns, _gauges: &dyn Fn() -> Vec<Gauge>) {}
+
+    /// A node crashed, and lost the requests that it held.
+    fn crashed(&mut self, _node: NodeId, _now: Ns, _lost: &[Served]) {}
 }
 
 /// A run that is only measured.
@@ -116,6 +122,22 @@ impl Measured {
         };
         let index = self.scenario().node_set().index(node);
         index.map_or(Vec::new(), |index| machine.gauges(machine.memory(index)))
+    }
+
+    /// The requests that a node holds at the time that has been reached. Their `outcome` means nothing yet.
+    pub fn unfinished(&self, node: NodeId) -> Vec<Served> {
+        self.scenario().node_set().index(node).map_or(Vec::new(), |index| match &self.run {
+            Run::Untraced(run) => run.unfinished(index),
+            Run::Traced(run) => run.unfinished(index),
+        })
+    }
+
+    /// The protocol's [`OPERATOR_OPS`](crate::protocol::Protocol::OPERATOR_OPS).
+    pub fn operator_ops(&self) -> &'static [&'static str] {
+        match &self.run {
+            Run::Untraced(run) => run.machine.operator_ops(),
+            Run::Traced(run) => run.machine.operator_ops(),
+        }
     }
 
     /// The first words of the operations of the workload and the script.

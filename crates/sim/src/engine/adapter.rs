@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Monitor, Report, Seen};
-use crate::numbers::{Gauge, Outcome};
+use crate::numbers::{Gauge, Outcome, Served};
 use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
@@ -138,6 +138,8 @@ pub(crate) trait AnyProtocol: Any {
     fn log(&self, state: Option<&dyn Any>, stable: &dyn Any, before: u64, count: u64) -> Option<LogView>;
     fn pictures(&self, state: Option<&dyn Any>, stable: &dyn Any) -> Vec<Picture>;
     fn gauges(&self, state: &dyn Any, stable: &dyn Any) -> Vec<Gauge>;
+    fn unfinished(&self, state: &dyn Any, now: Ns) -> Vec<Served>;
+    fn operator_ops(&self) -> &'static [&'static str];
     fn outcome(&self, ret: &dyn Any) -> Option<Outcome>;
     fn call_of(&self, msg: &dyn Any) -> Option<OpId>;
     fn describe(&self, msg: &dyn Any) -> MsgView;
@@ -252,6 +254,14 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
 
     fn gauges(&self, state: &dyn Any, stable: &dyn Any) -> Vec<Gauge> {
         self.0.gauges(cast(state), cast(stable))
+    }
+
+    fn unfinished(&self, state: &dyn Any, now: Ns) -> Vec<Served> {
+        self.0.unfinished(cast(state), now)
+    }
+
+    fn operator_ops(&self) -> &'static [&'static str] {
+        P::OPERATOR_OPS
     }
 
     fn outcome(&self, ret: &dyn Any) -> Option<Outcome> {

@@ -11,7 +11,7 @@ use super::memory::{Handler, Memory};
 use crate::chance::Chance;
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Report, Surroundings, Violation};
-use crate::numbers::{Gauge, Outcome};
+use crate::numbers::{Gauge, Outcome, Served};
 use crate::plan::Plan;
 use crate::protocol::any::Text;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
@@ -82,6 +82,15 @@ impl Machine {
     /// What a node publishes; nothing while it is down.
     pub fn gauges(&self, memory: &Memory) -> Vec<Gauge> {
         memory.state().map_or(Vec::new(), |state| self.protocol.gauges(state, memory.stable()))
+    }
+
+    /// The requests that a node holds at a time of its monotonic clock.
+    pub(super) fn unfinished(&self, memory: &Memory, now: Ns) -> Vec<Served> {
+        memory.state().map_or(Vec::new(), |state| self.protocol.unfinished(state, now))
+    }
+
+    pub fn operator_ops(&self) -> &'static [&'static str] {
+        self.protocol.operator_ops()
     }
 
     /// How a call ended that was told this.

@@ -3,9 +3,10 @@
 use super::Engine;
 use crate::ids::{EventId, OpSource};
 use crate::measured::{Watch, Written};
+use crate::numbers::Served;
 use crate::session::Progress;
 use crate::time::Ns;
-use crate::trace::Cause;
+use crate::trace::{Cause, EventKind};
 
 impl Engine {
     /// Computes further, at most so many events, and tells of each.
@@ -20,11 +21,32 @@ impl Engine {
             if let Some(&event) = self.trace.order[known..].iter().find(is_activation) {
                 self.tell(event, watch);
             }
+            self.trace.order[known..].iter().for_each(|&event| self.report_state(event, watch));
             if progress == Progress::Done {
                 return progress;
             }
         }
         Progress::More
+    }
+
+    pub fn unfinished(&self, index: usize) -> Vec<Served> {
+        let now = Ns(self.plan.clocks[index].monotonic(self.trace.reached()));
+        self.machine.unfinished(self.machine.memory(index), now)
+    }
+
+    fn report_state(&self, event: EventId, watch: &mut Watch<'_>) {
+        let Some((index, record)) = self.trace.nodes.index(event.node).zip(self.trace.event(event)) else {
+            return;
+        };
+        if matches!(record.kind, EventKind::Crash | EventKind::Amnesia) {
+            let before = self.node_after(index, event.index - 1);
+            let now = Ns(self.plan.clocks[index].monotonic(record.at()));
+            watch.observer.crashed(event.node, record.at(), &self.machine.unfinished(&before.memory, now));
+        } else if record.kind.is_activation() {
+            watch
+                .observer
+                .stepped(event.node, record.at(), &|| self.machine.gauges(self.machine.memory(index)));
+        }
     }
 
     fn tell(&self, event: EventId, watch: &mut Watch<'_>) {

@@ -23,7 +23,7 @@ use serde::de::DeserializeOwned;
 pub use self::ctx::Ctx;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::monitor::Monitor;
-use crate::numbers::{Gauge, Outcome};
+use crate::numbers::{Gauge, Outcome, Served};
 use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::scenario::Scenario;
@@ -59,6 +59,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
     const PARAMS: &'static [(&'static str, &'static str)] = &[];
     /// Operations that a person may want to try, as they are written.
     const OPS: &'static [&'static str] = &[];
+    /// The first words of an operator's operations, such as `rollout`. Measures do not count them as users' calls.
+    const OPERATOR_OPS: &'static [&'static str] = &[];
 
     /// The protocol for these parameters and servers, or one sentence saying what is wrong with them.
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String>;
@@ -129,6 +131,11 @@ pub trait Protocol: Sized + Send + Sync + 'static {
 
     /// The numbers that a node publishes, for charts: the depth of its queue, its lag.
     fn gauges(&self, _state: &Self::State, _stable: &Self::Stable) -> Vec<Gauge> {
+        Vec::new()
+    }
+
+    /// The requests that a node holds, as [`Ctx::served`] would report them if they ended `now` on its monotonic clock.
+    fn unfinished(&self, _state: &Self::State, _now: Ns) -> Vec<Served> {
         Vec::new()
     }
 

@@ -15,6 +15,7 @@ use crate::chance::Chance;
 use crate::ids::{NodeId, Nodes, OpSource};
 use crate::measured::Watch;
 use crate::network::Links;
+use crate::numbers::Served;
 use crate::order::{Key, TIMER};
 use crate::plan::Plan;
 use crate::protocol::any::Text;
@@ -124,6 +125,11 @@ impl Untraced {
             }
         }
         Progress::More
+    }
+
+    pub fn unfinished(&self, index: usize) -> Vec<Served> {
+        let now = Ns(self.plan.clocks[index].monotonic(self.reached));
+        self.machine.unfinished(self.machine.memory(index), now)
     }
 
     fn forget_ended_timers(&mut self) {

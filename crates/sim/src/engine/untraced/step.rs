@@ -61,7 +61,7 @@ impl Untraced {
         self.count_event(index);
         let live = &mut self.nodes[index];
         match kind {
-            EventKind::Crash | EventKind::Amnesia => self.stop(index, kind),
+            EventKind::Crash | EventKind::Amnesia => self.stop(node, index, kind, watch),
             EventKind::Recover => {
                 self.activate(key.followed(), node, index, &Input::Boot, watch);
                 if node.is_client() && self.scenario.workload.is_closed() {
@@ -77,7 +77,8 @@ impl Untraced {
         }
     }
 
-    fn stop(&mut self, index: usize, kind: EventKind) {
+    fn stop(&mut self, node: NodeId, index: usize, kind: EventKind, watch: &mut Watch<'_>) {
+        watch.observer.crashed(node, self.reached, &self.unfinished(index));
         let live = &mut self.nodes[index];
         (live.is_up, live.is_paused, live.busy) = (false, false, Ns::ZERO);
         live.timers.drain(..).for_each(|(_, slot)| self.timers.release(slot));
@@ -223,9 +224,10 @@ impl Untraced {
         };
         self.machine.memories.nodes[index].step(&Handler { protocol: &*self.machine.protocol, event }, ctx);
         self.carry_out(key, me, index, watch);
+        watch.observer.stepped(me, key.at, &|| self.machine.gauges(self.machine.memory(index)));
         if crash.is_some() {
             self.count_event(index);
-            return self.stop(index, EventKind::Crash);
+            return self.stop(me, index, EventKind::Crash, watch);
         }
         let live = &self.nodes[index];
         let step = self.scenario.network.timing.step_time(self.chance, me, live.activations, live.step);
