@@ -154,6 +154,7 @@ impl<P: Protocol> Protocol for Switched<P> {
     const SUMMARY: &'static str = P::SUMMARY;
     const PARAMS: &'static [Meaning] = Self::MEANINGS.split_at(MEANINGS.len() + P::PARAMS.len()).0;
     const OPS: &'static [&'static str] = P::OPS;
+    const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let options = params.layer;

@@ -252,6 +252,7 @@ impl Protocol for Restore {
         ("variant", "the rule that is left out: correct (none), no-snapshot"),
     ];
     const OPS: &'static [&'static str] = &["pay 1 3", "delete-all", "backup", "restore 1"];
+    const OPERATOR_OPS: &'static [&'static str] = &["delete-all", "backup", "restore"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Restore, String> {
         parts::servers(nodes, 3..=3, "the primary, the replica and the archive")?;

@@ -112,6 +112,7 @@ impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
     const SUMMARY: &'static str = P::SUMMARY;
     const PARAMS: &'static [Meaning] = Self::MEANINGS.split_at(MEANINGS.len() + P::PARAMS.len()).0;
     const OPS: &'static [&'static str] = P::OPS;
+    const OPERATOR_OPS: &'static [&'static str] = P::OPERATOR_OPS;
 
     fn new(params: Self::Params, nodes: Nodes) -> Result<Self, String> {
         let Settings(options, _) = params.layer;

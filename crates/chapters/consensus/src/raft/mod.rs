@@ -137,6 +137,8 @@ impl Protocol for Raft {
     const SUMMARY: &'static str = "Servers elect a leader. A majority stores each command, then all servers execute the commands in one order.";
     const PARAMS: &'static [(&'static str, &'static str)] = params::DESCRIPTIONS;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
+    const OPERATOR_OPS: &'static [&'static str] =
+        &["add-server", "add-learner", "remove-server", "joint", "leave-joint"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Raft, String> {
         params.check(nodes)?;

@@ -274,6 +274,7 @@ impl Protocol for Migration {
         ),
     ];
     const OPS: &'static [&'static str] = &["put k1 7", "get k1", "migrate"];
+    const OPERATOR_OPS: &'static [&'static str] = &["migrate"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Migration, String> {
         parts::servers(nodes, 3..=3, "the old store, the new store and the wrapper")?;

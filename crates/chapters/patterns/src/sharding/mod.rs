@@ -297,6 +297,7 @@ impl Protocol for Sharding {
     ];
     const OPS: &'static [&'static str] =
         &["get 1", "put 1 5", "grow 1 10", "add-server E", "remove-server B", "compact B"];
+    const OPERATOR_OPS: &'static [&'static str] = &["add-server", "remove-server", "compact"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Sharding, String> {
         parts::servers(nodes, 2..=101, "one routes, and the others store")?;
