@@ -10,6 +10,7 @@ use lightcone_sim::registry::ProtocolEntry;
 
 pub mod chunk;
 mod compat;
+mod warnings;
 
 pub use compat::*;
 pub use lightcone_avoiding as avoiding_consensus;
@@ -22,6 +23,7 @@ pub use lightcone_patterns as patterns;
 pub use lightcone_production as production;
 pub use lightcone_reference as reference;
 pub use lightcone_systems as systems;
+pub use warnings::warnings;
 
 /// Chapter 4: agreement among nodes, and elections.
 pub mod consensus {

@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 
 use lightcone_kit::load::agenda::Agenda;
-use lightcone_kit::load::backoff;
+use lightcone_kit::load::backoff::{self, Jitter};
 use lightcone_kit::load::chunked::Chunked;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
@@ -66,6 +66,8 @@ pub(super) struct Leg {
     in_flight: [Option<(u32, u16)>; 2],
     /// It counts against the limit.
     is_admitted: bool,
+    /// The number of times in a row that the server has had no room for this attempt.
+    push_backs: u32,
     timeout_at: Ns,
     hedge_at: Ns,
 }
@@ -131,6 +133,7 @@ impl<'a> Step<'a, '_> {
             items_left: route.call.items,
             in_flight: [None; 2],
             is_admitted: false,
+            push_backs: 0,
             timeout_at: Ns::NEVER,
             hedge_at: Ns::NEVER,
         };
@@ -138,13 +141,15 @@ impl<'a> Step<'a, '_> {
         if link.under_way < route.limit && link.held_back.is_empty() {
             return self.admit(id, leg);
         }
-        let full = || format!("{me} is at its limit of {} for {}", route.limit, route.to);
-        if !route.waits_at_limit {
-            self.ctx.note(|| format!("{}, so {} fails at once.", full(), origin.subject));
+        let full = |limit: u32| format!("{me} is at its limit of {limit} for {}", route.to);
+        if let Some(limit) =
+            route.fails_at.filter(|&limit| link.under_way + link.held_back.len() as u32 >= limit)
+        {
+            self.ctx.note(|| format!("{}, so {} fails at once.", full(limit), origin.subject));
             return self.end_leg(&leg, Answer::failure(Error::Limit));
         }
         link.held_back.insert(id, ());
-        self.ctx.note(|| format!("{}, so {} waits here.", full(), origin.subject));
+        self.ctx.note(|| format!("{}, so {} waits here.", full(route.limit), origin.subject));
         leg.timeout_at = origin.deadline;
         self.node.caller.timeouts.add(leg.timeout_at, id);
         self.node.caller.legs.insert(id, leg);
@@ -175,7 +180,7 @@ impl<'a> Step<'a, '_> {
             Err(error) => return self.end_leg(&leg, Answer::failure(error)),
         };
         let call = &self.route(&origin).call;
-        (leg.server, leg.attempts) = (Some(server), leg.attempts + 1);
+        (leg.server, leg.attempts) = (Some(server), leg.attempts + u32::from(leg.push_backs == 0));
         leg.timeout_at = origin.deadline.min(now + call.timeout.unwrap_or(Ns::NEVER));
         leg.hedge_at = now + call.hedge.unwrap_or(Ns::NEVER);
         self.node.caller.timeouts.add(leg.timeout_at, id);
@@ -191,6 +196,9 @@ impl<'a> Step<'a, '_> {
         let link = &mut self.node.caller.links[usize::from(leg.origin.route)];
         if self.now >= leg.origin.deadline {
             return Err(Error::Timeout);
+        }
+        if let Some(server) = leg.server.filter(|_| leg.push_backs > 0) {
+            return Ok(server);
         }
         if link.breaker.as_mut().is_some_and(|breaker| !breaker.admit(self.now)) {
             self.ctx.note(|| format!("{me}'s breaker for {} is open, so the call fails at once.", route.to));
@@ -211,10 +219,12 @@ impl<'a> Step<'a, '_> {
         leg.tried.add(server);
         leg.in_flight[usize::from(reason == Reason::Hedge)] = Some((leg.sent, server));
         self.link(&leg.origin).peers[usize::from(server)].open += 1;
-        let counts = &mut self.node.counts;
-        counts.attempts += 1;
-        counts.retries += u64::from(reason == Reason::Retry);
-        counts.hedges += u64::from(reason == Reason::Hedge);
+        if leg.push_backs == 0 || reason == Reason::Hedge {
+            let counts = &mut self.node.counts;
+            counts.attempts += 1;
+            counts.retries += u64::from(reason == Reason::Retry);
+            counts.hedges += u64::from(reason == Reason::Hedge);
+        }
         let patience = if leg.timeout_at == Ns::NEVER { Ns::NEVER } else { leg.timeout_at - self.now };
         let tag = Tag { leg: id, number: leg.sent, call, subject };
         let items = leg.items_left.min(route.call.batch);
@@ -268,6 +278,7 @@ impl<'a> Step<'a, '_> {
 
     pub(super) fn on_retry(&mut self, id: u64) {
         if let Some(leg) = self.node.caller.legs.remove(id) {
+            self.link(&leg.origin).pushed_back -= u32::from(leg.push_backs > 0);
             self.attempt(id, leg);
         }
     }
@@ -287,9 +298,27 @@ impl<'a> Step<'a, '_> {
         self.node.caller.legs.insert(id, leg);
     }
 
+    /// Keeps a request that found no room, and offers it again after a pause. That costs neither an attempt nor a token.
+    ///
+    /// Shares alone do not bound a queue: requests stay in it after their timeout, and there may be more callers than places.
+    fn hold_back(&mut self, id: u64, mut leg: Leg) {
+        let ((first, longest), me) = (self.route(&leg.origin).offer_pauses, self.ctx.me());
+        leg.push_backs += 1;
+        self.link(&leg.origin).pushed_back += 1;
+        let pause =
+            backoff::pause(first, longest, Jitter::Full, leg.push_backs, |bound| self.ctx.pick(bound));
+        self.ctx.note(|| format!("{me} holds {} back for {pause}.", leg.origin.subject));
+        self.node.caller.retries.add(leg.origin.deadline.min(self.now + pause), id);
+        self.node.caller.legs.insert(id, leg);
+    }
+
     /// An attempt has ended. The leg ends, goes on to its next items, or retries.
     fn conclude(&mut self, id: u64, mut leg: Leg, answer: Answer) {
         self.end_attempt(id, &mut leg);
+        if answer.error == Some(Error::NoRoom) {
+            return self.hold_back(id, leg);
+        }
+        leg.push_backs = 0;
         let (Route { call, to, .. }, now, me) = (self.route(&leg.origin), self.now, self.ctx.me());
         if self.link(&leg.origin).record(answer.error.is_none(), now) {
             self.ctx

@@ -131,8 +131,17 @@ described! {
         flags_expire: Option<Ns> = "null", Time, "flags";
         /// Whether flags are on for a server that has no answer
         flags_default: bool = "true", Switch, "flags";
-    }
+    } and QUEUE_CHECKS
 }
+
+/// Not a field of [`Tier`], since another one would break code that builds a tier by literal.
+pub(super) const QUEUE_CHECKS: Field = Field {
+    name: "queue_checks",
+    kind: Switch,
+    default: "false",
+    group: "health checks",
+    help: "Health checks wait for a worker as requests do, so a swamped server misses them",
+};
 
 described! {
     /// How the clients, or the servers of one tier, call another tier.
@@ -228,7 +237,7 @@ pub enum Full {
     Drop,
     /// The request at the queue's head gets an error.
     Shed,
-    /// Callers share the room, and each holds back the requests beyond its share.
+    /// Callers share the room, and each holds back the requests beyond its share and those that find no room.
     PushBack,
 }
 

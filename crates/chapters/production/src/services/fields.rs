@@ -1,7 +1,7 @@
 //! The fields of a description as data: forms, error messages and the manual all use these tables.
 
-use lightcone_sim::scenario::Latency;
 use lightcone_sim::scenario::shorthand::times_to_ns;
+use lightcone_sim::scenario::{Latency, spelling};
 use lightcone_sim::time::Ns;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 pub use super::description::{CALL, CLASS, TIER};
 
 /// The most letters in the name of a tier, a class or a flag.
-pub const NAME_LENGTH: usize = 12;
+pub const NAME_LENGTH: usize = 32;
 /// The most items in a list of tiers, calls or classes.
 const LIST_LENGTH: usize = 32;
 const HOUR: Ns = Ns::s(3_600);
@@ -32,7 +32,7 @@ pub struct Field {
 /// What a field takes.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
-    /// A name of lower-case letters, digits and `-`.
+    /// A letter, followed by letters, digits, `-` and `_`.
     Name,
     /// The name of a tier.
     Tier,
@@ -54,11 +54,12 @@ pub enum Kind {
     List(&'static str, &'static [Field]),
 }
 
-/// Declares a struct and the table of its fields. A field is written `name: type = default, kind, group;`.
+/// Declares a struct and the table of its fields. A field is written `name: type = default, kind, group;`. A [`Field`] after
+/// `and` is only in the table.
 macro_rules! described {
     ($(#[$doc:meta])* $type:ident, $table:ident {
         $(#[doc = $help:literal] $name:ident: $of:ty = $default:literal, $kind:expr, $group:literal;)*
-    }) => {
+    } $(and $extra:expr)?) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, serde::Deserialize)]
         pub struct $type {
@@ -72,7 +73,7 @@ macro_rules! described {
             default: $default,
             group: $group,
             help: $help.trim_ascii(),
-        },)*];
+        },)* $($extra)?];
     };
 }
 pub(super) use described;
@@ -80,8 +81,8 @@ pub(super) use described;
 /// Whether a text can name a tier, a class or a flag.
 pub fn is_name(text: &str) -> bool {
     text.len() <= NAME_LENGTH
-        && text.starts_with(|c: char| c.is_ascii_lowercase())
-        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+        && text.starts_with(|c: char| c.is_ascii_alphabetic())
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'))
 }
 
 impl Kind {
@@ -89,7 +90,9 @@ impl Kind {
     pub fn form(self) -> String {
         match self {
             Kind::Name | Kind::Tier => {
-                format!("a name such as \"web\": at most {NAME_LENGTH} lower-case letters, digits and `-`")
+                format!(
+                    "a name such as \"web\": at most {NAME_LENGTH} letters, digits, `-` and `_`, with a letter first"
+                )
             }
             Kind::Whole(least, most) => format!("a whole number from {least} to {most}"),
             Kind::Wholes => "a list of whole numbers from 0 to 1000, such as [9, 1]".to_owned(),
@@ -105,7 +108,7 @@ impl Kind {
     }
 
     /// The value as serde reads it, with times in nanoseconds and percentages in parts per million. `None`: it is wrong.
-    fn normal(self, value: &Value) -> Option<Value> {
+    pub(super) fn normal(self, value: &Value) -> Option<Value> {
         let is_within = |value: &Value, least: u32, most: u32| {
             value.as_u64().is_some_and(|number| (u64::from(least)..=u64::from(most)).contains(&number))
         };
@@ -151,7 +154,8 @@ pub(super) fn complete(place: &str, written: &Value, fields: &[Field]) -> Result
     };
     if let Some(name) = written.keys().find(|name| fields.iter().all(|field| field.name != *name)) {
         let known: Vec<&str> = fields.iter().map(|field| field.name).collect();
-        return Err(format!("{place} has no field `{}`: it has {}", excerpt(name), known.join(", ")));
+        let hint = spelling::hint(name, &known);
+        return Err(format!("{place} has no field `{}`{hint}: it has {}", excerpt(name), known.join(", ")));
     }
     let mut all = Map::new();
     for field in fields {

@@ -22,6 +22,8 @@ pub(super) struct Link {
     pub under_way: u32,
     /// Legs that wait for the limit.
     pub held_back: Chunked<u64, ()>,
+    /// Those of the legs under way that a full server has pushed back, and that wait to be sent again.
+    pub pushed_back: u32,
 }
 
 /// One server, as a caller sees it.
@@ -70,6 +72,7 @@ impl Link {
             cache: call.cache.map(Cache::new),
             under_way: 0,
             held_back: Chunked::default(),
+            pushed_back: 0,
         }
     }
 

@@ -104,6 +104,8 @@ pub(super) enum Error {
     Dropped,
     /// Likewise.
     Late,
+    /// A full queue pushes back. The caller keeps the request, so no call ends with this.
+    NoRoom,
 }
 
 impl Error {
@@ -120,6 +122,7 @@ impl Error {
             Error::NoServer => "no server",
             Error::Dropped => "dropped",
             Error::Late => "late",
+            Error::NoRoom => "no room",
         }
     }
 }
@@ -255,6 +258,9 @@ fn describe_request(
 
 fn describe_answer(subject: Subject, answer: Answer) -> MsgView {
     let (kind, word, sentence) = match answer.error {
+        Some(Error::NoRoom) => {
+            ("push-back", "no room", format!("My queue is full: hold {subject} back, and offer it again."))
+        }
         Some(error) => {
             ("error", error.name(), format!("The request {subject} has failed: {}.", error.name()))
         }

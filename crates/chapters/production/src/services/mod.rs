@@ -21,11 +21,12 @@ mod process;
 mod server;
 mod show;
 mod system;
+mod warnings;
 
 use lightcone_kit::load::agenda::Agenda;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::{Gauge, Outcome};
+use lightcone_sim::numbers::{Gauge, Outcome, Served};
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
@@ -41,6 +42,7 @@ use self::operator::Operation;
 use self::process::{Disk, Process};
 use self::server::Server;
 use self::system::{Role, System};
+pub use self::warnings::warnings;
 
 /// The protocol, for one description.
 #[derive(Debug)]
@@ -64,7 +66,7 @@ pub struct Node {
     last_step: Ns,
 }
 
-/// What a node has counted since it booted. At a client, arrivals are its calls.
+/// What a node has counted since it booted. At a client, arrivals are its calls, without an operator's changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Counts {
     arrivals: u64,
@@ -105,9 +107,9 @@ struct Step<'a, 'c> {
 
 impl Step<'_, '_> {
     fn on_op(&mut self, call: OpId, op: Op) {
-        self.node.counts.arrivals += 1;
         match op {
             Op::Request(subject) => {
+                self.node.counts.arrivals += 1;
                 self.call(Origin {
                     owner: Owner::Client,
                     route: 0,
@@ -163,13 +165,16 @@ impl Step<'_, '_> {
         loop {
             if let Some((origin, answer, attempts)) = self.node.caller.results.pop_front() {
                 match origin.owner {
-                    Owner::Client => self.reply(origin.call, Ret::Answer(answer, attempts)),
+                    Owner::Client => {
+                        self.node.counts.record(answer);
+                        self.ctx.reply(origin.call, Ret::Answer(answer, attempts));
+                    }
                     Owner::Job(id) => {
                         self.on_result(id, &self.role.routes[usize::from(origin.route)], answer)
                     }
                     Owner::Fan(_) | Owner::Nobody => {}
                 }
-            } else if !self.admit_held_back() && !self.dispatch() {
+            } else if !self.admit_held_back() && !self.take_check() && !self.dispatch() {
                 break;
             }
         }
@@ -178,11 +183,6 @@ impl Step<'_, '_> {
         caller.timeouts.arm(Timer::Timeout, self.ctx);
         caller.retries.arm(Timer::Retry, self.ctx);
         caller.hedges.arm(Timer::Hedge, self.ctx);
-    }
-
-    fn reply(&mut self, call: OpId, ret: Ret) {
-        self.node.counts.record(if let Ret::Answer(answer, _) = ret { answer } else { Answer::default() });
-        self.ctx.reply(call, ret);
     }
 }
 
@@ -223,6 +223,7 @@ impl Protocol for Services {
         "restart db",
         "rollout web v2",
     ];
+    const OPERATOR_OPS: &'static [&'static str] = op::VERBS;
 
     fn new(params: Params, nodes: Nodes) -> Result<Services, String> {
         let system = System::new(&params, nodes.clients)?;
@@ -296,6 +297,10 @@ impl Protocol for Services {
 
     fn gauges(&self, node: &Node, _: &Disk) -> Vec<Gauge> {
         show::gauges(self.role(node), node)
+    }
+
+    fn unfinished(&self, node: &Node, now: Ns) -> Vec<Served> {
+        node.server.unfinished(now)
     }
 
     fn outcome(&self, ret: &Ret) -> Option<Outcome> {

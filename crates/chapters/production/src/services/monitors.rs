@@ -2,7 +2,6 @@
 
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 
-use super::description::Full;
 use super::system::Role;
 use super::{Node, Services};
 
@@ -38,8 +37,8 @@ impl Monitor<Services> for Invariant {
 
 fn miscounted(_: &Role, node: &Node) -> Option<String> {
     let (begun, ended) = (node.counts.arrivals, node.counts.successes + node.counts.failures);
-    // A client's call has at least one leg, unless it is a change.
-    let held = (node.server.load() + node.operations.len()) as u64;
+    // A client's call has at least one leg.
+    let held = node.server.load() as u64;
     let legs = if node.is_client { node.caller.legs.len() as u64 } else { 0 };
     (!(ended + held..=ended + held + legs).contains(&begun))
         .then(|| format!("has got {begun} requests, has ended {ended}, and holds {}", held + legs))
@@ -48,7 +47,11 @@ fn miscounted(_: &Role, node: &Node) -> Option<String> {
 fn out_of_bounds(role: &Role, node: &Node) -> Option<String> {
     let (tier, server) = (&role.tier, &node.server);
     let own = [
-        ("waiting requests", server.queue.len(), tier.queue.filter(|_| tier.full != Full::PushBack)),
+        (
+            "waiting requests",
+            server.queue.len(),
+            tier.queue.map(|bound| bound.max(u32::from(tier.batch > 1))),
+        ),
         ("busy workers", server.busy_workers as usize, tier.workers),
         ("requests", server.load(), tier.memory),
     ];

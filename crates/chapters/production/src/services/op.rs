@@ -1,6 +1,7 @@
 //! What clients are asked to do, and what they are told.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 
 use super::fields::{NAME_LENGTH, is_name};
@@ -10,8 +11,12 @@ const FORMS: &str = "write a request as `get` or `get 7`, and a change as `slow 
     `hang db 5% of keys`, `drain web.1`, `undrain web.1`, `restart db`, `deploy web v2`, `rollout web v2` or \
     `flag search off`";
 
+/// The first words of changes.
+pub(super) const VERBS: &[&str] =
+    &["slow", "fail", "hang", "drain", "undrain", "restart", "deploy", "rollout", "flag"];
+
 /// A name that needs no allocation.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Word([u8; NAME_LENGTH]);
 
 impl Word {
@@ -23,6 +28,13 @@ impl Word {
 
     pub(super) fn as_str(&self) -> &str {
         str::from_utf8(&self.0).unwrap_or_default().trim_end_matches('\0')
+    }
+}
+
+impl Hash for Word {
+    /// The checksums in saved links cover names that are padded to 12 bytes.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.0[..self.as_str().len().max(12)].hash(hasher);
     }
 }
 
@@ -133,8 +145,6 @@ impl FromStr for Op {
 }
 
 fn request(text: &str) -> Option<Op> {
-    const VERBS: [&str; 9] =
-        ["slow", "fail", "hang", "drain", "undrain", "restart", "deploy", "rollout", "flag"];
     let mut words = text.split_ascii_whitespace();
     let class = words.next().filter(|class| is_name(class) && !VERBS.contains(class))?;
     let key = words.next().map_or(Some(0), |key| key.parse().ok())?;

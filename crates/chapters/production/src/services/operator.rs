@@ -25,15 +25,7 @@ pub(super) struct Operation {
 
 impl Step<'_, '_> {
     pub(super) fn operate(&mut self, call: OpId, name: Word, number: Option<u16>, change: Change) {
-        let tiers = self.system.tiers();
-        let is_flag = matches!(change, Change::Flag(..));
-        let named = tiers.iter().filter(|role| match is_flag {
-            true => {
-                self.system.flags.iter().any(|flag| flag == name.as_str())
-                    && tiers.iter().any(|other| other.flag_service == Some(role.servers))
-            }
-            false => role.tier.name == name.as_str(),
-        });
+        let named = self.system.targets(name, change);
         let deploy_time = named.clone().map(|role| role.tier.drain + role.tier.start + role.tier.bake).max();
         let servers = named.flat_map(|role| role.servers.iter().zip(1..));
         let chosen = servers.filter(|&(_, place)| number.is_none_or(|number| number == place));
@@ -57,7 +49,7 @@ impl Step<'_, '_> {
         }
         if operation.sent.is_empty() {
             self.ctx.cancel(Timer::Change(call));
-            return self.reply(call, operation.result);
+            return self.ctx.reply(call, operation.result);
         }
         self.ctx.set_timer(Timer::Change(call), operation.patience, operation.patience);
         self.node.operations.insert(call, operation);
@@ -90,7 +82,7 @@ impl Step<'_, '_> {
 
     pub(super) fn on_change_timeout(&mut self, call: OpId) {
         if self.node.operations.remove(&call).is_some() {
-            self.reply(call, Ret::Unconfirmed);
+            self.ctx.reply(call, Ret::Unconfirmed);
         }
     }
 }

@@ -43,6 +43,16 @@ pub(super) enum Phase {
     Baking,
 }
 
+/// A health check that waits for a worker.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Check {
+    from: NodeId,
+    route: u8,
+    arrived: Ns,
+    /// The caller has given up by then.
+    expiry: Ns,
+}
+
 /// A deploy under way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Deploy {
@@ -208,6 +218,36 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn on_check(&mut self, from: NodeId, route: u8) {
+        if !self.role.queues_checks {
+            return self.report_health(from, route);
+        }
+        let routes = &self.system.roles[self.system.role_of(from)].routes;
+        let Some(call) = routes.get(usize::from(route)).map(|route| &route.call) else { return };
+        let patience = Ns(call.check_every.unwrap_or_default().0 * u64::from(call.check_misses));
+        self.node.server.checks.push_back(Check {
+            from,
+            route,
+            arrived: self.now,
+            expiry: self.now + patience,
+        });
+    }
+
+    /// Answers the oldest waiting health check if its turn has come, or drops it if it has expired. Returns whether it did either.
+    pub(super) fn take_check(&mut self) -> bool {
+        let Some(&Check { from, route, arrived, expiry }) = self.node.server.checks.front() else {
+            return false;
+        };
+        if self.now < expiry {
+            if !self.is_turn_of(arrived) {
+                return false;
+            }
+            self.report_health(from, route);
+        }
+        self.node.server.checks.pop_front();
+        true
+    }
+
+    fn report_health(&mut self, from: NodeId, route: u8) {
         let (node, me) = (&self.node, self.ctx.me());
         let mut links = node.caller.links.iter().zip(&self.role.routes);
         let is_deep = self.role.tier.health == Health::Deep;

@@ -1,10 +1,12 @@
 //! The serving side of a node: a request waits, gets a worker, is worked on, makes its calls and is answered.
 
+use std::collections::VecDeque;
+
 use lightcone_kit::load::agenda::Agenda;
 use lightcone_kit::load::chunked::Chunked;
 use lightcone_kit::load::queue::{Order, Queue};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::numbers::Served;
+use lightcone_sim::numbers::{Outcome, Served};
 use lightcone_sim::scenario::Latency;
 use lightcone_sim::time::Ns;
 
@@ -13,6 +15,7 @@ use super::caller::{Origin, Owner};
 use super::description::{Full, Need};
 use super::message::{Answer, Error, Msg, Reason, Request, Tag, Timer};
 use super::op::Share;
+use super::process::Check;
 use super::system::Route;
 
 /// The requests that a server holds.
@@ -23,6 +26,8 @@ pub(super) struct Server {
     pub active: Chunked<u64, Job>,
     pub busy_workers: u32,
     pub work_ends: Agenda,
+    /// Health checks that wait for a worker, oldest first. They take no place in the queue, and no work.
+    pub checks: VecDeque<Check>,
     /// When the timer of an incomplete batch fires.
     batch_at: Option<Ns>,
 }
@@ -48,12 +53,24 @@ pub(super) struct Job {
 impl Server {
     pub fn new(order: Order) -> Server {
         let (queue, active) = (Queue::new(order), Chunked::default());
-        Server { queue, active, busy_workers: 0, work_ends: Agenda::default(), batch_at: None }
+        Server {
+            queue,
+            active,
+            busy_workers: 0,
+            work_ends: Agenda::default(),
+            checks: VecDeque::new(),
+            batch_at: None,
+        }
     }
 
     /// How many requests it holds.
     pub fn load(&self) -> usize {
         self.queue.len() + self.active.len()
+    }
+
+    pub fn unfinished(&self, now: Ns) -> Vec<Served> {
+        let jobs = self.queue.iter().chain(self.active.iter().map(|(_, job)| job));
+        jobs.map(|job| job.span(now, job.answer.outcome(1))).collect()
     }
 }
 
@@ -74,6 +91,18 @@ impl Job {
         }
     }
 
+    fn span(&self, now: Ns, outcome: Outcome) -> Served {
+        let took = now - self.arrived;
+        let waited = self.started.map_or(took, |started| started - self.arrived);
+        Served {
+            call: Some(self.request.tag.call),
+            took,
+            waited,
+            worked: self.worked.min(took - waited),
+            outcome,
+        }
+    }
+
     fn deadline(&self) -> Ns {
         if self.is_acknowledged { Ns::NEVER } else { self.arrived + self.request.patience }
     }
@@ -81,6 +110,11 @@ impl Job {
 
 impl Step<'_, '_> {
     pub(super) fn on_request(&mut self, from: NodeId, request: Request) {
+        if self.role.tier.full == Full::PushBack && self.is_full() {
+            let me = self.ctx.me();
+            self.ctx.note(|| format!("The queue is full: {me} pushes {} back.", request.tag.subject));
+            return self.ctx.send(from, Msg::Reply(request.tag, Answer::failure(Error::NoRoom)));
+        }
         let answer = Answer { version: self.version(), ..Answer::default() };
         self.arrive(Job::new(from, request, answer, self.now));
     }
@@ -98,11 +132,8 @@ impl Step<'_, '_> {
             self.ctx.note(|| format!("{me} {why}."));
             return self.finish(job, Some(error));
         }
-        let server = &self.node.server;
-        let completes_batch = server.queue.len() + 1 >= tier.batch as usize;
-        let starts_at_once = self.has_free_worker() && (completes_batch || tier.batch_wait == Ns::ZERO);
-        let is_full = !starts_at_once && tier.queue.is_some_and(|bound| server.queue.len() >= bound as usize);
-        if is_full && tier.full != Full::PushBack {
+        let starts_at_once = self.starts_at_once();
+        if self.is_full() {
             let oldest = if tier.full == Full::Shed { self.node.server.queue.shed() } else { None };
             let Some(oldest) = oldest else { return self.turn_away(job, Error::Rejected) };
             self.turn_away(oldest, Error::Shed);
@@ -124,6 +155,25 @@ impl Step<'_, '_> {
             let depth = self.node.server.queue.len();
             self.ctx.note(|| format!("{me} queues {subject}: the queue's depth is {depth}."));
         }
+    }
+
+    fn starts_at_once(&self) -> bool {
+        let tier = &self.role.tier;
+        let completes_batch = self.node.server.queue.len() + 1 >= tier.batch as usize;
+        self.has_free_worker() && (completes_batch || tier.batch_wait == Ns::ZERO)
+    }
+
+    fn is_full(&self) -> bool {
+        let (tier, depth) = (&self.role.tier, self.node.server.queue.len());
+        // Without a queue, the first request of a batch would be pushed back for ever.
+        let opens_batch = tier.full == Full::PushBack && depth == 0 && self.has_free_worker();
+        tier.queue.is_some_and(|bound| depth >= bound as usize) && !self.starts_at_once() && !opens_batch
+    }
+
+    /// Whether a worker would take a health check that arrived then. Only in `fifo` order do older requests go first.
+    pub(super) fn is_turn_of(&self, arrived: Ns) -> bool {
+        let head = self.node.server.queue.iter().next().filter(|_| self.role.tier.order == Order::Fifo);
+        self.has_free_worker() && head.is_none_or(|job| job.arrived > arrived)
     }
 
     /// Why a request fails before it reaches the queue, if it does.
@@ -349,11 +399,8 @@ impl Step<'_, '_> {
         self.node.counts.record(Answer { error, ..job.answer });
         let is_refused = matches!(error, Some(Error::Rejected | Error::Shed | Error::Dropped | Error::Late));
         self.node.counts.refusals += u64::from(is_refused && job.started.is_none());
-        let took = self.now - job.arrived;
-        let waited = job.started.map_or(took, |started| started - job.arrived);
         let outcome = Answer { error, version: self.version(), ..job.answer }.outcome(1);
-        let call = Some(job.request.tag.call);
-        self.ctx.served(Served { call, took, waited, worked: job.worked.min(took - waited), outcome });
+        self.ctx.served(job.span(self.now, outcome));
     }
 
     /// The process has died: its callers' connections break.

@@ -47,8 +47,10 @@ pub(super) fn gauges(role: &Role, node: &Node) -> Vec<Gauge> {
         ]);
     }
     let level = |name, number| sum(role, node, number).map(|sum| Gauge::level(name, sum));
-    gauges.extend(level("under way", |link, _| Some(link.under_way as usize)));
-    gauges.extend(level("held back", |link, route| (route.limit < u32::MAX).then(|| link.held_back.len())));
+    gauges.extend(level("under way", |link, _| Some((link.under_way - link.pushed_back) as usize)));
+    gauges.extend(level("held back", |link, route| {
+        (route.limit < u32::MAX).then(|| link.held_back.len() + link.pushed_back as usize)
+    }));
     if !role.routes.is_empty() {
         gauges.extend([
             Gauge::total("attempts", counts.attempts),

@@ -7,9 +7,9 @@ use lightcone_sim::validate::MAX_SERVERS;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::description::{Call, Full, Health, Load, Need, OverLimit, Params, TIER, Tier};
+use super::description::{Call, Full, Health, Load, Need, OverLimit, Params, QUEUE_CHECKS, TIER, Tier};
 use super::fields::complete;
-use super::op::Word;
+use super::op::{Change, Word};
 
 /// Shorter periods would fill a run with checks.
 const LEAST_PERIOD: Ns = Ns::ms(1);
@@ -31,6 +31,7 @@ pub(super) struct Role {
     pub routes: Vec<Route>,
     pub classes: Vec<(Word, Latency)>,
     pub flag_service: Option<Servers>,
+    pub queues_checks: bool,
 }
 
 /// The servers of a tier.
@@ -49,9 +50,12 @@ pub(super) struct Route {
     pub servers: Servers,
     pub fan: u16,
     pub enough: u16,
-    /// The call's own limit, or this caller's share of a tier that pushes back.
+    /// The call's own limit, or this caller's share of a tier that pushes back if that is less.
     pub limit: u32,
-    pub waits_at_limit: bool,
+    /// With so many calls under way or held back, a further one fails.
+    pub fails_at: Option<u32>,
+    /// The first and the longest pause before a request that found no room is offered again.
+    pub offer_pauses: (Ns, Ns),
     pub class: Option<Word>,
     /// The bit of its flag, or 0.
     pub flag: u32,
@@ -99,7 +103,8 @@ impl System {
         if flags.len() > 32 {
             return Err(format!("the calls name {} flags; at most 32 are possible", flags.len()));
         }
-        let roles = (0..tiers.len()).map(|place| role(&tiers, place, &flags)).collect::<Result<_, _>>()?;
+        let roles =
+            (0..tiers.len()).map(|place| role(params, &tiers, place, &flags)).collect::<Result<_, _>>()?;
         check_circles(&tiers)?;
         Ok(System { roles, flags })
     }
@@ -117,6 +122,17 @@ impl System {
     pub fn role_of(&self, node: NodeId) -> usize {
         let tiers = self.tiers();
         tiers.iter().position(|role| role.servers.place(node).is_some()).unwrap_or(tiers.len())
+    }
+
+    /// The tiers that an operator's change goes to: the one of this name, or for a flag the flag services.
+    pub fn targets(&self, name: Word, change: Change) -> impl Iterator<Item = &Role> + Clone {
+        self.tiers().iter().filter(move |role| match change {
+            Change::Flag(..) => {
+                self.flags.iter().any(|flag| flag == name.as_str())
+                    && self.tiers().iter().any(|other| other.flag_service == Some(role.servers))
+            }
+            _ => role.tier.name == name.as_str(),
+        })
     }
 
     /// Each server with its name: `web 1`, or `db` if it is alone in its tier.
@@ -180,7 +196,7 @@ fn find(tiers: &[Tier], field: &str, name: Option<&String>) -> Result<usize, Str
     })
 }
 
-fn role(tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> {
+fn role(params: &Params, tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> {
     let tier = &tiers[place];
     let at = |call: usize| match tier.name.as_str() {
         "" => "`clients`".to_owned(),
@@ -197,6 +213,7 @@ fn role(tiers: &[Tier], place: usize, flags: &[String]) -> Result<Role, String> 
         routes: routes.collect::<Result<_, _>>()?,
         classes: tier.classes.iter().map(|class| (Word::new(&class.name), class.work.clone())).collect(),
         flag_service: flag_service.map(|place| servers(tiers, place)),
+        queues_checks: params.tiers[place][QUEUE_CHECKS.name] == true,
     })
 }
 
@@ -223,25 +240,31 @@ fn route(tiers: &[Tier], from: &Tier, call: &Call, flags: &[String]) -> Result<R
         return Err("`flag` needs `flags_from` in the calling tier".to_owned());
     }
     let via = call.via.as_ref().map(|name| find(tiers, "via", Some(name))).transpose()?;
-    let share = share_of_room(tiers, &tiers[place]);
+    let callers = caller_count(tiers, name);
+    let share = share_of_room(&tiers[place], callers);
+    let pause = tiers[place].work.usual().max(LEAST_PERIOD);
     Ok(Route {
         call: call.clone(),
         to: name.clone(),
         servers: servers(tiers, place),
         fan,
         enough,
-        limit: call.limit.or(share).unwrap_or(u32::MAX),
-        waits_at_limit: call.limit.is_none() || call.over_limit == OverLimit::Wait,
+        limit: call.limit.into_iter().chain(share).min().unwrap_or(u32::MAX),
+        fails_at: call.limit.filter(|_| call.over_limit == OverLimit::Fail),
+        offer_pauses: (pause, Ns(pause.0.saturating_mul(callers.max(8).into()))),
         class: call.class.as_deref().map(Word::new),
         flag: flags.iter().position(|flag| call.flag.as_ref() == Some(flag)).map_or(0, |bit| 1 << bit),
         via: via.map(|place| servers(tiers, place).node(0)),
     })
 }
 
-/// How many requests each caller may have at a tier that pushes back.
-fn share_of_room(tiers: &[Tier], to: &Tier) -> Option<u32> {
+fn caller_count(tiers: &[Tier], name: &str) -> u32 {
+    let calls = |tier: &Tier| tier.calls.iter().filter(|call| call.to.as_deref() == Some(name)).count();
+    tiers.iter().map(|tier| calls(tier) as u32 * u32::from(tier.count)).sum()
+}
+
+/// The number of requests that each caller may have at a tier that pushes back.
+fn share_of_room(to: &Tier, callers: u32) -> Option<u32> {
     let room = (to.workers? + to.queue?) * u32::from(to.count);
-    let calls = |tier: &Tier| tier.calls.iter().filter(|call| call.to.as_ref() == Some(&to.name)).count();
-    let callers: u32 = tiers.iter().map(|tier| calls(tier) as u32 * u32::from(tier.count)).sum();
     (to.full == Full::PushBack).then(|| (room / callers.max(1)).max(1))
 }

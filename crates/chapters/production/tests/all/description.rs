@@ -19,7 +19,7 @@ fn a_wrong_description_is_refused_with_its_place_and_the_right_form() {
         (json!([]), "`tiers` needs a tier"),
         (
             json!([{ "name": "web", "wrokers": 2 }]),
-            "tier `web` has no field `wrokers`: it has name, count, workers",
+            "tier `web` has no field `wrokers` (did you mean `workers`?): it has name, count, workers",
         ),
         (json!([{ "workers": 0 }]), "tier 1: `workers` must be a whole number from 1 to 1000000, not 0"),
         (json!([{ "work": "fast" }]), "`work` must be a time such as \"10ms\", or a distribution"),
@@ -91,7 +91,7 @@ fn operations_read_back_and_wrong_ones_are_refused() {
     {
         assert_eq!(parse(text).as_deref(), Ok(*text));
     }
-    for text in ["", "get x", "slow", "slow db", "fail db 101%", "deploy web 2", "flag ads.1 on", "Get"] {
+    for text in ["", "get x", "slow", "slow db", "fail db 101%", "deploy web 2", "flag ads.1 on", "7up"] {
         assert!(parse(text).unwrap_err().contains("`slow web.2 300%`"), "{text}");
     }
 }

@@ -1,0 +1,97 @@
+//! Warnings about a scenario that runs, but cannot mean what it says.
+
+use lightcone_production::services::fields::{CALL, Field, Kind, TIER};
+use lightcone_production::services::{self, Services};
+use lightcone_sim::protocol::Protocol;
+use lightcone_sim::registry::ProtocolEntry;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde_json::Value;
+
+/// Shorter times are doubtful, unless the protocol's usual network is that quick.
+const SHORT: Ns = Ns(10_000);
+
+/// A sentence for each time that seems to lack its unit, and for each part of a system of services that has no effect.
+/// A parameter that is still a text with a unit gets no warning.
+pub fn warnings(scenario: &Scenario, entry: &ProtocolEntry) -> Vec<String> {
+    let entry = entry.carried(&scenario.params);
+    let is_simulated =
+        !lightcone_sim::recorded::is_sketch(scenario) && scenario.protocol != lightcone_sim::recorded::NAME;
+    if !is_simulated || (entry.scenario)(None).network.latency.usual() < SHORT {
+        return Vec::new();
+    }
+    let latency = scenario.network.latency.usual();
+    let mut times = BareTimes { least_wait: latency.clamp(SHORT, Ns::ms(1)), warnings: Vec::new() };
+    times.check("`until`", scenario.until, times.least_wait);
+    times.check("`workload`: `every`", scenario.workload.every, SHORT.min(latency));
+    // A latency of 1 ns is the way to write none.
+    if latency > Ns(1) {
+        times.check("`network`: `latency`", latency, Ns(1_000));
+    }
+    let param = |name: &str| scenario.params.get(name).unwrap_or(&Value::Null);
+    let usual = (entry.default_params)();
+    for (name, _) in entry.params.iter().filter(|(_, meaning)| meaning.contains(" in ns")) {
+        let usual = usual[name].as_u64().filter(|&ns| ns > 0).map_or(Ns::NEVER, Ns);
+        times.check(&format!("`{name}`"), longest(param(name)), SHORT.min(usual));
+    }
+    if scenario.protocol == Services::NAME {
+        times.check_fields("`clients`: ", param("clients"), CALL);
+        times.check_list("tier", param("tiers"), TIER);
+        for entry in scenario.script.iter().filter(|entry| entry.at > Ns(1)) {
+            times.check(&format!("script entry {}: `at`", entry.id), entry.at, SHORT);
+        }
+        times.warnings.extend(services::warnings(scenario));
+    }
+    times.warnings
+}
+
+/// A time, or the longest time of a distribution. A time with a unit counts as endless.
+fn longest(value: &Value) -> Ns {
+    let longest = match value {
+        Value::Array(times) => times.iter().map(longest).max(),
+        Value::Object(parts) => {
+            parts.iter().filter(|(name, _)| *name != "shape").map(|(_, part)| longest(part)).max()
+        }
+        time => time.as_u64().map(Ns),
+    };
+    longest.unwrap_or(Ns::NEVER)
+}
+
+struct BareTimes {
+    /// A timeout or another wait is doubtful if it is shorter than a message's way.
+    least_wait: Ns,
+    warnings: Vec<String>,
+}
+
+impl BareTimes {
+    fn check(&mut self, place: &str, time: Ns, least: Ns) {
+        if Ns::ZERO < time && time < least {
+            self.warnings.push(format!(
+                "{place} is {time}: a number without a unit means nanoseconds. For milliseconds, write \"{}ms\"",
+                time.0
+            ));
+        }
+    }
+
+    fn check_fields(&mut self, place: &str, written: &Value, fields: &[Field]) {
+        for Field { name, kind, .. } in fields {
+            match kind {
+                Kind::List(item, fields) => {
+                    self.check_list(&format!("{place}{item}"), &written[name], fields)
+                }
+                Kind::Time | Kind::Distribution => {
+                    let least = if name.ends_with("work") { SHORT } else { self.least_wait };
+                    self.check(&format!("{place}`{name}`"), longest(&written[name]), least);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn check_list(&mut self, place: &str, list: &Value, fields: &[Field]) {
+        for (item, number) in list.as_array().into_iter().flatten().zip(1u32..) {
+            let name = item["name"].as_str().map_or(number.to_string(), |name| format!("`{name}`"));
+            self.check_fields(&format!("{place} {name}: "), item, fields);
+        }
+    }
+}
