@@ -101,6 +101,10 @@ pub fn set(whole: &mut Value, key: &str, value: Value, entry: &ProtocolEntry) ->
     if key == "workload.mode.poisson" {
         whole["workload"]["mode"] = Value::Null;
     }
+    // A constant takes the place of any other distribution.
+    if let Some(distribution) = key.strip_suffix(".constant") {
+        return set(whole, distribution, serde_json::json!({ "constant": value }), entry);
+    }
     let place = key.split('.').try_fold(whole, part_mut);
     *place.map_err(|why| format!("the scenario has no `{key}`: {why}"))? = value;
     Ok(())

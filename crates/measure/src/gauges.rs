@@ -1,4 +1,4 @@
-//! Sums up the gauges of one query, which are read at regular moments.
+//! Sums up the gauges of one query, window by window.
 
 use std::collections::BTreeMap;
 
@@ -8,27 +8,21 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 use crate::histogram::Histogram;
+use crate::meters::Sums;
 use crate::query::{Across, Query};
 use crate::recorder::{Sample, Series};
 use crate::tally::{Group, Members};
 use crate::windows::Windows;
-
-/// Gauges are read about so often in all, and at least so often in a window.
-const READINGS: (u64, u64) = (1_000, 4);
-
-/// A part and a whole: a level's sum and readings, a total's growth and 0, or the growth of a share's two counts.
-type Sums = (f64, f64);
 
 pub(crate) struct Gauges {
     query: Query,
     windows: Windows,
     members: Members,
     unit: &'static str,
-    /// How often a window is read, and how many readings there have been. The first is at the beginning.
-    each: u64,
-    done: u64,
-    /// What each node has added to each window, and its counts at the last reading.
-    nodes: BTreeMap<NodeId, (Vec<Sums>, Sums)>,
+    /// The number of windows' edges that the run has passed. The first is the beginning of the first window.
+    edges: usize,
+    /// Each node's sums in each window.
+    nodes: BTreeMap<NodeId, Vec<Sums>>,
 }
 
 impl Gauges {
@@ -36,61 +30,58 @@ impl Gauges {
         let keys = &query.keys;
         let members =
             Members::new(scenario, keys.by, keys.tier.as_ref(), keys.node.as_ref().or(keys.client.as_ref()));
-        let each = (READINGS.0 / windows.len().max(1) as u64).max(READINGS.1).min(windows.width().0);
-        Gauges { query, windows, members, unit: "", each, done: 0, nodes: BTreeMap::new() }
+        Gauges { query, windows, members, unit: "", edges: 0, nodes: BTreeMap::new() }
     }
 
-    /// The window of the next reading. The first reading only sets the counts.
+    pub fn includes(&self, node: NodeId) -> bool {
+        self.members.group(node).is_some()
+    }
+
+    /// The window that the run is in, or the number of windows once it has passed them all.
     fn window(&self) -> Option<usize> {
-        Some((self.done.checked_sub(1)? / self.each) as usize)
+        self.edges.checked_sub(1)
     }
 
-    /// When the next reading is due.
+    /// The next edge of a window.
     pub fn due(&self) -> Option<Ns> {
         let Some(window) = self.window() else { return Some(self.windows.span().0) };
-        let (from, to) = (window < self.windows.len()).then(|| self.windows.get(window))?;
-        Some(from + Ns((to - from).0 * ((self.done - 1) % self.each + 1) / self.each))
+        (window < self.windows.len()).then(|| self.windows.get(window).1)
     }
 
-    /// Takes the reading that is due.
-    pub fn read(&mut self, published: &[(NodeId, Vec<Gauge>)]) {
-        let window = self.window();
-        self.done += 1;
-        for (node, gauges) in published.iter().filter(|(node, _)| self.members.group(*node).is_some()) {
-            let Some(gauge) = gauges.iter().find(|gauge| Some(gauge.name) == self.query.keys.name.as_deref())
-            else {
-                // A node that is down starts its counts again.
-                self.nodes.entry(*node).and_modify(|(_, last)| *last = (0.0, 0.0));
-                continue;
+    /// Adds a node's sums over a span that crosses no edge.
+    pub fn add(&mut self, node: NodeId, metered: &[(Gauge, Sums)]) {
+        let count = self.windows.len();
+        let Some(window) = self.window().filter(|&window| window < count && self.includes(node)) else {
+            return;
+        };
+        for (gauge, more) in
+            metered.iter().filter(|(gauge, _)| Some(gauge.name) == self.query.keys.name.as_deref())
+        {
+            self.unit = match gauge.reading {
+                Reading::Level(_) => "",
+                Reading::Total(_) => "/s",
+                Reading::Share(..) => "%",
             };
-            let (sums, last) =
-                self.nodes.entry(*node).or_insert_with(|| (vec![(0.0, 0.0); self.windows.len()], (0.0, 0.0)));
-            let mut growth = |now: Sums| {
-                let before = std::mem::replace(last, now);
-                if now.0 < before.0 || now.1 < before.1 { now } else { (now.0 - before.0, now.1 - before.1) }
-            };
-            let (unit, more) = match gauge.reading {
-                Reading::Level(level) => ("", (level, 1.0)),
-                Reading::Total(total) => ("/s", growth((total as f64, 0.0))),
-                Reading::Share(part, whole) => ("%", growth((part as f64, whole as f64))),
-            };
-            self.unit = unit;
-            if let Some(sums) = window.map(|window| &mut sums[window]) {
-                *sums = (sums.0 + more.0, sums.1 + more.1);
-            }
+            let sums = &mut self.nodes.entry(node).or_insert_with(|| vec![(0.0, 0.0); count])[window];
+            *sums = (sums.0 + more.0, sums.1 + more.1);
         }
+    }
+
+    /// Goes on to the next window if this moment is an edge.
+    pub fn pass(&mut self, now: Ns) {
+        self.edges += usize::from(self.due() == Some(now));
     }
 
     /// A series for each group, with the windows that have been read to their end.
     pub fn series(&self, scenario: &Scenario) -> Vec<Series> {
         let mut groups: BTreeMap<Group, Vec<&[Sums]>> = BTreeMap::new();
-        for (node, (sums, _)) in &self.nodes {
+        for (node, sums) in &self.nodes {
             groups.entry(self.members.group(*node).unwrap_or(Group::Unknown)).or_default().push(sums);
         }
         let series = groups.into_iter().map(|(group, nodes)| {
             let sample = |place: usize| {
                 let value = self.value(&nodes.iter().map(|sums| sums[place]).collect::<Vec<_>>(), place);
-                Sample { window: self.windows.get(place), value, example: None }
+                Sample { window: self.windows.get(place), value, example: None, undecided: 0, begun: 0 }
             };
             let samples = (0..self.window().unwrap_or(0)).map(sample).collect();
             Series {
@@ -109,7 +100,7 @@ impl Gauges {
         let value = |(part, whole): Sums| match self.unit {
             "%" => (whole > 0.0).then(|| 100.0 * part / whole),
             "/s" => Some(part / (to - from).as_secs_f64()),
-            _ => Some(part / self.each as f64),
+            _ => Some(part / (to - from).0 as f64),
         };
         let each = || nodes.iter().copied().filter_map(value);
         match self.query.keys.across.unwrap_or(Across::Sum) {

@@ -56,6 +56,11 @@ impl Job {
         self.plan.gaps(&self.finished.iter().collect::<Vec<_>>())
     }
 
+    /// [`Plan::undecided`], for the finished runs.
+    pub fn undecided(&self) -> Option<String> {
+        self.plan.undecided(&self.finished.iter().collect::<Vec<_>>())
+    }
+
     /// The scenario of the run that a point's [`Cause`](crate::Cause) names.
     pub fn scenario(&self, run: usize) -> Scenario {
         self.plan.scenario(run)

@@ -11,6 +11,7 @@ mod chart;
 mod gauges;
 mod histogram;
 mod job;
+mod meters;
 mod plan;
 mod plotting;
 mod query;

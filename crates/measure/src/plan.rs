@@ -1,14 +1,14 @@
 //! The runs that a chart needs.
 
-use lightcone_diagram::chart::Plot;
+use lightcone_diagram::chart::{Plot, number};
 use lightcone_sim::measured::Measured;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 
 use crate::change::{changed, fitted, protocol, set};
 use crate::chart::{Chart, Kind, Variant};
-use crate::query::{By, Quantity, Query};
-use crate::recorder::{Readings, Recorder};
+use crate::query::{By, Quantity, Query, name_of, tier_of};
+use crate::recorder::{Readings, Recorder, Series};
 use crate::windows::Windows;
 
 /// A chart has at most so many runs and quantities.
@@ -148,12 +148,62 @@ impl Plan {
         crate::plotting::plot(self, readings)
     }
 
-    /// Why each quantity that has no point in these readings has none.
+    /// A sentence on the calls whose end could still change the plot, if there are any. It is about the line with the largest
+    /// share of them.
+    pub fn undecided(&self, readings: &[&Readings]) -> Option<String> {
+        let counts = |series: &Series| {
+            series
+                .samples
+                .iter()
+                .fold((0, 0), |(undecided, begun), it| (undecided + it.undecided, begun + it.begun))
+        };
+        let lines = readings.iter().enumerate().flat_map(|(run, readings)| {
+            let queries = self.queries.iter().zip(&readings.series);
+            queries.flat_map(move |(query, all)| {
+                all.iter().map(move |series| (counts(series), run, query, series))
+            })
+        });
+        let percent = |(undecided, begun): (u64, u64)| 100.0 * undecided as f64 / begun as f64;
+        let affected = lines.filter(|((undecided, _), ..)| *undecided > 0);
+        let ((undecided, begun), run, query, series) =
+            affected.max_by(|one, other| percent(one.0).total_cmp(&percent(other.0)))?;
+        let case = &self.cases[run % self.cases.len()];
+        let point =
+            self.chart.sweep.as_ref().map(|sweep| format!("{} {}", sweep.axis().name, number(case.x)));
+        let share = format!("{} %", number(percent((undecided, begun))));
+        let group = if query.sorts_by_answer() { "" } else { &series.group };
+        let mut details =
+            vec![&*share, &self.chart.line[case.variant].name, group, point.as_deref().unwrap_or_default()];
+        details.retain(|detail| !detail.is_empty());
+        let most = if readings.len() > 1 { "up to " } else { "" };
+        let noun = if query.is_at_servers() { "requests" } else { "calls" };
+        Some(format!("Undecided at the end: {most}{undecided} of {begun} {noun} ({})", details.join(", ")))
+    }
+
+    /// A warning if the script hits different servers in different runs, as it does when a sweep changes a tier's `count`.
+    pub fn moved_target(&self) -> Option<String> {
+        let pairs = self.cases.windows(2).filter(|pair| pair[0].variant == pair[1].variant);
+        pairs.map(|pair| (&pair[0].scenario, &pair[1].scenario)).filter(|(one, next)| one.names != next.names).find_map(|(one, next)| {
+            one.script.iter().find_map(|entry| {
+                let fields = serde_json::to_value(entry).ok()?;
+                let mut nodes = ["node", "from", "to"].into_iter().filter_map(|key| fields[key].as_str()?.parse().ok());
+                let node = nodes.find(|&node| tier_of(one, node) != tier_of(next, node))?;
+                Some(format!(
+                    "script entry {} hits `{}` in one run and `{}` in the next. List its tier before the one that grows",
+                    entry.id, name_of(one, node), name_of(next, node)
+                ))
+            })
+        })
+    }
+
+    /// Why each quantity that has no point in these readings has none, unless [`Plan::undecided`] says so.
     pub fn gaps(&self, readings: &[&Readings]) -> Vec<String> {
         let gap = |(place, query): (usize, &Query)| {
             let mut samples =
                 readings.iter().flat_map(|run| &run.series[place]).flat_map(|series| &series.samples);
-            let first = readings.first().filter(|_| samples.all(|sample| sample.value.is_none()))?;
+            let first = readings
+                .first()
+                .filter(|_| samples.all(|sample| sample.value.is_none() && sample.undecided == 0))?;
             Some(format!("`{}` has no points: {}", query.label(), first.why_empty(query)))
         };
         self.queries.iter().enumerate().filter_map(gap).collect()

@@ -239,7 +239,7 @@ fn absent(plan: &Plan, source: &Source<'_>, like: &Sample) -> Sample {
         }
         _ => false,
     };
-    Sample { window: like.window, value: is_zero.then_some(0.0), example: None }
+    Sample { window: like.window, value: is_zero.then_some(0.0), example: None, undecided: 0, begun: 0 }
 }
 
 /// The sample at a place in each of these runs.

@@ -5,7 +5,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::{Scenario, spelling};
 use lightcone_sim::time::Ns;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -41,9 +41,11 @@ pub enum Quantity {
     UnderWay,
     /// A number that nodes publish.
     Gauge,
+    /// The share of calls that may still succeed or fail when the run ends.
+    Undecided,
 }
 
-const NAMES: [(&str, Quantity); 14] = [
+const NAMES: [(&str, Quantity); 15] = [
     ("median", Quantity::Percentile(50.0)),
     ("max", Quantity::Percentile(100.0)),
     ("mean", Quantity::Mean),
@@ -54,6 +56,7 @@ const NAMES: [(&str, Quantity); 14] = [
     ("goodput", Quantity::Goodput),
     ("success", Quantity::Success),
     ("errors", Quantity::Errors),
+    ("undecided", Quantity::Undecided),
     ("attempts", Quantity::Attempts),
     ("count", Quantity::Count),
     ("under-way", Quantity::UnderWay),
@@ -71,17 +74,12 @@ impl Quantity {
         matches!(self, Quantity::Percentile(_) | Quantity::Mean | Quantity::Latency | Quantity::Waited)
     }
 
-    /// Whether it tells how the calls that began in a window ended.
-    pub(crate) fn needs_outcomes(self) -> bool {
-        self.is_duration() || matches!(self, Quantity::Success | Quantity::Errors | Quantity::Attempts)
-    }
-
     /// What its numbers count. A gauge's unit shows only in a run: [`Series::unit`](crate::Series::unit).
     pub fn unit(self) -> &'static str {
         match self {
             _ if self.is_duration() => "ms",
             Quantity::Load | Quantity::Throughput | Quantity::Goodput => "/s",
-            Quantity::Success | Quantity::Errors => "%",
+            Quantity::Success | Quantity::Errors | Quantity::Undecided => "%",
             Quantity::Attempts => "per call",
             _ => "",
         }
@@ -253,6 +251,12 @@ impl Query {
             || self.quantity == Quantity::Waited
     }
 
+    /// Whether it selects or groups calls by their answer, which an open call lacks.
+    pub(crate) fn sorts_by_answer(&self) -> bool {
+        let Keys { version, outcome, by, .. } = &self.keys;
+        version.is_some() || outcome.is_some() || matches!(by, Some(By::Version | By::Outcome))
+    }
+
     /// Whether its keys suit its quantity.
     fn checked(self) -> Result<Query, String> {
         let (keys, is_gauge) = (&self.keys, self.quantity == Quantity::Gauge);
@@ -286,7 +290,11 @@ impl TryFrom<Value> for Query {
             Value::String(name) => (name, Keys::default()),
             Value::Object(fields) if fields.len() == 1 => {
                 let (name, keys) = fields.iter().next().ok_or("")?;
-                (name, Keys::deserialize(keys).map_err(|error| error.to_string())?)
+                (
+                    name,
+                    Keys::deserialize(keys)
+                        .map_err(|error| format!("{error}{}", spelling::hint_for(&error)))?,
+                )
             }
             _ => {
                 return Err("a quantity is a name, \"p99\", or a name with keys, { p99 = { is = \"get\" } }"
@@ -322,8 +330,13 @@ pub(crate) fn name_of(scenario: &Scenario, node: NodeId) -> String {
     scenario.names.get(&node).cloned().unwrap_or_else(|| node.to_string())
 }
 
+/// A node answers to its id, to `web 2` and `web.2`, and to its tier's name.
 pub(crate) fn is_called(scenario: &Scenario, node: NodeId, name: &str) -> bool {
-    name_of(scenario, node) == name || node.to_string() == name
+    let own = name_of(scenario, node);
+    own == name
+        || own.replace(' ', ".") == name
+        || node.to_string() == name
+        || tier_of(scenario, node) == name
 }
 
 /// A node's name without its number: `web` for `web 2`.

@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lightcone_sim::ids::{NodeId, OpId};
+use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{Outcome, Served};
+use lightcone_sim::numbers::{Gauge, Outcome, Served};
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
 
 use crate::gauges::Gauges;
 use crate::histogram::{Example, Histogram};
+use crate::meters::Meters;
 use crate::query::{By, Quantity, Query, listed};
 use crate::tally::{Request, Tally};
 use crate::windows::Windows;
@@ -29,6 +30,10 @@ pub struct Sample {
     pub value: Option<f64>,
     /// One request of that kind.
     pub example: Option<Example>,
+    /// The calls whose end could still change the number.
+    pub undecided: u64,
+    /// The calls that began in the window, the undecided ones included.
+    pub begun: u64,
 }
 
 /// A quantity of one group, window by window.
@@ -94,6 +99,9 @@ struct Counters {
     tallies: Vec<Tally>,
     /// The classes of recent calls and their order, if a query needs them at servers.
     classes: Option<(BTreeMap<OpId, usize>, VecDeque<OpId>)>,
+    nodes: Nodes,
+    /// By the node's index; `None`: no query reads its gauges.
+    meters: Vec<Option<Meters>>,
 }
 
 impl Recorder {
@@ -104,7 +112,7 @@ impl Recorder {
             order.push(query.quantity == Quantity::Gauge);
             match query.quantity {
                 Quantity::Gauge => gauges.push(Gauges::new(query, windows, run.scenario())),
-                _ => tallies.push(Tally::new(query, windows, run.scenario(), run.classes())),
+                _ => tallies.push(Tally::new(query, windows, &run)),
             }
         }
         let needs_classes = |Tally { query, .. }: &Tally| {
@@ -112,7 +120,19 @@ impl Recorder {
         };
         let classes = tallies.iter().any(needs_classes).then(Default::default);
         let end = run.scenario().until;
-        Recorder { run, counters: Counters { tallies, classes }, gauges, order, names: BTreeSet::new(), end }
+        let nodes = run.scenario().node_set();
+        let meters = nodes
+            .iter()
+            .map(|node| gauges.iter().any(|it| it.includes(node)).then(Meters::default))
+            .collect();
+        Recorder {
+            run,
+            counters: Counters { tallies, classes, nodes, meters },
+            gauges,
+            order,
+            names: BTreeSet::new(),
+            end,
+        }
     }
 
     /// Measures queries over the whole run, or over the spans that they name.
@@ -137,19 +157,18 @@ impl Recorder {
                 }
                 Progress::More => return Ok(false),
                 Progress::Done if due.is_none() => return Ok(true),
-                Progress::Done => self.read_gauges(due),
+                Progress::Done => self.read_gauges(due.unwrap_or(self.end)),
             }
         }
     }
 
-    fn read_gauges(&mut self, due: Option<Ns>) {
-        let nodes = self.run.scenario().node_set();
-        let published: Vec<_> = nodes.iter().map(|node| (node, self.run.gauges(node))).collect();
-        self.names.extend(published.iter().flat_map(|(_, gauges)| gauges).map(|gauge| gauge.name));
-        self.gauges
-            .iter_mut()
-            .filter(|gauges| gauges.due() == due)
-            .for_each(|gauges| gauges.read(&published));
+    fn read_gauges(&mut self, now: Ns) {
+        for (node, meters) in self.counters.nodes.iter().zip(&mut self.counters.meters) {
+            self.names.extend(self.run.gauges(node).iter().map(|gauge| gauge.name));
+            let metered = meters.as_mut().map_or(Vec::new(), |meters| meters.take(now));
+            self.gauges.iter_mut().for_each(|gauges| gauges.add(node, &metered));
+        }
+        self.gauges.iter_mut().for_each(|gauges| gauges.pass(now));
     }
 
     /// Computes the rest of the run.
@@ -168,12 +187,20 @@ impl Recorder {
         self.run.reached().as_secs_f64() / self.end.max(Ns(1)).as_secs_f64()
     }
 
-    /// The numbers so far. Calls under way count with their age.
+    /// The numbers so far. Calls under way, and the requests that servers hold, count with their age.
     pub fn readings(&self) -> Readings {
         let (scenario, classes, now) = (self.run.scenario(), self.run.classes(), self.run.reached());
         let mut of_calls = self.counters.tallies.iter().map(|tally| {
             let mut tally = tally.clone();
-            self.run.open().for_each(|call| tally.add(&at_client(call, now, None)));
+            if tally.query.is_at_servers() {
+                for node in self.counters.nodes.iter() {
+                    for span in self.run.unfinished(node) {
+                        tally.add(&Request { outcome: None, ..self.counters.at_server(node, now, span) });
+                    }
+                }
+            } else {
+                self.run.open().for_each(|call| tally.add(&at_client(call, now, None)));
+            }
             tally.series(now, scenario, classes)
         });
         let mut of_gauges = self.gauges.iter().map(|gauges| gauges.series(scenario));
@@ -189,6 +216,13 @@ fn at_client(call: Call, now: Ns, outcome: Option<Outcome>) -> Request {
 }
 
 impl Counters {
+    fn at_server(&self, node: NodeId, now: Ns, span: Served) -> Request {
+        let Served { call, took, waited, worked, outcome } = span;
+        let class = self.classes.as_ref().and_then(|(classes, _)| classes.get(&call?).copied());
+        let example = Example { call, from: now.since(took), to: now };
+        Request { example, server: Some(node), class, waited, worked, outcome: Some(outcome) }
+    }
+
     fn add(&mut self, request: &Request) {
         self.tallies.iter_mut().for_each(|tally| tally.add(request));
     }
@@ -209,9 +243,23 @@ impl Observer for Counters {
     }
 
     fn served(&mut self, node: NodeId, now: Ns, served: Served) {
-        let Served { call, took, waited, worked, outcome } = served;
-        let class = self.classes.as_ref().and_then(|(classes, _)| classes.get(&call?).copied());
-        let example = Example { call, from: now.since(took), to: now };
-        self.add(&Request { example, server: Some(node), class, waited, worked, outcome: Some(outcome) });
+        self.add(&self.at_server(node, now, served));
+    }
+
+    fn stepped(&mut self, node: NodeId, now: Ns, gauges: &dyn Fn() -> Vec<Gauge>) {
+        if let Some(meters) = self.nodes.index(node).and_then(|index| self.meters[index].as_mut()) {
+            meters.set(now, gauges());
+        }
+    }
+
+    fn crashed(&mut self, node: NodeId, now: Ns, lost: &[Served]) {
+        self.stepped(node, now, &Vec::new);
+        for &span in lost {
+            self.served(
+                node,
+                now,
+                Served { outcome: Outcome { error: Some("down"), ..span.outcome }, ..span },
+            );
+        }
     }
 }

@@ -98,7 +98,12 @@ impl Stretch {
     }
 
     /// The scenario that opens the stretch. It has the request, and what its servers did for others meanwhile.
-    pub fn recording(self) -> Result<Scenario, String> {
+    pub fn recording(mut self) -> Result<Scenario, String> {
+        let call = self.kept.cause.call;
+        for node in self.run.scenario().node_set().iter() {
+            let own = self.run.unfinished(node).into_iter().filter(|span| span.call == call);
+            own.for_each(|span| self.kept.served(node, self.run.reached(), span));
+        }
         let Kept { cause, mut spans, mut others } = self.kept;
         let open = self.run.open().find(|call| Some(call.id) == cause.call);
         spans.extend(open.map(|call| call_span(call.id, call.at, cause.to)));

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_sim::ids::{NodeId, Nodes};
+use lightcone_sim::measured::Measured;
 use lightcone_sim::numbers::Outcome;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -104,20 +105,23 @@ pub(crate) struct Tally {
     is_at_servers: bool,
     servers: Members,
     clients: Members,
-    /// The place of the query's class, if it names one.
-    class: Option<usize>,
+    /// For each class, whether its calls count.
+    classes: Vec<bool>,
     /// The longest duration of a request that has ended.
     slowest: Ns,
-    /// For each window: how many requests began in it, and how many of them are undecided.
-    begun: Vec<(u64, u64)>,
+    /// For each [origin](Tally::origin) and window: the requests that began, and the undecided ones among them.
+    begun: BTreeMap<Group, Vec<(u64, u64)>>,
     groups: BTreeMap<Group, Vec<Cell>>,
 }
 
 impl Tally {
-    pub fn new(query: Query, windows: Windows, scenario: &Scenario, classes: &[String]) -> Tally {
-        let keys = &query.keys;
-        let class =
-            keys.is.as_ref().map(|is| classes.iter().position(|class| class == is).unwrap_or(usize::MAX));
+    pub fn new(query: Query, windows: Windows, run: &Measured) -> Tally {
+        let (keys, scenario) = (&query.keys, run.scenario());
+        // An operator's calls count only in a line of their own.
+        let counts = |class: &String| match &keys.is {
+            Some(is) => is == class,
+            None => keys.by == Some(By::Class) || !run.operator_ops().contains(&class.as_str()),
+        };
         // A rate of nothing is 0, so its line is there before anything is counted.
         let groups = keys.by.is_none().then(|| (Group::All, vec![Cell::default(); windows.len()]));
         Tally {
@@ -125,18 +129,16 @@ impl Tally {
             servers: Members::new(scenario, keys.by, keys.tier.as_ref(), keys.node.as_ref()),
             clients: Members::new(scenario, keys.by, None, keys.client.as_ref()),
             slowest: Ns::ZERO,
-            begun: vec![(0, 0); windows.len()],
+            begun: BTreeMap::new(),
             groups: groups.into_iter().collect(),
-            class,
+            classes: run.classes().iter().map(counts).collect(),
             windows,
             query,
         }
     }
 
     pub fn add(&mut self, request: &Request) {
-        if request.server.is_some() != self.is_at_servers {
-            return;
-        }
+        let Some(origin) = self.origin(request) else { return };
         let Example { from, to, .. } = request.example;
         let (took, quantity) = (to.since(from), self.query.quantity);
         let is_late = self.query.keys.within.is_some_and(|within| took > within);
@@ -147,22 +149,29 @@ impl Tally {
         if request.outcome.is_some() {
             self.slowest = self.slowest.max(took);
         }
-        if let Some(window) = self.windows.at(from).filter(|_| self.begun.len() > 1) {
-            self.begun[window].0 += 1;
-            self.begun[window].1 += u64::from(outcome.is_none());
-        }
         let is_wanted = match self.query.keys.outcome.as_deref() {
             None => true,
             Some("error") => outcome.is_some_and(|outcome| outcome != OK),
             wanted => wanted == outcome,
         };
+        let is_undecided =
+            request.outcome.is_none() && !is_late && self.is_undecided(request, outcome.is_some(), is_wanted);
+        if let Some(window) = self.windows.at(from) {
+            let begun =
+                &mut self.begun.entry(origin).or_insert_with(|| vec![(0, 0); self.windows.len()])[window];
+            *begun = (begun.0 + 1, begun.1 + u64::from(is_undecided));
+        }
         let is_share = matches!(quantity, Quantity::Success | Quantity::Errors);
-        let Some(group) = self.group(request, outcome).filter(|_| is_wanted || is_share) else { return };
+        let Some(group) = self.group(request, origin, outcome).filter(|_| is_wanted || is_share) else {
+            return;
+        };
         let is_ok = outcome == Some(OK);
         let (at, amount) = match (quantity, request.outcome) {
             (Quantity::UnderWay, _) => return self.spread(group, request.example),
             (Quantity::Throughput | Quantity::Goodput | Quantity::Attempts, None) => return,
             _ if is_share && outcome.is_none() => return,
+            (_, None) if self.query.keys.of == Some(Part::Worked) => return,
+            (Quantity::Undecided, _) => (from, u32::from(is_undecided)),
             (Quantity::Throughput, _) => (to, 1),
             (Quantity::Goodput, _) => (to, u32::from(is_ok)),
             (Quantity::Success, _) => (from, u32::from(is_ok)),
@@ -190,23 +199,50 @@ impl Tally {
         cell.sum += f64::from(amount);
     }
 
-    /// The group of a request; `None` if the query is not about it.
-    fn group(&self, request: &Request, outcome: Option<&'static str>) -> Option<Group> {
-        let (keys, version) = (&self.query.keys, request.outcome.and_then(|outcome| outcome.version));
+    /// Whether the end of an open request could still change this query's number. An overdue request counts as `unanswered`.
+    fn is_undecided(&self, request: &Request, is_overdue: bool, is_wanted: bool) -> bool {
+        let Query { quantity, keys } = &self.query;
+        match (quantity, keys.of) {
+            (Quantity::Throughput | Quantity::Goodput, _) => false,
+            (Quantity::Load | Quantity::Count | Quantity::UnderWay, _) => {
+                !is_overdue && self.query.sorts_by_answer()
+            }
+            (Quantity::Waited, None) | (_, Some(Part::Waited)) if is_wanted => {
+                request.waited >= request.example.to - request.example.from
+            }
+            // Its age is only a lower bound on its duration.
+            _ => !is_overdue || quantity.is_duration() && is_wanted,
+        }
+    }
+
+    /// The group of a request as far as it is known before the answer; `None` if the query is not about it.
+    fn origin(&self, request: &Request) -> Option<Group> {
+        let keys = &self.query.keys;
+        if request.server.is_some() != self.is_at_servers
+            || !request.class.map_or(keys.is.is_none(), |class| self.classes[class])
+        {
+            return None;
+        }
         let server = request.server.map_or(Some(Group::All), |node| self.servers.group(node))?;
         let client = request.example.call.and_then(|call| self.clients.group(call.client));
-        let counts = (keys.client.is_none() || client.is_some())
-            && (self.class.is_none() || self.class == request.class)
-            && (keys.version.is_none() || keys.version == version);
+        (keys.client.is_none() || client.is_some()).then_some(match keys.by {
+            Some(By::Client) => client.unwrap_or(Group::Unknown),
+            Some(By::Class) => request.class.map_or(Group::Unknown, Group::Class),
+            _ => server,
+        })
+    }
+
+    fn group(&self, request: &Request, origin: Group, outcome: Option<&'static str>) -> Option<Group> {
+        let (keys, version) = (&self.query.keys, request.outcome.and_then(|outcome| outcome.version));
         let group = match keys.by {
-            None | Some(By::Node | By::Tier) => Some(server),
-            Some(By::Client) => client,
-            Some(By::Class) => request.class.map(Group::Class),
             Some(By::Version) => version.map(Group::Version),
             Some(By::Outcome) => outcome.map(Group::Outcome),
+            _ => Some(origin),
         };
         // A call that has only just begun is in no group yet.
-        group.or(outcome.map(|_| Group::Unknown)).filter(|_| counts)
+        group
+            .or(outcome.map(|_| Group::Unknown))
+            .filter(|_| keys.version.is_none() || keys.version == version)
     }
 
     fn cells(&mut self, group: Group) -> &mut Vec<Cell> {
@@ -236,7 +272,15 @@ impl Tally {
         let series = groups.map(|(group, cells)| {
             let sample = |place: usize| {
                 let all = || self.groups.values().map(|cells| cells[place].count).sum();
-                self.sample(&cells[place], place, if is_by_kind { all() } else { cells[place].count })
+                let among = if is_by_kind { all() } else { cells[place].count };
+                let origin = self.begun.get(group).or(self.begun.get(&Group::All));
+                let (begun, undecided) = origin.map_or((0, 0), |windows| windows[place]);
+                let sample = Sample { begun, undecided, ..self.sample(&cells[place], place, among) };
+                if self.misleads(&sample, now) {
+                    Sample { value: None, example: None, ..sample }
+                } else {
+                    sample
+                }
             };
             Series {
                 group: group.name(scenario, classes),
@@ -252,21 +296,30 @@ impl Tally {
         series.collect()
     }
 
+    /// Whether a point over time rests on undecided calls: there are too many, or a percentile is the age of one.
+    fn misleads(&self, sample: &Sample, now: Ns) -> bool {
+        let is_age = matches!(self.query.quantity, Quantity::Percentile(_))
+            && sample.example.is_some_and(|call| call.to == now);
+        self.windows.len() > 1
+            && self.query.quantity != Quantity::Undecided
+            && (sample.undecided * UNDECIDED > sample.begun || sample.undecided > 0 && is_age)
+    }
+
     /// `among`: of how many requests a share is.
     fn sample(&self, cell: &Cell, place: usize, among: u64) -> Sample {
         let window = self.windows.get(place);
         let timed = |found: Option<(Ns, Example)>| (found.map(|it| ms(it.0)), found.map(|it| it.1));
         let each = (among > 0).then(|| cell.sum / among as f64);
-        let (begun, undecided) = self.begun[place];
         let (value, example) = match self.query.quantity {
-            quantity if undecided * UNDECIDED > begun && quantity.needs_outcomes() => (None, None),
             Quantity::Percentile(percent) => timed(cell.durations.percentile(percent)),
             quantity if quantity.is_duration() => timed(cell.durations.mean()),
-            Quantity::Success | Quantity::Errors => (each.map(|share| 100.0 * share), cell.example),
+            Quantity::Success | Quantity::Errors | Quantity::Undecided => {
+                (each.map(|share| 100.0 * share), cell.example)
+            }
             Quantity::Attempts => (each, cell.example),
             Quantity::Count => (Some(cell.sum), cell.example),
             _ => (Some(cell.sum / self.windows.seconds(place)).filter(|rate| rate.is_finite()), cell.example),
         };
-        Sample { window, value, example }
+        Sample { window, value, example, begun: 0, undecided: 0 }
     }
 }

@@ -58,10 +58,6 @@ impl Windows {
         (self.from, self.to)
     }
 
-    pub(crate) fn width(&self) -> Ns {
-        self.width
-    }
-
     /// The window that holds a moment.
     pub(crate) fn at(&self, time: Ns) -> Option<usize> {
         (self.from..self.to).contains(&time).then(|| ((time.0 - self.from.0) / self.width.0) as usize)

@@ -96,6 +96,11 @@ impl Plot {
         super::sheet::draw(self, size)
     }
 
+    /// The same with a note below the horizontal axis, in the same room.
+    pub fn draw_with_note(&self, size: Size, note: Option<&str>) -> Drawn {
+        super::sheet::draw_with_note(self, size, note.unwrap_or_default())
+    }
+
     /// Every line, with its panel.
     pub fn lines(&self) -> impl Iterator<Item = (&Panel, &Line)> {
         self.panels.iter().flat_map(|panel| panel.lines.iter().map(move |line| (panel, line)))

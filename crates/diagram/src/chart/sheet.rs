@@ -28,6 +28,17 @@ pub(super) fn draw(plot: &Plot, size: Size) -> Drawn {
     drawn
 }
 
+pub(super) fn draw_with_note(plot: &Plot, size: Size, note: &str) -> Drawn {
+    let rows = wrapped(note, size.width - 2.0 * EDGE, |text| width(text, size.text_px));
+    let leading = (size.text_px * 1.4).round();
+    let mut drawn = draw(plot, Size { height: size.height - rows.len() as f64 * leading, ..size });
+    for row in rows {
+        drawn.text((EDGE, drawn.height + size.text_px / 2.0), "muted", "", &row);
+        drawn.height += leading;
+    }
+    drawn
+}
+
 fn laid_out(plot: &Plot, size: Size) -> Drawn {
     let Size { width: wide, text_px, .. } = size;
     let points = plot.lines().flat_map(|(_, line)| &line.points);

@@ -1,0 +1,54 @@
+//! Sums up the gauges of nodes step by step. A level is weighted by the time for which it holds, so it cannot alias.
+
+use lightcone_sim::numbers::{Gauge, Reading};
+use lightcone_sim::time::Ns;
+
+/// A level's integral over nanoseconds and 0, a total's growth and 0, or the growth of a share's part and whole.
+pub(crate) type Sums = (f64, f64);
+
+/// The gauges of one node.
+#[derive(Default)]
+pub(crate) struct Meters {
+    /// The gauges since the last change, and for each its sums until then.
+    gauges: Vec<Gauge>,
+    sums: Vec<Sums>,
+    since: Ns,
+    /// The sums of gauges from before a crash or a change of role.
+    retired: Vec<(Gauge, Sums)>,
+}
+
+impl Meters {
+    /// Takes the gauges that hold from `now` on.
+    pub fn set(&mut self, now: Ns, gauges: Vec<Gauge>) {
+        let span = now.since(std::mem::replace(&mut self.since, now)).0 as f64;
+        let mut is_same_list = gauges.len() == self.gauges.len();
+        for (place, (old, sums)) in self.gauges.iter().zip(&mut self.sums).enumerate() {
+            let is_same = |new: &&Gauge| std::ptr::eq(new.name, old.name) || new.name == old.name;
+            let in_place = gauges.get(place).filter(is_same);
+            is_same_list &= in_place.is_some();
+            let new = in_place.or_else(|| gauges.iter().find(is_same)).unwrap_or(old);
+            // A count that falls has started again from 0.
+            let growth = |old: u64, new: u64| new.checked_sub(old).unwrap_or(new) as f64;
+            match (old.reading, new.reading) {
+                (Reading::Level(level), _) => sums.0 += level * span,
+                (Reading::Total(old), Reading::Total(new)) => sums.0 += growth(old, new),
+                (Reading::Share(part, whole), Reading::Share(new_part, new_whole)) => {
+                    *sums = (sums.0 + growth(part, new_part), sums.1 + growth(whole, new_whole));
+                }
+                _ => {}
+            }
+        }
+        if !is_same_list {
+            self.retired.extend(self.gauges.drain(..).zip(self.sums.drain(..)));
+            self.sums.resize(gauges.len(), (0.0, 0.0));
+        }
+        self.gauges = gauges;
+    }
+
+    /// The sums since the last call. A gauge may come more than once.
+    pub fn take(&mut self, now: Ns) -> Vec<(Gauge, Sums)> {
+        self.set(now, self.gauges.clone());
+        let current = self.gauges.iter().copied().zip(self.sums.iter_mut().map(std::mem::take));
+        self.retired.drain(..).chain(current).collect()
+    }
+}
