@@ -1,15 +1,33 @@
 //! Applies command-line overrides to a scenario.
 
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
-use lightcone_sim::scenario::Scenario;
+use lightcone_sim::scenario::named::NamedEntries;
+use lightcone_sim::scenario::{Scenario, spelling};
 use serde_json::{Map, Value};
 
 use crate::args::{SourceArgs, Transport};
 use crate::failure::Failure;
 
-/// Changes a scenario as the flags say.
+/// The path into a scenario that a key of `--set` or `--sweep` stands for.
+pub(crate) fn path(key: &str) -> String {
+    match key.split('.').next().unwrap_or_default() {
+        "load" => "workload.mode.poisson".to_owned(),
+        "params" | "nodes" | "network" | "faults" | "clocks" | "workload" | "seed" | "until" | "script" => {
+            key.to_owned()
+        }
+        _ => format!("params.{key}"),
+    }
+}
+
+/// The same, but one of these parameters goes before a part of the scenario with its name.
+pub(crate) fn path_in(key: &str, params: &Map<String, Value>) -> String {
+    if params.contains_key(key) { format!("params.{key}") } else { path(key) }
+}
+
+/// Changes a scenario as the flags say. The parameters come first: they decide the names by which the other parts call nodes.
 pub(crate) fn apply(
     scenario: &mut Scenario,
+    described: &mut NamedEntries,
     entry: &ProtocolEntry,
     args: &SourceArgs,
 ) -> Result<(), Failure> {
@@ -21,20 +39,27 @@ pub(crate) fn apply(
     }
     let is_transport = |setting: &&String| setting.starts_with("transport=");
     let (first, rest): (Vec<&String>, Vec<&String>) = args.settings.iter().partition(is_transport);
+    let mut others = Vec::new();
     for setting in first.into_iter().chain(rest) {
         let usual = usual_params(entry.carried(&scenario.params));
         let Some((key, value)) = setting.split_once('=') else {
             return Failure::bad(format!("--set {setting}: expected KEY=VALUE"));
         };
-        let is_choice = key == TRANSPORT && entry.connected.is_some();
-        if !is_choice && !usual.contains_key(key) {
+        let (path, value) = (path_in(key, &usual), lightcone_hunt::setting_value(value));
+        let Some(name) = path.strip_prefix("params.").and_then(|path| path.split('.').next()) else {
+            others.push((setting, path, value));
+            continue;
+        };
+        let is_choice = name == TRANSPORT && entry.connected.is_some();
+        if !is_choice && !usual.contains_key(name) {
+            let hint = spelling::hint(name, &usual.keys().map(String::as_str).collect::<Vec<_>>());
             return Failure::bad(format!(
-                "--set {setting}: unknown parameter; {} {}",
+                "--set {setting}: unknown parameter; {} {}{hint}",
                 entry.name,
                 known(&usual)
             ));
         }
-        scenario.params.insert(key.to_owned(), lightcone_hunt::setting_value(value));
+        set(scenario, entry, setting, &path, value)?;
     }
     // A sketch has been fitted to its text already. Fitting it again would undo `--until`.
     if !lightcone_sim::recorded::is_sketch(scenario) {
@@ -42,6 +67,21 @@ pub(crate) fn apply(
     }
     // If the parameters decide the number of servers, starting the run reports a `--nodes` that differs.
     scenario.nodes = args.nodes.unwrap_or(scenario.nodes);
+    described.resolve_nodes(scenario).map_err(|bad| Failure::from(bad).about(crate::source::named(args)))?;
+    others.into_iter().try_for_each(|(setting, path, value)| set(scenario, entry, setting, &path, value))
+}
+
+fn set(
+    scenario: &mut Scenario,
+    entry: &ProtocolEntry,
+    setting: &str,
+    path: &str,
+    value: Value,
+) -> Result<(), Failure> {
+    let refusal = |why: String| Failure::BadInput(format!("--set {setting}: {why}"));
+    let mut whole = serde_json::to_value(&*scenario).unwrap_or_default();
+    lightcone_measure::set(&mut whole, path, value, entry).map_err(refusal)?;
+    *scenario = lightcone_sim::validate::from_value(whole).map_err(|bad| refusal(bad.to_string()))?;
     Ok(())
 }
 

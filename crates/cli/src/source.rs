@@ -38,22 +38,25 @@ pub(crate) fn open<'a>(
     args: &SourceArgs,
     streams: &mut Streams<'_>,
 ) -> Result<Source<'a>, Failure> {
-    let ((mut document, described), content) = find(registry, args, streams)?;
+    let ((mut document, mut described), content) = find(registry, args, streams)?;
     let entry = entry(registry, &document.scenario.protocol)?;
     document.complete_sketch(entry);
     let before = document.scenario.clone();
-    settings::apply(&mut document.scenario, entry, args)?;
+    settings::apply(&mut document.scenario, &mut described, entry, args)?;
     if document.scenario != before {
         // A seal says what another run looked like.
         document.sealed = None;
     }
     let is_shortened = document.scenario.until < before.until;
+    // Before the parameters' times become bare numbers.
+    let warnings = lightcone_protocols::warnings(&document.scenario, entry);
     // After the flags: with another seed, the described messages have other ids.
     described.resolve(&mut document.scenario, entry).map_err(|bad| Failure::from(bad).about(named(args)))?;
     // Starting is the full check, down to the protocol's own view of its parameters.
     (entry.start)(document.scenario.clone())
         .map_err(Failure::from)
         .map_err(|failure| failure.about(named(args)))?;
+    warn(&warnings.iter().map(|text| format!("warning: {text}")).collect::<Vec<_>>(), args, streams)?;
     Ok(Source { document, entry, content, is_shortened })
 }
 

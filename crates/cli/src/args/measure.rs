@@ -98,13 +98,7 @@ pub(crate) fn quantity(text: &str) -> Result<Query, String> {
 
 fn sweep(text: &str) -> Result<Sweep, String> {
     let (key, values) = text.split_once('=').ok_or("expected KEY=FROM..TO, such as load=10..90")?;
-    let key = match key.split('.').next().unwrap_or_default() {
-        "load" => "workload.mode.poisson".to_owned(),
-        "params" | "nodes" | "network" | "faults" | "clocks" | "workload" | "seed" | "until" | "script" => {
-            key.to_owned()
-        }
-        _ => format!("params.{key}"),
-    };
+    let key = crate::settings::path(key);
     let Some((from, rest)) = values.split_once("..") else {
         return Ok(Sweep { key, values: values.split(',').map(value).collect(), ..Sweep::default() });
     };

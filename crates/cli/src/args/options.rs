@@ -153,7 +153,8 @@ pub(crate) struct SourceArgs {
     /// How messages travel. Connections add parameters: rto, retries, window, read, resend.
     #[arg(long, value_enum)]
     pub(crate) transport: Option<Transport>,
-    /// Set a parameter of the protocol. The value is JSON, a time such as 150ms, or plain text.
+    /// Set a parameter of the protocol, `load`, or a path such as `tiers.db.workers` or `network.loss_ppm`.
+    /// The value is JSON, a time such as 150ms, or plain text.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     pub(crate) settings: Vec<String>,
 }

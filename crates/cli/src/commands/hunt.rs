@@ -82,8 +82,14 @@ fn fixed(source: &Source<'_>, args: &HuntArgs) -> Fixed {
         return Fixed::all(&source.document.scenario);
     }
     let keys = args.source.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0));
-    let params = keys.chain([TRANSPORT]).map(str::to_owned).collect();
-    Fixed { params, nodes: args.source.nodes.is_some(), workload: false }
+    let paths: Vec<String> =
+        keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect();
+    let params = paths.iter().filter_map(|path| path.strip_prefix("params.")?.split('.').next());
+    Fixed {
+        params: params.chain([TRANSPORT]).map(str::to_owned).collect(),
+        nodes: args.source.nodes.is_some() || paths.iter().any(|path| path == "nodes"),
+        workload: paths.iter().any(|path| path.starts_with("workload")),
+    }
 }
 
 fn replay<'a>(source: Source<'a>, hunt: &Hunt, is_beyond: bool) -> Result<Report<'a>, Failure> {

@@ -9,7 +9,7 @@ use std::path::Path;
 use lightcone_diagram::Theme;
 use lightcone_diagram::chart::Size as Room;
 use lightcone_formats::picture::Size;
-use lightcone_measure::{By, Chart, Plan, Plot, Quantity, Query};
+use lightcone_measure::{By, Chart, Plan, Plot, Quantity, Query, Readings};
 use lightcone_sim::measured::{Measured, Observer};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Scenario, WorkloadMode};
@@ -22,7 +22,7 @@ use crate::args::{MeasureArgs, Picture, quantity};
 use crate::failure::{Code, Failure, unless_closed};
 use crate::source::{self, Source};
 
-const SUMMARY: [&str; 15] = [
+const SUMMARY: [&str; 16] = [
     "count",
     "under-way",
     "load",
@@ -30,6 +30,7 @@ const SUMMARY: [&str; 15] = [
     "goodput",
     "errors",
     "errors:by=outcome",
+    "undecided",
     "attempts",
     "mean",
     "median",
@@ -40,6 +41,28 @@ const SUMMARY: [&str; 15] = [
     "waited:by=tier",
 ];
 const CURVES: [&str; 4] = ["load", "goodput", "median", "p99"];
+
+/// A computed chart.
+struct Figure {
+    plot: Plot,
+    /// The same lines and points, with the number of undecided calls for each value. A histogram or a CDF has no lines here.
+    undecided: Plot,
+    /// A sentence on these calls.
+    note: Option<String>,
+}
+
+impl Figure {
+    fn new(chart: &Chart, plan: &Plan, readings: &[&Readings]) -> Figure {
+        let has_samples = chart.kind == lightcone_measure::Kind::Time;
+        let mut counts: Vec<Readings> = readings.iter().copied().filter(|_| has_samples).cloned().collect();
+        let series = counts.iter_mut().flat_map(|run| &mut run.series).flatten();
+        series
+            .flat_map(|series| &mut series.samples)
+            .for_each(|sample| sample.value = Some(sample.undecided as f64));
+        let undecided = plan.plot(&counts.iter().collect::<Vec<_>>());
+        Figure { plot: plan.plot(readings), undecided, note: plan.undecided(readings) }
+    }
+}
 
 pub(super) fn run(
     registry: &[ProtocolEntry],
@@ -60,7 +83,7 @@ pub(super) fn run(
         let readings: Vec<_> = readings.iter().collect();
         // The summary also asks for what only some protocols have.
         let gaps = plan.gaps(&readings).into_iter().next().filter(|_| !is_summary || !args.plot.is_empty());
-        gaps.map_or_else(|| Ok((plan.plot(&readings), plan)), Failure::bad)
+        gaps.map_or_else(|| Ok((Figure::new(chart, &plan, &readings), plan)), Failure::bad)
     };
     let (printed, plan) = plot(&chart(args, &source, is_summary)?, is_summary)?;
     if let Some((path, kind)) = file {
@@ -72,6 +95,11 @@ pub(super) fn run(
         (_, true) => print::csv(&printed, &plan, is_summary, streams.out),
         _ => print::text(&printed, is_summary, streams.out),
     })?;
+    unless_closed(streams.out.flush())?;
+    // The rows of a summary carry their own counts.
+    let note = printed.note.filter(|_| !is_summary || args.csv);
+    let warning = plan.moved_target().map(|text| format!("warning: {text}"));
+    source::warn(&warning.into_iter().chain(note).collect::<Vec<_>>(), &args.source, streams)?;
     Ok(Code::Fine)
 }
 
@@ -96,7 +124,7 @@ pub(super) fn draw(
     }
     let size = picture.size.or(picture.width.map(Size::Wide)).unwrap_or_default();
     let playhead = picture.at.or(source.document.playhead.map(|key| key.at));
-    let svg = svg(&plan.plot(&readings), size, picture.theme, playhead);
+    let svg = svg(&Figure::new(&chart, &plan, &readings), size, picture.theme, playhead);
     if picture.output.as_os_str() == "-" {
         streams.out.write_all(svg.as_bytes())?;
     } else {
@@ -114,7 +142,7 @@ fn kind(path: &Path) -> Result<Kind, Failure> {
     }
 }
 
-fn svg(plot: &Plot, size: Size, theme: Theme, playhead: Option<Ns>) -> String {
+fn svg(Figure { plot, note, .. }: &Figure, size: Size, theme: Theme, playhead: Option<Ns>) -> String {
     let stacked = |width: f64| {
         let room = Room::wide(width);
         Room { height: room.height * (0.65 + 0.35 * plot.panels.len() as f64), ..room }
@@ -127,7 +155,8 @@ fn svg(plot: &Plot, size: Size, theme: Theme, playhead: Option<Ns>) -> String {
         Size::Slide => Room { width: 1280.0, height: 720.0, text_px: 22.0 },
         Size::Box(width, height) => Room { height: height.into(), ..Room::wide(width.into()) },
     };
-    plot.draw(room).file(theme, playhead.filter(|_| plot.is_over_time).map(Ns::as_secs_f64))
+    plot.draw_with_note(room, note.as_deref())
+        .file(theme, playhead.filter(|_| plot.is_over_time).map(Ns::as_secs_f64))
 }
 
 fn quantities(names: &[impl AsRef<str>]) -> Result<Vec<Query>, Failure> {
@@ -168,7 +197,10 @@ fn chart(args: &MeasureArgs, source: &Source<'_>, is_summary: bool) -> Result<Ch
         chart.plot = quantities(&CURVES)?;
     }
     for query in &mut chart.plot {
-        if matches!(query.quantity, Quantity::Goodput | Quantity::Success | Quantity::Errors) {
+        if matches!(
+            query.quantity,
+            Quantity::Goodput | Quantity::Success | Quantity::Errors | Quantity::Undecided
+        ) {
             query.keys.within = query.keys.within.or(args.within);
         }
     }

@@ -80,6 +80,20 @@ fn in_little_memory(words: &[&str]) -> (Option<i32>, String) {
 
 #[cfg(target_os = "linux")]
 #[test]
+fn a_measured_run_stops_before_memory_ends() {
+    let tier = |name, next| format!(r#"{{"name":"{name}","count":200,"calls":[{{"to":"{next}","fan":0}}]}}"#);
+    let tiers = format!(
+        r#"tiers=[{},{},{},{{"name":"d","count":200}}]"#,
+        tier("a", "b"),
+        tier("b", "c"),
+        tier("c", "d")
+    );
+    let (code, err) = in_little_memory(&["measure", "services", "--set", &tiers]);
+    assert!(code == Some(3) && err.contains("too little memory"), "{code:?}: {err}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
 fn a_run_stops_before_memory_ends() {
     let (code, err) = in_little_memory(&["hash", "#raft?nodes=1000&until=3600s"]);
     assert!(code == Some(3) && err.contains("too little memory"), "{code:?}: {err}");

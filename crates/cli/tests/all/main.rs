@@ -21,6 +21,7 @@ mod run;
 mod save;
 mod scenario;
 mod serve;
+mod services;
 mod sketches;
 mod sources;
 mod testing_lab;

@@ -124,12 +124,15 @@ fn figures(
         let names = (1..).map(|number| format!("{}-chart-{number}", place + 1));
         for (name, chart) in names.zip(&step.charts).filter(|(name, _)| is_wanted(name)) {
             let job = chart.computed(lab.scenario_of(place), registry);
-            let plot = job.map_err(|why| format!("step {}: {why}", place + 1))?.plot();
+            let job = job.map_err(|why| format!("step {}: {why}", place + 1))?;
             let width = match args.size {
                 FigureSize::Slide => SLIDE.width,
                 FigureSize::Desk | FigureSize::Phone => COLUMN_PX,
             };
-            let svg = plot.draw(Size::wide(width)).file(Theme::Auto, None);
+            let svg = job
+                .plot()
+                .draw_with_note(Size::wide(width), job.undecided().as_deref())
+                .file(Theme::Auto, None);
             figures.push((name, svg));
         }
     }

@@ -6,17 +6,25 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{self, Sender};
 use std::thread;
 
-use lightcone_measure::{Plan, Readings};
+use lightcone_measure::{Plan, Readings, Recorder};
+use lightcone_sim::time::Ns;
 
-use crate::failure::Failure;
+use crate::failure::{Code, Failure};
+use crate::memory::Room;
 
-/// A thread reports after so many events.
+/// A thread reports after at most so many events.
 const SLICE: u64 = 200_000;
+/// The runs may take so many percent of the free memory. Their lists of messages double when they grow.
+const SHARE: u64 = 45;
+/// The most that one event allocates, in bytes: it may send a thousand messages.
+const EVENT_BYTES: u64 = 512 << 10;
+/// The addresses that the allocator reserves for a thread, and room to work in, in bytes.
+const THREAD_BYTES: u64 = 256 << 20;
 
 enum News {
     /// This share of the run is done.
     Reached(f64),
-    Ended(Result<Readings, String>),
+    Ended(Result<Readings, Failure>),
 }
 
 /// The readings of all runs, in their order. `in_lines`: the progress is printed even if nobody watches a terminal.
@@ -28,13 +36,15 @@ pub(super) fn compute(
 ) -> Result<Vec<Readings>, Failure> {
     let threads =
         threads.map_or_else(|| thread::available_parallelism().map_or(1, NonZero::get), usize::from);
+    let threads = (Room::new(100).left() / THREAD_BYTES).clamp(1, threads.min(plan.runs()) as u64);
     let on_terminal = !in_lines && io::stderr().is_terminal();
-    let (next, mut ended) = (AtomicUsize::new(0), vec![None; plan.runs()]);
+    let next = AtomicUsize::new(0);
+    let mut ended: Vec<_> = (0..plan.runs()).map(|_| None).collect();
     let (sender, news) = mpsc::channel();
     thread::scope(|scope| {
-        for sender in std::iter::repeat_n(sender, threads.min(plan.runs())) {
+        for sender in std::iter::repeat_n(sender, threads as usize) {
             let next = &next;
-            scope.spawn(move || work(plan, next, &sender));
+            scope.spawn(move || work(plan, threads, next, &sender));
         }
         let (mut shares, mut shown) = (vec![0.0; plan.runs()], 0);
         for (run, news) in news {
@@ -59,15 +69,20 @@ pub(super) fn compute(
     if on_terminal {
         let _ = write!(io::stderr(), "\r\x1b[K");
     }
-    ended.into_iter().flatten().collect::<Result<_, _>>().map_err(Failure::BadInput)
+    ended.into_iter().flatten().collect()
 }
 
 /// Takes one run after another. After a failure no further run begins.
-fn work(plan: &Plan, next: &AtomicUsize, sender: &Sender<(usize, News)>) {
+fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, News)>) {
+    let room = Room::new(SHARE);
     let runs = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
     for run in runs.take_while(|&run| run < plan.runs()) {
-        let readings = plan.start(run).and_then(|mut recorder| {
-            while !recorder.advance(SLICE)? {
+        let readings = plan.start(run).map_err(Failure::BadInput).and_then(|mut recorder| {
+            let slice = || (room.left() / EVENT_BYTES / threads).clamp(64, SLICE);
+            while !recorder.advance(slice()).map_err(Failure::BadInput)? {
+                if room.is_full() {
+                    return Err(out_of_memory(&recorder, plan.scenario(run).until));
+                }
                 let _ = sender.send((run, News::Reached(recorder.progress())));
             }
             Ok(recorder.readings())
@@ -77,4 +92,12 @@ fn work(plan: &Plan, next: &AtomicUsize, sender: &Sender<(usize, News)>) {
         }
         let _ = sender.send((run, News::Ended(readings)));
     }
+}
+
+fn out_of_memory(recorder: &Recorder, until: Ns) -> Failure {
+    let (events, at) = (recorder.events(), Ns((recorder.progress() * until.0 as f64) as u64));
+    let sentence = format!(
+        "not finished: too little memory for the requests under way. After {events} events the run is at {at} of {until}. Use --until for a part of it, or lower its load"
+    );
+    Failure::OutOfMemory(Code::Unfinished, sentence)
 }

@@ -2,15 +2,17 @@
 
 use std::io::{Result, Write};
 
-use lightcone_diagram::chart::{number, with_unit};
-use lightcone_measure::{Plan, Plot};
+use lightcone_diagram::chart::{Line, Panel, Point, number, with_unit};
+use lightcone_measure::Plan;
 use serde_json::{Map, Value, json};
+
+use super::Figure;
 
 const FIELDS: [&str; 11] =
     ["line", "unit", "x", "from", "to", "value", "least", "most", "seed", "call", "at"];
 
-pub(super) fn text(plot: &Plot, is_summary: bool, out: &mut dyn Write) -> Result<()> {
-    let rows = if is_summary { summary(plot) } else { plot.table() };
+pub(super) fn text(figure: &Figure, is_summary: bool, out: &mut dyn Write) -> Result<()> {
+    let rows = if is_summary { summary(figure) } else { figure.plot.table() };
     let columns = rows.first().map_or(0, Vec::len);
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..columns).map(width).collect();
@@ -22,25 +24,42 @@ pub(super) fn text(plot: &Plot, is_summary: bool, out: &mut dyn Write) -> Result
     Ok(())
 }
 
+/// Each point, with the number of its undecided calls if it has any.
+fn points(figure: &Figure) -> impl Iterator<Item = (&Panel, &Line, &Point, Option<f64>)> {
+    let counts = figure
+        .undecided
+        .lines()
+        .flat_map(|(_, line)| &line.points)
+        .map(|point| point.y.filter(|&count| count > 0.0));
+    let points = figure
+        .plot
+        .lines()
+        .flat_map(|(panel, line)| line.points.iter().map(move |point| (panel, line, point)));
+    points
+        .zip(counts.chain(std::iter::repeat(None)))
+        .map(|((panel, line, point), count)| (panel, line, point, count))
+}
+
 /// A row for each quantity. A duration names a call that took so long.
-fn summary(plot: &Plot) -> Vec<Vec<String>> {
-    let rows = plot.lines().filter_map(|(panel, line)| {
-        let point = line.points.first()?;
+fn summary(figure: &Figure) -> Vec<Vec<String>> {
+    let rows = points(figure).filter_map(|(panel, line, point, undecided)| {
         let call = point.cause.filter(|_| panel.y.unit == "ms" && point.spread.is_none());
         let call = call.and_then(|cause| Some(format!("such as call {} at {}", cause.call?, cause.from)));
         let spread = point.spread.map(|(least, most)| format!("{} to {}", number(least), number(most)));
-        Some(vec![line.name.clone(), with_unit(point.y?, &panel.y.unit), spread.or(call).unwrap_or_default()])
+        let value =
+            point.y.map(|y| with_unit(y, &panel.y.unit)).or(undecided.map(|_| "unknown".to_owned()))?;
+        let undecided = undecided.map(|count| format!("({} undecided)", number(count)));
+        let remarks: Vec<String> = spread.or(call).into_iter().chain(undecided).collect();
+        Some(vec![line.name.clone(), value, remarks.join(" ")])
     });
     rows.collect()
 }
 
-/// The [`FIELDS`] of each point that has a value.
-fn rows(plot: &Plot, plan: &Plan, is_summary: bool) -> Vec<[Value; 11]> {
+/// The [`FIELDS`] of each point that has a value, and its undecided calls.
+fn rows(figure: &Figure, plan: &Plan, is_summary: bool) -> Vec<([Value; 11], Option<f64>)> {
     let number = |value: f64| if value.is_finite() { json!(value) } else { json!("never") };
-    let points =
-        plot.lines().flat_map(|(panel, line)| line.points.iter().map(move |point| (panel, line, point)));
-    let rows = points.filter_map(|(panel, line, point)| {
-        Some([
+    let rows = points(figure).filter_map(|(panel, line, point, undecided)| {
+        let fields = [
             json!(line.name),
             json!(panel.y.unit),
             json!((!is_summary).then_some(point.x)),
@@ -52,21 +71,23 @@ fn rows(plot: &Plot, plan: &Plan, is_summary: bool) -> Vec<[Value; 11]> {
             json!(point.cause.map(|cause| plan.scenario(cause.run).seed)),
             json!(point.cause.and_then(|cause| cause.call)),
             json!(point.cause.map(|cause| cause.from)),
-        ])
+        ];
+        Some((fields, undecided))
     });
     rows.collect()
 }
 
-pub(super) fn json(plot: &Plot, plan: &Plan, is_summary: bool, out: &mut dyn Write) -> Result<()> {
-    let object = |row: [Value; 11]| {
+pub(super) fn json(figure: &Figure, plan: &Plan, is_summary: bool, out: &mut dyn Write) -> Result<()> {
+    let object = |(row, undecided): ([Value; 11], Option<f64>)| {
         let fields = FIELDS.map(str::to_owned).into_iter().zip(row).filter(|(_, value)| !value.is_null());
+        let fields = fields.chain(undecided.map(|count| ("undecided".to_owned(), json!(count))));
         format!("\n  {}", Value::Object(fields.collect::<Map<_, _>>()))
     };
-    let objects: Vec<String> = rows(plot, plan, is_summary).into_iter().map(object).collect();
+    let objects: Vec<String> = rows(figure, plan, is_summary).into_iter().map(object).collect();
     writeln!(out, "[{}\n]", objects.join(","))
 }
 
-pub(super) fn csv(plot: &Plot, plan: &Plan, is_summary: bool, out: &mut dyn Write) -> Result<()> {
+pub(super) fn csv(figure: &Figure, plan: &Plan, is_summary: bool, out: &mut dyn Write) -> Result<()> {
     let cell = |value: Value| match value {
         Value::Null => String::new(),
         Value::String(text) if text.contains([',', '"', '\n', '\r']) => {
@@ -76,5 +97,7 @@ pub(super) fn csv(plot: &Plot, plan: &Plan, is_summary: bool, out: &mut dyn Writ
         number => number.to_string(),
     };
     writeln!(out, "{}", FIELDS.join(","))?;
-    rows(plot, plan, is_summary).into_iter().try_for_each(|row| writeln!(out, "{}", row.map(cell).join(",")))
+    rows(figure, plan, is_summary)
+        .into_iter()
+        .try_for_each(|(row, _)| writeln!(out, "{}", row.map(cell).join(",")))
 }
