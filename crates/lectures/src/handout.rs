@@ -153,8 +153,8 @@ fn of_step(
         pages.extend(table.plot(&answers).map(|plot| captioned(" · chart", plotted(plot))));
     }
     for chart in &step.charts {
-        let plot = chart.computed(lab.scenario_of(place), registry).map_err(|why| why.to_string())?.plot();
-        pages.push(page(" · chart", Vec::new(), plotted(plot)));
+        let job = chart.computed(lab.scenario_of(place), registry).map_err(|why| why.to_string())?;
+        pages.push(page(" · chart", Vec::from_iter(job.undecided()), plotted(job.plot())));
     }
     Ok(pages)
 }
