@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { choose, copyLink, firstScreen, fromMore, painted, pause, playhead, ready, telling, until } from "./hands.mjs";
+import { choose, copyLink, firstScreen, fromMore, openFile, painted, pause, playhead, ready, telling, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { sideways, smallTargets, violations } from "./sight.mjs";
 
@@ -134,6 +134,29 @@ test("a wrong description is refused at its field, and a removed tier takes the 
   await field("tiers.2.name");
   await push("Remove tier db");
   assert.deepEqual(await tiers(), ["clients → balancer", "balancer → web", "web × 3"]);
+});
+
+test("a doubtful file opens with warnings, and its chart says how many calls are undecided", async (t) => {
+  const { page, shot } = await open(t, { url: "#raft?t=0s", viewport: { width: 1280, height: 720 } });
+  await firstScreen(page);
+  const scenario = {
+    ...{ version: 1, protocol: "services", nodes: 1, seed: 1, until: "2s" },
+    workload: { mode: "open", every: "50ms", ops: [{ op: "get" }] },
+    params: { clients: { jitter: "full" }, tiers: [{ name: "user_db", workers: 1, work: 50 }] },
+    script: [{ at: "1s", do: "crash", node: "user_db" }],
+  };
+  await openFile(page, JSON.stringify(scenario));
+  const warnings = page.getByRole("region", { name: "Charts" }).getByRole("list", { name: "Warnings" });
+  await warnings.getByText(/work is 50 ns/).waitFor();
+  await pause(page);
+  await page.locator(".plot-picture").getByText(/^Undecided at the end: 2\d of 40 calls/).waitFor();
+  const { panel, write, pick } = await setup(page);
+  await panel.getByText(/jitter has no effect without backoff/).waitFor();
+  await shot("load-warnings");
+  assert.deepEqual(await violations(page), []);
+  await write("tiers.0.work.time", "5ms");
+  await pick("clients.jitter", "none");
+  await warnings.waitFor({ state: "hidden" });
 });
 
 test("a point of a chart leads to its request, by pointer and by keys", async (t) => {

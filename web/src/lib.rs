@@ -35,6 +35,7 @@ pub mod style;
 pub mod top;
 pub mod transport;
 pub mod views;
+mod warnings;
 pub mod words;
 
 #[cfg(test)]

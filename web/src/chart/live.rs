@@ -15,6 +15,7 @@ use yew::prelude::*;
 use crate::chart::CSS;
 use crate::chart::cause::around;
 use crate::chart::plot::{Playhead, PlotView};
+use crate::memory::Watch;
 use crate::store::run::protocol;
 use crate::{dom, style};
 
@@ -51,6 +52,7 @@ struct Stage {
     progress: Option<u32>,
     /// Why a quantity has no points.
     gap: Option<String>,
+    undecided: Option<String>,
     /// What it was computed from.
     source: (Rc<Chart>, Rc<Scenario>),
 }
@@ -93,7 +95,7 @@ pub fn LiveChart(props: &LiveChartProps) -> Html {
             }
             spawn_local(async move { oncause.emit(around(scenario, cause).await) });
         });
-        html! { <PlotView plot={stage.plot.clone()} {oncause} text_px={props.text_px} playhead={props.playhead.clone()} /> }
+        html! { <PlotView plot={stage.plot.clone()} note={stage.undecided.clone()} {oncause} text_px={props.text_px} playhead={props.playhead.clone()} /> }
     });
     html! {
         <div class="live-chart" aria-busy={progress.is_some().to_string()}>
@@ -115,11 +117,18 @@ async fn compute(
     let registry = protocol(&source.1.protocol).map(std::slice::from_ref).unwrap_or_default();
     let job = Job::new(&source.0, &source.1, registry)?;
     let job = Rc::new(RefCell::new(job));
+    let memory = Watch::begin();
     let mut drawn = dom::ms();
     while is_wanted.get() {
         let (began, mut is_done) = (dom::ms(), false);
         while !is_done && dom::ms() - began < SLICE_MS {
             is_done = job.borrow_mut().advance(PORTION)?;
+            if memory.is_full() {
+                return Err(
+                    "the requests under way need too much memory. Shorten the run, or lower its load"
+                        .to_owned(),
+                );
+            }
         }
         if is_done || dom::ms() - drawn > DRAW_MS {
             let (plot, percent) = (Rc::new(job.borrow().plot()), (job.borrow().progress() * 100.0) as u32);
@@ -128,6 +137,7 @@ async fn compute(
                 job: job.clone(),
                 plot,
                 gap,
+                undecided: job.borrow().undecided(),
                 progress: (!is_done).then_some(percent),
                 source: source.clone(),
             });

@@ -38,6 +38,9 @@ pub struct PlotViewProps {
     /// The playhead, for a chart over time.
     #[prop_or_default]
     pub playhead: Option<Playhead>,
+    /// A line below the axis. It is about the end of the run, so a playhead that hides the future hides it, too.
+    #[prop_or_default]
+    pub note: Option<String>,
 }
 
 /// The plot. It is as wide as its parent, and as high as the custom property `--chart-height` says.
@@ -52,11 +55,14 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
         known.map_or_else(|| plot.clone(), |known| Rc::new(until(plot, known)))
     });
     let props = &PlotViewProps { plot: (*plot).clone(), ..props.clone() };
-    let picture = use_memo((props.plot.clone(), size, props.text_px), |(plot, size, text_px)| {
-        let drawn = draw(plot, (*size)?, *text_px);
-        let svg = Html::from_html_unchecked(drawn.inline().into());
-        Some((Rc::new(drawn), svg))
-    });
+    let is_all_shown = known.is_none_or(|known| plot.range.is_some_and(|(_, end)| known >= end));
+    let note = props.note.clone().filter(|_| is_all_shown);
+    let picture =
+        use_memo((props.plot.clone(), note.clone(), size, props.text_px), |(plot, note, size, text_px)| {
+            let drawn = draw(plot, note.as_deref(), (*size)?, *text_px);
+            let svg = Html::from_html_unchecked(drawn.inline().into());
+            Some((Rc::new(drawn), svg))
+        });
     let chosen = use_state_eq(|| None::<usize>);
     let drawn = (*picture).as_ref().map(|(drawn, _)| drawn.clone());
     let now = playhead.zip(drawn.as_ref()).and_then(|(now, drawn)| drawn.x_px(now.at.as_secs_f64()));
@@ -81,7 +87,7 @@ pub fn PlotView(props: &PlotViewProps) -> Html {
                 { drawn.map_or_else(|| html! { <svg /> }, |drawn| marks(&drawn, now, spot)) }
                 <p class={classes!("plot-words", is_right.then_some("left"))} role="status">{ words }</p>
             </div>
-            <div class="unseen"><Table plot={props.plot.clone()} /></div>
+            <div class="unseen"><Table plot={props.plot.clone()} /><p class="plot-note">{ note }</p></div>
         </div>
     }
 }
@@ -108,12 +114,15 @@ fn until(plot: &Plot, known: f64) -> Plot {
 }
 
 /// The picture, with smaller text if it would be too high for its room.
-fn draw(plot: &Plot, (width, height): (f64, f64), text_px: f64) -> Drawn {
-    let drawn = plot.draw(Size { width, height, text_px });
+fn draw(plot: &Plot, note: Option<&str>, (width, height): (f64, f64), text_px: f64) -> Drawn {
+    let drawn = plot.draw_with_note(Size { width, height, text_px }, note);
     if drawn.height <= height + 1.0 || text_px <= MIN_TEXT_PX {
         return drawn;
     }
-    plot.draw(Size { width, height, text_px: (text_px * height / drawn.height).floor().max(MIN_TEXT_PX) })
+    plot.draw_with_note(
+        Size { width, height, text_px: (text_px * height / drawn.height).floor().max(MIN_TEXT_PX) },
+        note,
+    )
 }
 
 /// The playhead, and a ring around the chosen point.

@@ -19,7 +19,7 @@ use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::store::look::LookAction;
 use crate::store::work::Work;
-use crate::style;
+use crate::{style, warnings};
 
 /// A document shows at most so many charts.
 const MOST: usize = 6;
@@ -74,6 +74,8 @@ pub fn Strip(props: &StripProps) -> Html {
             charts.iter().take(MOST).enumerate().map(frame).collect::<Vec<_>>()
         },
     );
+    let warnings =
+        use_memo(work.scenario.clone(), |scenario| warnings::list(scenario, "chart-warnings chart-tools"));
     let ongo = use_callback(actions.clone(), |at, actions| actions.go(Key::end_of(at)));
     let playhead = Playhead { at: work.now.at, hides: work.hides(), ongo };
     let oncause = {
@@ -99,7 +101,10 @@ pub fn Strip(props: &StripProps) -> Html {
     let more = LookAction::Charts(props.charts.iter().cloned().chain(next).collect());
     html! {
         <>
-            <div class="chart-row">{ for framed.iter().enumerate().map(one) }</div>
+            <div class="chart-main">
+                { (*warnings).clone() }
+                <div class="chart-row">{ for framed.iter().enumerate().map(one) }</div>
+            </div>
             <div class="chart-more chart-tools">
                 { Button::new(Sign::Plus, "Add a chart", actions.looking(more)).class("quiet").disabled(props.charts.len() >= MOST).html() }
                 { Button::new(Sign::Down, "Hide the charts", actions.looking(LookAction::Charts(Vec::new()))).hint("More shows them again").class("quiet").html() }

@@ -69,6 +69,7 @@ pub fn Setup(props: &SetupProps) -> Html {
                 { Button::new(Sign::Dice, "New seed", dice(&actions, scenario)).worded().html() }
                 { Button::new(Sign::Reset, "Reset", actions.working(WorkAction::Reset)).worded().html() }
             </div>
+            { crate::warnings::list(scenario, "small setup-warnings") }
             if is_system {
                 <Lazy part={SYSTEM.with(SystemProps { scenario: scenario.clone(), wrong: wrong.clone() })} />
             }
