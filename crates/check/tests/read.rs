@@ -155,11 +155,19 @@ fn values_of_edn_become_those_of_json() {
         ("(1 :a b)", json!([1, "a", "b"])),
         ("#{}", json!([])),
         ("{0 10, :x nil}", json!({"0": 10, "x": null})),
+        ("#:a{:x {:y 1}, :b/y 2, :_/z 3, s 4}", json!({"a/x": {"y": 1}, "b/y": 2, "z": 3, "a/s": 4})),
+        (r#"#:a {"x" 1, -2 2, true 3}"#, json!({"x": 1, "-2": 2, "true": 3})),
         (r#"#inst "2026""#, json!("2026")),
         (r"[\a \) true ##NaN]", json!(["a", ")", true, "##NaN"])),
     ] {
         assert_eq!(value(edn), json, "{edn}");
     }
+}
+
+#[test]
+fn a_namespaced_map_equals_its_long_form() {
+    let short = history("#:op{:process 0 :type :invoke :f :write :value #:a{:x 1}}");
+    assert_eq!(short, history("{:process 0 :type :invoke :f :write :value {:a/x 1}}"));
 }
 
 #[test]

@@ -37,11 +37,28 @@ pub(super) fn text(text: String) -> String {
     if text.starts_with(MARK) { atom(&format!("\"{text}")) } else { text }
 }
 
-/// A text with a tag. Of other values the tag is dropped: Jepsen tags its records.
+/// A text with a tag, or a map with a namespace. Of other values the tag is dropped: Jepsen tags its records.
 pub(super) fn tagged(tag: &str, value: Value) -> Value {
     match value {
         Value::String(text) if !text.starts_with(MARK) => atom(&format!("{tag} {text}")).into(),
+        Value::Object(fields) if tag.starts_with("#:") => {
+            Value::Object(fields.into_iter().map(|(key, value)| (qualified(&tag[2..], key), value)).collect())
+        }
         other => other,
+    }
+}
+
+/// A key of `#:a{…}`. Keywords and symbols without a namespace get `a`, and those with the namespace `_` lose it.
+fn qualified(namespace: &str, key: String) -> String {
+    let Some(spelling) = key.strip_prefix(MARK) else { return key };
+    let (colon, name) = spelling.split_at(usize::from(spelling.starts_with(':')));
+    let is_other = |c: char| c.is_ascii_digit() || "\"\\#[{".contains(c);
+    let is_name = !spelling.strip_prefix(['+', '-']).unwrap_or(spelling).starts_with(is_other)
+        && !matches!(spelling, "null" | "true" | "false");
+    match name.split_once('/') {
+        None if is_name => atom(&format!("{colon}{namespace}/{name}")),
+        Some(("_", name)) => atom(&format!("{colon}{name}")),
+        _ => key,
     }
 }
 

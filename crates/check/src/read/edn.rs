@@ -59,8 +59,14 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
 
 /// The fields of an event by their plain names. Only its `value` keeps its marks: nothing else is compared.
 fn plain_fields(fields: Map<String, Value>) -> Map<String, Value> {
+    // The event itself may have a namespace: `#:op{:process 0, …}`.
+    let has_process = || fields.keys().any(|name| name.ends_with(":process"));
+    let namespace = fields.keys().find_map(|name| name.strip_suffix("/process")).filter(|_| !has_process());
+    let prefix = namespace.map(|namespace| atoms::plain_text(format!("{namespace}/")));
     let field = |(name, mut value)| {
         let name = atoms::plain_text(name);
+        let name =
+            prefix.as_ref().and_then(|prefix| name.strip_prefix(prefix)).map(str::to_owned).unwrap_or(name);
         if name != "value" {
             atoms::plain(&mut value);
         }
