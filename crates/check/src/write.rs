@@ -20,6 +20,21 @@ enum Event {
 /// A client can go on though an operation of it has not ended, or never will: but in a file a process has one open operation at
 /// most. So the client goes on there as another process, as it does in Jepsen.
 pub fn json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
+    write_lines(history, &|process| process.into(), to)
+}
+
+/// Like [`json_lines`], with the clients' names in the place of numbers. P goes on as `P (2)`.
+pub fn named_json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
+    let names = &history.processes;
+    let name = |process: usize| match (names[process % names.len()].as_str(), process / names.len()) {
+        // Readers take the process `nemesis` for no client.
+        (name, 0) if name != "nemesis" => name.into(),
+        (name, round) => format!("{name} ({})", round + 1).into(),
+    };
+    write_lines(history, &name, to)
+}
+
+fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io::Write) -> io::Result<()> {
     let mut events = vec![Event::None; history.times.len()];
     for (place, operation) in history.operations.iter().enumerate() {
         events[operation.began as usize] = Event::Begins(place);
@@ -54,7 +69,7 @@ pub fn json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
                 (at as u64, place, kind, value)
             }
         };
-        writeln!(to, "{}", line(index, begun[place], kind, &history.operations[place], value, time))?;
+        writeln!(to, "{}", line(index, &name(begun[place]), kind, &history.operations[place], value, time))?;
     }
     Ok(())
 }
@@ -62,7 +77,7 @@ pub fn json_lines(history: &History, to: &mut dyn io::Write) -> io::Result<()> {
 /// One line, its fields in the order of the schema.
 fn line(
     index: u64,
-    process: usize,
+    process: &Value,
     kind: &str,
     operation: &Operation,
     value: &Value,

@@ -9,17 +9,19 @@ use crate::source::Source;
 use crate::{Streams, clients};
 
 pub(super) fn run(source: Source<'_>, budget: Budget, streams: &mut Streams<'_>) -> Result<Code, Failure> {
-    if clients::is_history(&source.content) {
+    let is_sketch = lightcone_sim::recorded::is_sketch(&source.document.scenario);
+    if !is_sketch && clients::is_history(&source.content) {
         let history = read::history(source.content.as_bytes(), None);
-        print(&history.map_err(|bad| Failure::BadInput(bad.to_string()))?, streams)?;
+        print(&history.map_err(|bad| Failure::BadInput(bad.to_string()))?, false, streams)?;
         return Ok(Code::Fine);
     }
     let simulation = Simulation::new(source, budget)?;
-    print(&runs::history_of(simulation.session.as_ref(), simulation.end()).history, streams)?;
+    print(&runs::history_of(simulation.session.as_ref(), simulation.end()).history, is_sketch, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }
 
-fn print(history: &History, streams: &mut Streams<'_>) -> Result<(), Failure> {
-    let written = write::json_lines(history, streams.out).and_then(|()| streams.out.flush());
+fn print(history: &History, keeps_names: bool, streams: &mut Streams<'_>) -> Result<(), Failure> {
+    let write = if keeps_names { write::named_json_lines } else { write::json_lines };
+    let written = write(history, streams.out).and_then(|()| streams.out.flush());
     Ok(unless_closed(written)?)
 }
