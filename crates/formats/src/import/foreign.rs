@@ -5,11 +5,14 @@ use crate::text::{excerpt, one_line};
 
 /// What a file is that holds no trace, and what to open instead; `None`: it is of no kind that is known here.
 ///
-/// A plain scenario is `None` too: most commands open it.
+/// A scenario is `None` too, with or without comments: most commands open it.
 pub fn foreign(text: &str) -> Option<String> {
     let text = text.trim_start_matches('\u{feff}').trim_start();
     let head = head(text);
     let first = head.lines().next().unwrap_or_default().trim();
+    if crate::link::is_commented_scenario(text) {
+        return None;
+    }
     if is_scenario(head) {
         let why = format!("this is a scenario, but `{}` stands before its JSON: remove it", excerpt(first));
         return (!head.starts_with('{')).then_some(why);
