@@ -75,9 +75,18 @@ impl From<Scenario> for Document {
 
 impl Document {
     /// Completes a sketch that somebody wrote: its nodes follow from its text, and it opens at its end, to scale, with the
-    /// clocks that the text asks for. Saved documents and other runs stay as they are.
+    /// clocks that the text asks for. A saved document keeps its view and playhead. Other runs stay as they are.
     pub fn complete_sketch(&mut self, entry: &ProtocolEntry) {
-        if !lightcone_sim::recorded::is_sketch(&self.scenario) || self.sealed.is_some() {
+        if !lightcone_sim::recorded::is_sketch(&self.scenario) {
+            return;
+        }
+        if self.sealed.is_some() {
+            // An earlier release may have read other nodes from the same text.
+            let mut fitted = self.scenario.clone();
+            (entry.fit)(&mut fitted);
+            if fitted.nodes != self.scenario.nodes || fitted.names != self.scenario.names {
+                self.scenario = fitted;
+            }
             return;
         }
         self.scenario.until = lightcone_sim::time::Ns::ZERO;
