@@ -230,9 +230,9 @@ fn erase(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, Strin
 /// Applies a change to the sketch in a text, and rewrites as few lines as it can.
 fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> Result<Drawn, String> {
     let read = |text: &str| Sketch::read(text).map_err(|bad| format!("mend the text first: {bad}"));
-    let text = match foreign::dialect(text) {
-        Some(_) => read(text)?.to_text(),
-        None => text.trim_start_matches('\u{feff}').to_owned(),
+    let text = match foreign::has_diagram(text) {
+        true => read(text)?.to_text(),
+        false => text.trim_start_matches('\u{feff}').to_owned(),
     };
     let before = read(&text)?;
     let mut after = before.clone();

@@ -24,7 +24,8 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 pub use self::edit::{Drawn, Tool, add_node, draw, set_clocks};
-pub use self::model::{Item, Point, Remark, Sketch, Time};
+pub use self::foreign::{choose_diagram, diagrams};
+pub use self::model::{Diagram, Item, Point, Remark, Sketch, Time};
 
 /// The version of the text format. A text with a later one is refused.
 pub const VERSION: u32 = 1;
@@ -33,6 +34,9 @@ pub const VERSION: u32 = 1;
 const BLANK: &str = "sketch 1\nnodes P, Q, R\n";
 /// An empty sketch lasts until this time, so that there is room to draw.
 const BLANK_END: Time = Time::whole(11);
+
+/// A file is only recognised by a diagram that begins within so many bytes.
+pub const SEARCHED_BYTES: usize = 2 << 20;
 
 const UNCHANGEABLE: &str = "this is a sketch: change its text";
 
@@ -67,9 +71,27 @@ pub fn text_of(scenario: &Scenario) -> &str {
 
 /// Whether a file with this name and this beginning is meant as a sketch. It may have errors.
 pub fn is_sketch(name: &str, head: &str) -> bool {
-    name.to_ascii_lowercase().ends_with(".sketch")
-        || foreign::dialect(head).is_some()
-        || parse::begins_sketch(head)
+    let head = searched(head);
+    extension(name) == "sketch" || foreign::has_diagram(head) || parse::begins_sketch(head)
+}
+
+/// Whether a file is a sketch even if parts of it look like a log, as the label `PUT {"balance": 10}` does.
+pub fn is_surely_sketch(name: &str, text: &str) -> bool {
+    let text = searched(text);
+    match extension(name).as_str() {
+        "log" | "out" => false,
+        "sketch" | "mmd" | "mermaid" | "puml" | "plantuml" | "md" | "rst" | "adoc" => is_sketch(name, text),
+        _ => foreign::has_diagram_set_apart(text) || parse::is_sketch_throughout(text),
+    }
+}
+
+fn extension(name: &str) -> String {
+    name.rsplit_once('.').unwrap_or_default().1.to_ascii_lowercase()
+}
+
+fn searched(text: &str) -> &str {
+    let head = (0..=SEARCHED_BYTES.min(text.len())).rev().find_map(|end| text.get(..end));
+    head.unwrap_or_default().trim_start_matches('\u{feff}')
 }
 
 /// Sets all that follows from the text: nodes, names, title and clocks. A scenario that ends too early gets longer.

@@ -158,6 +158,18 @@ impl fmt::Display for Remark {
 
 impl std::error::Error for Remark {}
 
+/// One of the sequence diagrams in a text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Diagram {
+    /// Its title, or else the heading above it, or else its participants.
+    pub name: String,
+    /// Its first line, from 1.
+    pub line: usize,
+    /// Whether [`Sketch::read`] opens this one.
+    pub is_chosen: bool,
+}
+
 /// A space-time diagram that somebody made up.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -183,10 +195,7 @@ impl Sketch {
 
     pub(crate) fn with_timeline(text: &str) -> Result<(Sketch, Timeline), Remark> {
         let text = text.trim_start_matches('\u{feff}');
-        let mut sketch = match foreign::dialect(text) {
-            Some(dialect) => foreign::read(dialect, text)?,
-            None => parse::read(text)?,
-        };
+        let mut sketch = foreign::read(text).unwrap_or_else(|| parse::read(text))?;
         if sketch.nodes.is_empty() {
             let text = "this sketch has no nodes. Write a message, such as `A -> B: hello`".to_owned();
             return Err(Remark { line: 1, text });
@@ -246,17 +255,26 @@ impl Sketch {
         points.into_iter().rfind(|point| point.lane == lane).unwrap_or(Point { time: self.end.next(), lane })
     }
 
-    /// Many books start a register at 0. The checker would call such a read a value that nobody wrote.
+    /// Many books start a register at 0, null or ⊥. The checker would call such a read a value that nobody wrote.
     fn warn_of_initial_values(&mut self) {
+        const INITIAL: [&str; 11] =
+            ["0", "null", "none", "undefined", "empty", "nothing", "⊥", "∅", "-", "_", "\"\""];
         let calls = self.items.iter().filter_map(|(line, item)| match item {
             Item::Call { request, result, .. } => Some((*line, request, result)),
             _ => None,
         });
         let warning = calls.clone().find_map(|(line, request, result)| {
-            let key = request.strip_prefix("read ").filter(|_| result == "0")?;
-            let writes_zero = |other: &str| other.split(' ').nth(1) == Some(key) && other.ends_with(" 0");
-            let text = format!("nobody writes 0 to {key}. To read the initial value, write `read {key} nil`");
-            (!calls.clone().any(|(_, other, _)| writes_zero(other))).then_some(Remark { line, text })
+            let (key, value, right) = match request.split(' ').collect::<Vec<_>>()[..] {
+                [verb @ ("read" | "get"), key] => (key, result.as_str(), format!("{verb} {key} nil")),
+                ["cas", key, old, new] if result != "failed" => (key, old, format!("cas {key} nil {new}")),
+                _ => return None,
+            };
+            let writes_it =
+                |other: &str| other.split(' ').nth(1) == Some(key) && other.rsplit(' ').next() == Some(value);
+            let text = format!("nobody writes {value} to {key}. To read the initial value, write `{right}`");
+            let is_initial = INITIAL.iter().any(|word| word.eq_ignore_ascii_case(value));
+            (is_initial && !calls.clone().any(|(_, other, _)| writes_it(other)))
+                .then_some(Remark { line, text })
         });
         self.warnings.extend(warning);
     }

@@ -22,7 +22,7 @@ const ARROWS: [(&str, bool); 10] = [
     ("—>", false),
 ];
 const FORMS: &str = "Write a message as `A -> B: hello`, an event as `A: label`, or an operation as `A write x 1`. \
-    Other lines begin with title, nodes, clocks, crash, recover, note, cut or partition";
+    Other lines begin with title, nodes, clocks, crash, recover, note, cut or partition. A name with spaces or signs stands in quotes";
 
 type Parsed<T> = Result<T, String>;
 
@@ -33,7 +33,14 @@ fn statements(text: &str) -> impl Iterator<Item = (usize, &str)> {
 }
 
 pub(crate) fn read(text: &str) -> Result<Sketch, Remark> {
-    let mut reader = Reader::default();
+    // `nodes A B, C` lists two nodes, unless the lines below only make sense with three.
+    read_with(Reader::default(), text).or_else(|bad| {
+        let other = read_with(Reader { spaces_part_names: true, ..Reader::default() }, text);
+        other.map_err(|other| if other.line > bad.line { other } else { bad })
+    })
+}
+
+fn read_with<'a>(mut reader: Reader<'a>, text: &'a str) -> Result<Sketch, Remark> {
     for (line, rest) in statements(text) {
         (reader.line, reader.rest) = (line, rest);
         reader.statement().map_err(|text| Remark { line, text })?;
@@ -44,7 +51,7 @@ pub(crate) fn read(text: &str) -> Result<Sketch, Remark> {
 /// Whether a text begins like a sketch. Many texts begin with `word: text`, so that form proves nothing.
 pub(crate) fn begins_sketch(text: &str) -> bool {
     let mut reader = Reader::default();
-    for (_, rest) in statements(text.trim_start_matches('\u{feff}')).take(20) {
+    for (_, rest) in statements(text).take(20) {
         reader.rest = rest;
         let is_read = reader.statement().is_ok();
         let has_more_than_events =
@@ -56,6 +63,12 @@ pub(crate) fn begins_sketch(text: &str) -> bool {
     false
 }
 
+/// Whether a text begins like a sketch, and names its version or has no wrong line.
+pub(crate) fn is_sketch_throughout(text: &str) -> bool {
+    let has_version = statements(text).next().is_some_and(|(_, line)| line == format!("sketch {VERSION}"));
+    has_version || (begins_sketch(text) && read(text).is_ok())
+}
+
 /// The keyword that a line begins with.
 pub(crate) fn keyword(line: &str) -> Option<&'static str> {
     Reader { rest: line.trim(), ..Reader::default() }.keyword()
@@ -63,7 +76,16 @@ pub(crate) fn keyword(line: &str) -> Option<&'static str> {
 
 /// Whether a character can be part of a name without quotes.
 pub(crate) fn is_in_name(c: char) -> bool {
-    c.is_alphanumeric() || c == '_' || c == '\''
+    // Accents, viramas, tone marks and joiners are not alphanumeric. These blocks hold them, among letters.
+    let is_mark = matches!(c, '\u{300}'..='\u{1dff}' | '\u{200c}' | '\u{200d}' | '\u{3099}' | '\u{309a}');
+    c.is_alphanumeric() || c == '_' || c == '\'' || (is_mark && !c.is_whitespace())
+}
+
+/// The word that begins a text. Hyphens and dots may stand within it: `node-1`, `db.eu`.
+fn word(text: &str) -> &str {
+    let is_joint = |at: usize, c| at > 0 && matches!(c, '-' | '.') && text[at + 1..].starts_with(is_in_name);
+    let end = text.char_indices().find(|&(at, c)| !is_in_name(c) && !is_joint(at, c));
+    &text[..end.map_or(text.len(), |(at, _)| at)]
 }
 
 #[derive(Default)]
@@ -75,6 +97,10 @@ struct Reader<'a> {
     has_version: bool,
     /// Whether a line has listed the nodes. Any other name is then a typing error.
     has_nodes: bool,
+    /// Whether spaces part the names of a list that also has commas.
+    spaces_part_names: bool,
+    /// Names of several words that were listed without quotes. They need none below, either.
+    long_names: Vec<&'a str>,
 }
 
 impl<'a> Reader<'a> {
@@ -97,7 +123,7 @@ impl<'a> Reader<'a> {
     }
 
     fn keyword(&mut self) -> Option<&'static str> {
-        let word = self.rest.split(|c| !is_in_name(c)).next()?;
+        let word = self.bare_name();
         let keyword = KEYWORDS.into_iter().find(|keyword| keyword.eq_ignore_ascii_case(word))?;
         self.skip(word.len());
         Some(keyword)
@@ -115,7 +141,19 @@ impl<'a> Reader<'a> {
     }
 
     fn nodes(&mut self) -> Parsed<()> {
+        let list = self.rest.trim_end_matches([',', ';']);
+        let has_commas = list.split(['"', '“', '”']).step_by(2).any(|part| part.contains([',', ';']));
         loop {
+            let entry = self.rest.split([',', ';']).next().unwrap_or_default().trim_end();
+            let is_long =
+                entry.contains(char::is_whitespace) && entry.split_whitespace().all(|it| word(it) == it);
+            if has_commas && is_long && self.spaces_part_names {
+                let text = format!("`{}` is read as several nodes. Put commas between them", excerpt(entry));
+                self.sketch.warnings.push(Remark { line: self.line, text });
+                self.sketch.warnings.dedup_by_key(|warning| warning.line);
+            } else if has_commas && is_long {
+                self.long_names.push(entry);
+            }
             let name = self.name().ok_or_else(|| self.expected("a name", "nodes A, B, \"Web server\""))?;
             if self.sketch.lane(name).is_some() {
                 return Err(format!(
@@ -207,7 +245,7 @@ impl<'a> Reader<'a> {
     fn of_node(&mut self) -> Parsed<()> {
         let whole = self.rest;
         let unknown = || format!("cannot read `{}`. {FORMS}", excerpt(whole));
-        let name = self.name().ok_or_else(unknown)?;
+        let name = self.sender().ok_or_else(unknown)?;
         let time = self.time()?;
         let end = self.span_end()?;
         let arrow = ARROWS.into_iter().find(|(arrow, _)| self.eat(arrow));
@@ -309,10 +347,34 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// The name that begins a line. `A-xB` is a lost message, but `my-xml -> B` begins with a name.
+    fn sender(&mut self) -> Option<&'a str> {
+        let name = self.bare_name();
+        let head = self.rest.split([':', '"', '“']).next().unwrap_or_default();
+        let has_arrow = ARROWS.iter().any(|(arrow, _)| head[name.len()..].contains(arrow));
+        let has_receiver = |at: &usize| !self.rest[at + 2..].trim_start().starts_with([':', '@']);
+        match name.to_ascii_lowercase().find("-x").filter(has_receiver) {
+            Some(at) if !has_arrow && self.sketch.lane(name).is_none() => {
+                self.skip(at);
+                Some(&name[..at])
+            }
+            _ => self.name(),
+        }
+    }
+
+    /// The name without quotes that comes next; may be empty.
+    fn bare_name(&self) -> &'a str {
+        let long = self.long_names.iter().filter_map(|name| {
+            let (head, rest) = self.rest.split_at_checked(name.len())?;
+            (head.to_lowercase() == name.to_lowercase() && !rest.starts_with(is_in_name)).then_some(head)
+        });
+        long.max_by_key(|name| name.len()).unwrap_or_else(|| word(self.rest))
+    }
+
     fn name(&mut self) -> Option<&'a str> {
         let (name, rest) = match self.rest.strip_prefix(['"', '“']) {
             Some(quoted) => quoted.split_once(['"', '”'])?,
-            None => self.rest.split_at(self.rest.find(|c| !is_in_name(c)).unwrap_or(self.rest.len())),
+            None => self.rest.split_at(self.bare_name().len()),
         };
         if label(name).is_empty() {
             return None;

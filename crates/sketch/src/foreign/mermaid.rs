@@ -1,31 +1,21 @@
 //! Mermaid's `sequenceDiagram`: <https://mermaid.js.org/syntax/sequenceDiagram.html>.
 
-use super::{Arrow, Sequence, first_word, plain, split_alias};
+use super::{Arrow, Block, Sequence, first_word, lost_meaning, split_alias};
 use crate::model::excerpt;
 
 /// Mermaid's arrows. One that begins like another stands before it.
-const ARROWS: [&str; 26] = [
-    "<<-->>", "<<->>", "-->>", "->>", "-->", "->", "--x", "-x", "--)", "-)", "--|\\", "-|\\", "--|/", "-|/",
-    "--\\\\", "-\\\\", "--//", "-//", "/|--", "/|-", "\\|--", "\\|-", "//--", "//-", "\\\\--", "\\\\-",
+const ARROWS: [&str; 28] = [
+    "<<-->>", "<<->>", "-->>", "->>", "-->", "->", "--x", "-x", "--X", "-X", "--)", "-)", "--|\\", "-|\\",
+    "--|/", "-|/", "--\\\\", "-\\\\", "--//", "-//", "/|--", "/|-", "\\|--", "\\|-", "//--", "//-", "\\\\--",
+    "\\\\-",
 ];
-/// Statements that have no meaning in a sketch.
-const SKIPPED: [&str; 22] = [
-    "loop",
-    "alt",
-    "else",
-    "opt",
-    "par",
-    "par_over",
-    "and",
-    "critical",
-    "option",
-    "break",
+/// Statements that only change the look.
+const STYLING: [&str; 11] = [
     "rect",
     "box",
     "activate",
     "deactivate",
     "autonumber",
-    "destroy",
     "link",
     "links",
     "properties",
@@ -34,25 +24,26 @@ const SKIPPED: [&str; 22] = [
     "accdescr",
 ];
 
-pub(super) fn read(sequence: &mut Sequence, text: &str) -> Result<(), String> {
-    let mut lines = (1..).zip(text.lines().map(str::trim));
-    for (_, line) in lines.by_ref().take(sequence.line - 1) {
-        if let Some(title) = line.strip_prefix("title:") {
-            sequence.sketch.title = plain(title.trim().trim_matches('"'));
+pub(super) fn read(sequence: &mut Sequence, block: &Block<'_>) -> Result<(), String> {
+    sequence.sketch.title = sequence.plain(block.title);
+    let mut lines = block.lines.iter();
+    while let Some((number, line)) = lines.next() {
+        sequence.line = *number;
+        let is_description =
+            line.split_once('{').is_some_and(|(head, _)| head.trim().eq_ignore_ascii_case("accDescr"));
+        let mut line = line.as_str();
+        if is_description || line.starts_with("%%{") {
+            let end = if is_description { "}" } else { "}%%" };
+            let last = line.split_once(end).or_else(|| lines.find_map(|(_, line)| line.split_once(end)));
+            if last.is_none() {
+                sequence.warn_of_missing_end(end);
+            }
+            line = last.unwrap_or_default().1;
         }
-    }
-    // The end of a directive or a description of several lines, while one is open.
-    let mut closing = None;
-    for (number, line) in lines.take_while(|(_, line)| !line.starts_with("```") && !line.starts_with("~~~")) {
-        sequence.line = number;
-        if line.starts_with("%%{") || (first_word(line).0.starts_with("accdescr") && line.contains('{')) {
-            closing = Some(if line.starts_with('%') { "}%%" } else { "}" });
-        }
-        match closing {
-            Some(mark) => closing = closing.filter(|_| !line.contains(mark)),
-            None if line.starts_with("%%") => {}
-            None => statements(line).into_iter().try_for_each(|part| statement(sequence, part.trim()))?,
-        }
+        let parts = statements(line).into_iter().map(str::trim);
+        parts
+            .take_while(|part| !part.starts_with("%%") && !part.starts_with('#'))
+            .try_for_each(|part| statement(sequence, part))?;
     }
     Ok(())
 }
@@ -72,18 +63,25 @@ fn statements(line: &str) -> Vec<&str> {
 
 fn statement(sequence: &mut Sequence, line: &str) -> Result<(), String> {
     let (word, rest) = first_word(line);
-    // A participant may be called `Link` or `Box`.
-    let is_message = ARROWS.iter().any(|arrow| rest.starts_with(arrow));
+    // A participant may be called `Link`, or `End user`.
+    let takes_any_text = word == "title" || lost_meaning(&word).is_some();
+    let is_message = ARROWS.iter().any(|arrow| rest.starts_with(arrow))
+        || (!takes_any_text
+            && line
+                .split_once(':')
+                .is_some_and(|(head, _)| head.contains("->") && split_alias(head).is_none()));
     match word.as_str() {
         _ if is_message => return message(sequence, line),
-        _ if line.starts_with('#') => {}
-        "" | "sequencediagram" | "end" => {}
-        "title" => sequence.sketch.title = plain(rest),
+        "" | "end" if rest.is_empty() || rest.starts_with(['%', '#']) => {}
+        "title" => sequence.sketch.title = sequence.plain(rest),
         "create" => return participant(sequence, first_word(rest).1),
         "participant" | "actor" => return participant(sequence, rest),
         "note" => return note(sequence, rest),
-        word if SKIPPED.contains(&word) => sequence.skip(word, line),
-        _ => return message(sequence, line),
+        word if STYLING.contains(&word) => sequence.skip_styling(line),
+        word => match lost_meaning(word) {
+            Some(why) => sequence.skip(line, why),
+            None => return message(sequence, line),
+        },
     }
     Ok(())
 }
@@ -118,21 +116,25 @@ fn message(sequence: &mut Sequence, line: &str) -> Result<(), String> {
     let head = head.replace("()", "");
     // A name such as `my-xml` holds an arrow, so any other arrow wins over a cross.
     let found = ARROWS.iter().filter_map(|&arrow| Some((head.find(arrow)?, arrow)));
-    let ends =
-        found.min_by_key(|&(at, arrow)| (arrow.ends_with('x'), arrow == "-x", at)).and_then(|(at, arrow)| {
+    let ends = found
+        .min_by_key(|&(at, arrow)| (["--x", "--X", "-x", "-X"].iter().position(|&it| it == arrow), at))
+        .and_then(|(at, arrow)| {
             let (from, to) =
                 (head[..at].trim(), head[at + arrow.len()..].trim().trim_start_matches(['+', '-']).trim());
             (!from.is_empty() && !to.is_empty()).then_some((from, arrow, to))
         });
     let Some((from, arrow, to)) = ends else {
-        sequence.warn(format!("skipped `{}`: expected a message such as `A->>B: text`", excerpt(line)));
+        sequence.skip(line, "expected a message such as `A->>B: text`");
         return Ok(());
     };
+    if !line.contains(':') {
+        sequence.warn(format!("`{}` is drawn as a message, although it has no colon", excerpt(line)));
+    }
     let lanes = (sequence.lane(from)?, sequence.lane(to)?);
     let arrow = Arrow {
         is_forward: !arrow.ends_with('-'),
         is_backward: !arrow.starts_with('-'),
-        is_lost: arrow.ends_with('x'),
+        is_lost: arrow.ends_with(['x', 'X']),
     };
-    sequence.message(lanes, arrow, text)
+    sequence.message(lanes, &[], arrow, text)
 }

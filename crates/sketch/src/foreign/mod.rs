@@ -1,70 +1,144 @@
 //! Sequence diagrams of Mermaid and PlantUML. Their messages follow one another, so each arrives before the next is sent.
 
+mod find;
+mod markup;
 mod mermaid;
 mod plantuml;
 
 use std::collections::BTreeMap;
 
-use crate::model::{Item, Point, Remark, Sketch, excerpt, label};
+use self::find::Block;
+use crate::model::{Diagram, Item, Point, Remark, Sketch, excerpt};
+
+/// Begins the line that says which diagram of a text opens. In Markdown and HTML, that line is a comment.
+const CHOICE: &str = "<!-- lightcone diagram ";
+/// The most bytes that the macros of one file may produce.
+const MAX_EXPANSION: usize = 1 << 20;
+const NOT_DESTROYED: &str = "the node is drawn as if it went on running";
 
 /// A language of sequence diagrams.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Dialect {
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Dialect {
+    #[default]
     Mermaid,
     PlantUml,
 }
 
-/// The first diagram must begin within so many lines. Markdown or front matter may stand before it.
-const HEAD_LINES: usize = 200;
+/// A line's number in the file, and its text.
+type Line = (usize, String);
 
-/// The language of a text, and the line on which its diagram begins.
-pub(crate) fn dialect(text: &str) -> Option<(Dialect, usize)> {
-    (1..=HEAD_LINES).zip(text.trim_start_matches('\u{feff}').lines()).find_map(|(number, line)| {
-        let word = line.trim_start().split([' ', '\t', ';', '(']).next()?;
-        let dialects = [("sequenceDiagram", Dialect::Mermaid), ("@startuml", Dialect::PlantUml)];
-        dialects
-            .into_iter()
-            .find(|(head, _)| head.eq_ignore_ascii_case(word))
-            .map(|(_, dialect)| (dialect, number))
-    })
+pub(crate) fn has_diagram(text: &str) -> bool {
+    !find::blocks(text).is_empty()
 }
 
-pub(crate) fn read((dialect, first): (Dialect, usize), text: &str) -> Result<Sketch, Remark> {
-    let mut sequence = Sequence { line: first, ..Sequence::default() };
-    let result = match dialect {
-        Dialect::Mermaid => mermaid::read(&mut sequence, text),
-        Dialect::PlantUml => plantuml::read(&mut sequence, text),
-    };
-    result.map_err(|text| Remark { line: sequence.line, text })?;
+/// Whether a diagram begins the text, or has a fence or a tag around it.
+pub(crate) fn has_diagram_set_apart(text: &str) -> bool {
+    find::blocks(text).iter().any(|block| block.is_set_apart)
+}
 
-    if let Some(place) = text.lines().skip(sequence.line).position(|line| self::dialect(line).is_some()) {
-        sequence.line += place + 1;
-        sequence.warn("skipped this diagram and all after it: only the first one opens".to_owned());
-    }
-    if sequence.sketch.nodes.is_empty() {
-        let text = "this is no sequence diagram: it has no participants and no messages".to_owned();
-        return Err(Remark { line: first, text });
-    }
-    Ok(sequence.sketch)
+/// The text with a last line that chooses one of its [`diagrams`], counted from 1.
+pub fn choose_diagram(text: &str, number: usize) -> String {
+    let lines: Vec<&str> = text.lines().map(|line| if choice(line).is_some() { "" } else { line }).collect();
+    format!("{}\n{CHOICE}{number} -->\n", lines.join("\n").trim_end())
+}
+
+fn choice(line: &str) -> Option<usize> {
+    line.trim().strip_prefix(CHOICE)?.strip_suffix("-->")?.trim().parse().ok()
+}
+
+/// The sequence diagrams of Mermaid and PlantUML in a text, including those with errors.
+pub fn diagrams(text: &str) -> Vec<Diagram> {
+    let chosen = text.lines().find_map(choice).unwrap_or(1);
+    let sequences = read_all(text).into_iter().filter(|sequence| !sequence.is_other_kind);
+    let diagram = |(number, sequence): (usize, Sequence)| {
+        let names = [sequence.sketch.title, sequence.heading, sequence.sketch.nodes.join(", ")];
+        let name = names.into_iter().find(|name| !name.is_empty()).unwrap_or_default();
+        Diagram { name, line: sequence.first_line, is_chosen: number == chosen }
+    };
+    (1..).zip(sequences).map(diagram).collect()
+}
+
+/// The chosen diagram, or else the first; `None` if the text has no diagram of any kind.
+pub(crate) fn read(text: &str) -> Option<Result<Sketch, Remark>> {
+    let (others, mut sequences): (Vec<_>, Vec<_>) =
+        read_all(text).into_iter().partition(|sequence| sequence.is_other_kind);
+    let count = sequences.len();
+    let chosen = (1..).zip(text.lines()).find_map(|(line, text)| Some((line, choice(text)?)));
+    let sequence = match chosen {
+        _ if count == 0 => others.into_iter().next()?,
+        Some((_, number)) if (1..=count).contains(&number) => sequences.swap_remove(number - 1),
+        Some((line, number)) => {
+            let text = format!("there is no sequence diagram {number}: the text has {count}");
+            return Some(Err(Remark { line, text }));
+        }
+        None => {
+            let text = format!("skipped this diagram: only the first of {count} is open");
+            let warning = sequences.get(1).map(|second| Remark { line: second.first_line, text });
+            sequences[0].sketch.warnings.extend(warning);
+            sequences.swap_remove(0)
+        }
+    };
+    Some(sequence.error.map_or(Ok(sequence.sketch), Err))
+}
+
+fn read_all(text: &str) -> Vec<Sequence> {
+    let mut bytes_left = MAX_EXPANSION;
+    find::blocks(text).iter().map(|block| Sequence::read(block, &mut bytes_left)).collect()
 }
 
 /// A sequence diagram while it is read.
 #[derive(Default)]
 struct Sequence {
+    dialect: Dialect,
     sketch: Sketch,
+    heading: String,
+    first_line: usize,
     /// The line that is being read.
     line: usize,
     /// Lanes by the ids of their participants.
     lanes: BTreeMap<String, usize>,
+    /// The skipped lines that only change the look.
+    styling: BTreeMap<usize, String>,
+    error: Option<Remark>,
+    /// Whether the error is that this is no sequence diagram.
+    is_other_kind: bool,
 }
 
 impl Sequence {
+    fn read(block: &Block<'_>, bytes_left: &mut usize) -> Sequence {
+        let Block { dialect, first_line, .. } = *block;
+        let mut sequence = Sequence { dialect, first_line, ..Sequence::default() };
+        sequence.heading = sequence.plain(block.heading);
+        let result = match dialect {
+            Dialect::Mermaid => mermaid::read(&mut sequence, block),
+            Dialect::PlantUml => plantuml::read(&mut sequence, &block.lines, bytes_left),
+        };
+        sequence.error = result.err().map(|text| Remark { line: sequence.line, text });
+        sequence.sketch.warnings.sort_by(|one, other| (one.line, &one.text).cmp(&(other.line, &other.text)));
+        sequence.sketch.warnings.dedup();
+        if sequence.error.is_none() {
+            sequence.is_other_kind = sequence.sketch.nodes.is_empty();
+            sequence.error = sequence.is_other_kind.then(|| {
+                let cause = sequence.sketch.warnings.first().map(|it| format!(" ({it})")).unwrap_or_default();
+                let text =
+                    format!("this is no sequence diagram: it has no participants and no messages{cause}");
+                Remark { line: first_line, text }
+            });
+        }
+        sequence.warn_of_styling();
+        sequence
+    }
+
+    fn plain(&self, text: &str) -> String {
+        markup::plain(self.dialect, text)
+    }
+
     /// The lane of a participant. Its first mention creates it.
     fn lane(&mut self, id: &str) -> Result<usize, String> {
         if let Some(&lane) = self.lanes.get(id) {
             return Ok(lane);
         }
-        let name = plain(id);
+        let name = self.plain(id);
         let lane = self.sketch.add_node(if name.is_empty() { "?" } else { &name })?;
         self.lanes.insert(id.to_owned(), lane);
         Ok(lane)
@@ -72,7 +146,7 @@ impl Sequence {
 
     /// Declares a participant that is shown under another name.
     fn alias(&mut self, id: &str, name: &str) -> Result<usize, String> {
-        let (lane, name) = (self.lane(id)?, plain(name));
+        let (lane, name) = (self.lane(id)?, self.plain(name));
         if !name.is_empty() {
             self.sketch.nodes[lane].clear();
             self.sketch.nodes[lane] = self.sketch.free_name(&name);
@@ -80,34 +154,55 @@ impl Sequence {
         Ok(lane)
     }
 
-    /// Adds a message. One with two heads is two messages that cross.
-    fn message(&mut self, (from, to): (usize, usize), arrow: Arrow, text: &str) -> Result<(), String> {
-        let time = self.sketch.end().next();
-        let ways = [(arrow.is_forward, from, to), (arrow.is_backward, to, from)];
-        for (_, from, to) in ways.into_iter().filter(|way| way.0) {
+    /// Adds a message, and a copy for each of `more` receivers. One with two heads is two messages that cross.
+    fn message(
+        &mut self,
+        (left, right): (usize, usize),
+        more: &[usize],
+        arrow: Arrow,
+        text: &str,
+    ) -> Result<(), String> {
+        let (time, label) = (self.sketch.end().next(), self.plain(text));
+        let sender = if arrow.is_forward { left } else { right };
+        let ways = [arrow.is_forward.then_some((left, right)), arrow.is_backward.then_some((right, left))];
+        for (from, to) in ways.into_iter().flatten().chain(more.iter().map(|&to| (sender, to))) {
             let (from, to) = (Point { time, lane: from }, Point { time: time.next(), lane: to });
             self.sketch
-                .push(self.line, Item::Message { from, to, is_lost: arrow.is_lost, label: plain(text) })?;
+                .push(self.line, Item::Message { from, to, is_lost: arrow.is_lost, label: label.clone() })?;
         }
         Ok(())
     }
 
     fn note(&mut self, lane: usize, text: &str) -> Result<(), String> {
-        match plain(text) {
+        match self.plain(text) {
             text if text.is_empty() => Ok(()),
             text => self.sketch.push(self.line, Item::Note(self.sketch.place_for_note(lane), text)),
         }
     }
 
-    /// Warns of a line that has no meaning in a sketch. `word` is its first word, in lower case.
-    fn skip(&mut self, word: &str, line: &str) {
-        let why = match word {
-            "loop" => "its messages are drawn once",
-            "alt" | "else" | "opt" | "par" | "par2" | "par_over" | "and" | "critical" | "option"
-            | "break" => "the messages of all branches are drawn one after another",
-            _ => "it has no meaning in a sketch",
+    /// Warns of skipped text that may change the meaning.
+    fn skip(&mut self, text: &str, why: &str) {
+        self.warn(format!("skipped `{}`: {why}", excerpt(text)));
+    }
+
+    fn skip_styling(&mut self, text: &str) {
+        self.styling.insert(self.line, excerpt(text));
+    }
+
+    /// Adds one warning for all skipped styling.
+    fn warn_of_styling(&mut self) {
+        let Some((line, first)) = self.styling.pop_first() else { return };
+        let text = match self.styling.len() {
+            0 => format!("skipped `{first}`: it is only styling"),
+            1 => format!("skipped `{first}` and 1 more line of styling"),
+            more => format!("skipped `{first}` and {more} more lines of styling"),
         };
-        self.warn(format!("skipped `{}`: {why}", excerpt(line)));
+        let place = self.sketch.warnings.partition_point(|warning| warning.line < line);
+        self.sketch.warnings.insert(place, Remark { line, text });
+    }
+
+    fn warn_of_missing_end(&mut self, end: &str) {
+        self.warn(format!("`{}` is missing, so no message below this line is read", excerpt(end)));
     }
 
     fn warn(&mut self, text: String) {
@@ -115,7 +210,18 @@ impl Sequence {
     }
 }
 
-/// What the shape of an arrow says.
+/// The consequence of skipping a statement, if a sketch cannot show its meaning. `word` is its keyword.
+fn lost_meaning(word: &str) -> Option<&'static str> {
+    Some(match word {
+        "loop" => "its messages are drawn once",
+        "alt" | "else" | "also" | "opt" | "par" | "par2" | "par_over" | "and" | "critical" | "option"
+        | "break" => "the messages of all branches are drawn one after another",
+        "destroy" => NOT_DESTROYED,
+        "newpage" | "@newpage" => "all pages are drawn as one",
+        _ => return None,
+    })
+}
+
 #[derive(Clone, Copy)]
 struct Arrow {
     is_forward: bool,
@@ -135,36 +241,4 @@ fn split_alias(text: &str) -> Option<(&str, &str)> {
     let quoted = text.strip_prefix('"').and_then(|rest| rest.find('"')).map_or(0, |at| at + 1);
     let at = quoted + text[quoted..].replace('\t', " ").to_ascii_lowercase().find(" as ")?;
     Some((text[..at].trim(), text[at + 4..].trim()))
-}
-
-/// A text without the markup of either language: line breaks, tags for styles, and escaped characters.
-fn plain(text: &str) -> String {
-    let text = text.replace("\\n", " ").replace("**", "").replace("\"\"", "");
-    let (mut plain, mut rest) = (String::new(), text.as_str());
-    while let Some(first) = rest.chars().next() {
-        let (shown, length) = markup(rest).unwrap_or((Some(first), first.len_utf8()));
-        plain.extend(shown);
-        rest = &rest[length..];
-    }
-    label(&plain)
-}
-
-/// If a text begins with markup: the character that it stands for, if any, and its length.
-fn markup(text: &str) -> Option<(Option<char>, usize)> {
-    const TAGS: [&str; 11] = ["b", "i", "u", "s", "w", "color", "size", "font", "back", "sub", "sup"];
-    let close = if text.starts_with('<') { '>' } else { text.starts_with(['#', '&']).then_some(';')? };
-    let (end, _) = text.char_indices().take(40).find(|&(_, c)| c == close)?;
-    let inside = text[1..end].to_ascii_lowercase();
-    let shown = match (close, inside.trim_matches(['/', '#']).split([':', ' ']).next()?) {
-        ('>', "br") | (';', "nbsp") => Some(' '),
-        ('>', tag) if TAGS.contains(&tag) => None,
-        ('>', code) => Some(char::from_u32(u32::from_str_radix(code.strip_prefix("u+")?, 16).ok()?)?),
-        (_, "lt") => Some('<'),
-        (_, "gt") => Some('>'),
-        (_, "amp") => Some('&'),
-        (_, "quot") => Some('"'),
-        (_, "infin") => Some('∞'),
-        (_, code) => Some(char::from_u32(code.parse().ok()?)?),
-    };
-    Some((shown, end + 1))
 }

@@ -91,6 +91,29 @@ fn a_read_of_zero_that_nobody_wrote_gets_a_hint() {
 }
 
 #[test]
+fn other_words_for_the_initial_value_get_the_hint_too() {
+    for text in ["A read x null", "A get x None", "A read x ⊥", "A cas x 0 1"] {
+        assert!(Sketch::read(text).unwrap().warnings[0].text.contains(" x nil"), "{text}");
+    }
+}
+
+#[test]
+fn names_need_no_quotes_for_hyphens_marks_or_listed_spaces() {
+    for (text, nodes) in [
+        ("cut-1->db.eu", "cut-1|db.eu"),
+        ("my-xml -x node-x\nmy-xml: waits", "my-xml|node-x"),
+        ("A-xB\nB-x C\nC-x\"D\"", "A|B|C|D"),
+        ("ग्राहक -> เซิร์ฟเวอร์", "ग्राहक|เซิร์ฟเวอร์"),
+        ("nodes Load balancer, DB\nload balancer@1 -> DB\ncrash \"Load balancer\"", "Load balancer|DB"),
+        ("nodes A B, C\nA -> B", "A|B|C"),
+    ] {
+        assert_eq!(Sketch::read(text).unwrap().nodes.join("|"), nodes);
+    }
+    assert!(Sketch::read("nodes A B, C\nA -> B").unwrap().warnings[0].text.contains("several nodes"));
+    assert!(Sketch::read("Load balancer -> DB").unwrap_err().text.contains("in quotes"));
+}
+
+#[test]
 fn a_sketch_is_told_from_a_log() {
     assert!(
         ["sketch 7", "# hi\nA: start\nA -> B\nwrong", "nodes A B\n?"].iter().all(|text| is_sketch("-", text))

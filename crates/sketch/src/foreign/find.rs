@@ -1,0 +1,154 @@
+//! Finds the diagrams in a file, which may be Markdown, HTML, AsciiDoc or reStructuredText.
+
+use super::{CHOICE, Dialect, Line};
+
+const FENCES: [&str; 2] = ["```", "~~~"];
+/// Lines that begin so and name a language open a diagram: HTML, Azure DevOps, Hugo, Jekyll, AsciiDoc.
+const OPENERS: [&str; 7] = ["```", "~~~", "<", ":::", "{{", "{%", "["];
+const CLOSERS: [&str; 8] = ["`", "~~~", "</", ":::", "{{", "{%", "----", "...."];
+
+/// The text of one diagram. PlantUML's may be of any kind.
+pub(super) struct Block<'a> {
+    pub dialect: Dialect,
+    pub first_line: usize,
+    /// Trimmed, and without `sequenceDiagram` or `@startuml`.
+    pub lines: Vec<Line>,
+    /// The title in the front matter above it.
+    pub title: &'a str,
+    /// The Markdown heading above it.
+    pub heading: &'a str,
+    /// Whether it begins the file, or has a fence or a tag around it.
+    pub is_set_apart: bool,
+}
+
+pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
+    let lines: Vec<&str> = text.trim_start_matches('\u{feff}').lines().collect();
+    let (mut blocks, mut next) = (Vec::new(), 0);
+    let (mut opener, mut title, mut heading, mut has_prose) = ("", "", "", false);
+    while let Some(&whole) = lines.get(next) {
+        next += 1;
+        let line = unquoted(whole);
+        if starts_with_any(line, &OPENERS) && (line.contains("mermaid") || line.contains("uml")) {
+            opener = line;
+        } else if starts_with_any(line, &FENCES) || line.starts_with("</") {
+            let is_before_header = lines.get(next).is_some_and(|line| header(unquoted(line)).is_some());
+            opener = if is_before_header { line } else { "" };
+        }
+        let is_set_apart = !opener.is_empty() || !has_prose;
+        // A sentence may begin with the word `sequenceDiagram`.
+        let found = header(line).filter(|(_, rest)| is_set_apart || !rest.starts_with(char::is_alphabetic));
+        let Some((dialect, rest)) = found.or_else(|| bare_plantuml(line, &lines[next..])) else {
+            title = line.strip_prefix("title:").map_or(title, |title| title.trim().trim_matches('"'));
+            if line.starts_with('#') {
+                heading = line.trim_matches(['#', ' ']);
+            }
+            let is_setting = whole.starts_with([' ', '\t'])
+                || starts_with_any(line, &["%%", "}", "'", "/'", "---", "title:", "config:"]);
+            has_prose |= !line.is_empty() && !is_setting;
+            continue;
+        };
+        let frame = Frame {
+            dialect,
+            opener: std::mem::take(&mut opener),
+            is_quoted: whole.trim_start().starts_with('>'),
+            is_indented: !is_set_apart && starts_with_any(whole, &["   ", "\t"]),
+        };
+        let body = frame.body(next, rest, &lines[next..]);
+        let (first_line, title) = (next, std::mem::take(&mut title));
+        next = body.last().map_or(next, |(number, _)| *number);
+        has_prose = true;
+        blocks.push(Block { dialect, first_line, lines: body, title, heading, is_set_apart });
+    }
+    blocks
+}
+
+/// The surroundings of a diagram, which decide where it ends.
+struct Frame<'a> {
+    dialect: Dialect,
+    /// The line with its fence or tag; may be empty.
+    opener: &'a str,
+    is_quoted: bool,
+    /// Only indentation parts it from the prose.
+    is_indented: bool,
+}
+
+impl Frame<'_> {
+    /// The diagram's lines. `rest` follows the header on line `first`.
+    fn body(&self, first: usize, rest: &str, below: &[&str]) -> Vec<Line> {
+        let tag = self.opener.strip_prefix('<').and_then(|tag| tag.split([' ', '>']).next());
+        let tags = tag.map(|tag| (format!("<{tag}"), format!("</{tag}>")));
+        let below = below.iter().take_while(|line| !self.ends_before(line));
+        let below = below.map(|line| if self.is_quoted { unquoted(line) } else { line.trim() });
+        let mut body = Vec::new();
+        for (number, line) in (first..).zip([rest].into_iter().chain(below)) {
+            let Some((open, close)) = &tags else {
+                body.push((number, line.to_owned()));
+                continue;
+            };
+            let last = line.split_once(close).filter(|_| !line.contains(open));
+            let line = last.map_or(line, |(line, _)| line.trim_end_matches("</code>"));
+            let (head, label) = line.split_at(line.find(':').unwrap_or(line.len()));
+            let head = head.replace("&gt;", ">").replace("&lt;", "<").replace("&quot;", "\"");
+            body.push((number, head + label));
+            if last.is_some() {
+                break;
+            }
+        }
+        body
+    }
+
+    fn ends_before(&self, whole: &str) -> bool {
+        let line = unquoted(whole);
+        let is_closed = match self.dialect {
+            Dialect::Mermaid => {
+                let is_outdented = self.is_indented && whole.starts_with(|c: char| !c.is_whitespace());
+                (starts_with_any(line, &CLOSERS) || is_outdented)
+                    && !line.contains("->>")
+                    && !line.starts_with("%%")
+            }
+            Dialect::PlantUml => {
+                strip_word(line, "@enduml").is_some()
+                    || line.starts_with("```mermaid")
+                    || FENCES.iter().any(|fence| self.opener.starts_with(fence) && line.starts_with(fence))
+            }
+        };
+        // In PlantUML, `sequenceDiagram` is a selector of a style sheet.
+        let is_next = header(line).is_some_and(|(next, _)| next == self.dialect || next == Dialect::PlantUml);
+        is_closed || line.starts_with(CHOICE) || is_next
+    }
+}
+
+/// The language of the diagram that begins on a line, and the statements on that line.
+fn header(line: &str) -> Option<(Dialect, &str)> {
+    let mut line = line.strip_prefix("%%{").and_then(|rest| rest.split_once("}%%")).map_or(line, |it| it.1);
+    while let Some((_, rest)) = line.strip_prefix('<').and_then(|tag| tag.split_once('>')) {
+        line = rest;
+    }
+    let line = line.trim_start();
+    let mermaid = strip_word(line, "sequenceDiagram").map(|rest| (Dialect::Mermaid, rest));
+    mermaid.or_else(|| strip_word(line, "@startuml").map(|_| (Dialect::PlantUml, "")))
+}
+
+/// A fence that names PlantUML needs no `@startuml`.
+fn bare_plantuml(line: &str, below: &[&str]) -> Option<(Dialect, &'static str)> {
+    let language = FENCES.iter().find_map(|fence| line.strip_prefix(fence))?;
+    let language = language.split(|c: char| !c.is_alphabetic()).find(|word| !word.is_empty())?;
+    let mut body = below.iter().map(|line| unquoted(line)).take_while(|line| !starts_with_any(line, &FENCES));
+    let is_bare = matches!(language, "plantuml" | "puml") && !body.any(|line| line.starts_with("@start"));
+    is_bare.then_some((Dialect::PlantUml, ""))
+}
+
+fn strip_word<'a>(line: &'a str, word: &str) -> Option<&'a str> {
+    let (head, rest) = line.split_at_checked(word.len())?;
+    let is_whole = rest.chars().next().is_none_or(|c| c.is_whitespace() || ";({".contains(c));
+    (head.eq_ignore_ascii_case(word) && is_whole).then(|| rest.trim())
+}
+
+/// A line without indentation, and without the marks of a Markdown quotation.
+fn unquoted(line: &str) -> &str {
+    line.trim_start_matches(['>', ' ', '\t']).trim()
+}
+
+fn starts_with_any(line: &str, marks: &[&str]) -> bool {
+    marks.iter().any(|mark| line.starts_with(mark))
+}
