@@ -9,6 +9,7 @@ use lightcone_formats::import::{Kind, foreign};
 use lightcone_formats::link::{self, Document};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::named::NamedEntries;
+use lightcone_sketch::Diagram;
 
 use crate::Streams;
 use crate::args::SourceArgs;
@@ -40,6 +41,14 @@ pub(crate) fn open<'a>(
 ) -> Result<Source<'a>, Failure> {
     let ((mut document, mut described), content) = find(registry, args, streams)?;
     let entry = entry(registry, &document.scenario.protocol)?;
+    if let Some(wanted) = &args.diagram
+        && lightcone_sketch::diagrams(&content).is_empty()
+    {
+        return Failure::bad(format!(
+            "--diagram {wanted}: {} is no file with sequence diagrams",
+            named(args)
+        ));
+    }
     document.complete_sketch(entry);
     let before = document.scenario.clone();
     settings::apply(&mut document.scenario, &mut described, entry, args)?;
@@ -98,17 +107,52 @@ fn find(
 }
 
 /// Whether a content is a sketch, or a sequence diagram of Mermaid or PlantUML.
-fn is_sketch(content: &str, args: &SourceArgs) -> bool {
+pub(crate) fn is_sketch(content: &str, args: &SourceArgs) -> bool {
     let is_alone = args.log.parser.is_none() && args.more.is_empty();
-    is_alone && lightcone_sketch::is_sketch(&args.scenario, content) && Kind::of(content).is_none()
+    is_alone
+        && lightcone_sketch::is_sketch(&args.scenario, content)
+        && (lightcone_sketch::is_surely_sketch(&args.scenario, content) || Kind::of(content).is_none())
 }
 
-/// What a sketch opens. Its skipped lines are named on stderr.
+/// The document of a sketch. Its skipped lines are named on stderr.
 fn sketch(content: &str, args: &SourceArgs, streams: &mut Streams<'_>) -> Result<Document, Failure> {
-    let sketch = lightcone_sketch::Sketch::read(content).map_err(|bad| Failure::BadInput(bad.to_string()))?;
+    let diagrams = lightcone_sketch::diagrams(content);
+    let text = match args.diagram.as_ref().filter(|_| !diagrams.is_empty()) {
+        Some(wanted) => lightcone_sketch::choose_diagram(content, diagram_number(&diagrams, wanted)?),
+        None => content.to_owned(),
+    };
+    if diagrams.len() > 1 && args.diagram.is_none() {
+        warn(&[format!("--diagram chooses among {}", diagram_names(&diagrams))], args, streams)?;
+    }
+    let sketch = lightcone_sketch::Sketch::read(&text).map_err(|bad| Failure::BadInput(bad.to_string()))?;
     let warnings: Vec<String> = sketch.warnings.iter().map(ToString::to_string).collect();
     warn(&warnings, args, streams)?;
-    Ok(lightcone_sketch::scenario(content).into())
+    Ok(lightcone_sketch::scenario(&text).into())
+}
+
+/// The diagram that `--diagram` names, counted from 1. A whole name wins over a part of one.
+fn diagram_number(diagrams: &[Diagram], wanted: &str) -> Result<usize, Failure> {
+    let words = wanted.to_lowercase();
+    let name = |number: &usize| diagrams[number - 1].name.to_lowercase();
+    let mut numbers: Vec<usize> = (1..=diagrams.len()).collect();
+    match wanted.parse::<usize>() {
+        Ok(wanted) => numbers.retain(|&number| number == wanted),
+        _ if numbers.iter().any(|number| name(number) == words) => {
+            numbers.retain(|number| name(number) == words)
+        }
+        _ => numbers.retain(|number| name(number).contains(&words)),
+    }
+    let found = match numbers[..] {
+        [number] => return Ok(number),
+        [] => "no diagram",
+        _ => "several diagrams",
+    };
+    Failure::bad(format!("--diagram {wanted} matches {found}. Choose among {}", diagram_names(diagrams)))
+}
+
+fn diagram_names(diagrams: &[Diagram]) -> String {
+    let names = (1..).zip(diagrams).map(|(number, it)| format!("{number} `{}` (line {})", it.name, it.line));
+    names.collect::<Vec<_>>().join(", ")
 }
 
 /// The same arguments, with the logs of a folder in its place: its files `*.log`, or those of Maelstrom's `node-logs` in it.

@@ -139,6 +139,9 @@ pub(crate) struct SourceArgs {
     /// More files of the same log, if each process wrote its own.
     #[arg(value_name = "MORE")]
     pub(crate) more: Vec<String>,
+    /// The sequence diagram to open, if the file has several: its number, or words of its title or heading.
+    #[arg(long, value_name = "NAME")]
+    pub(crate) diagram: Option<String>,
     #[command(flatten)]
     pub(crate) log: LogArgs,
     /// The number of servers.

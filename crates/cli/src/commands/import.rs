@@ -17,6 +17,10 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
     let args = &source::with_files_of_folder(args);
     let Text { text: content, notes } = source::content(args, streams)?;
     let about = |failure: Failure| failure.about(source::named(args));
+    if source::is_sketch(&content, args) {
+        let what = "this is a sketch, or a diagram of Mermaid or PlantUML, not a log: `lightcone run` and `draw` open it";
+        return Failure::bad(what).map_err(about);
+    }
     let Some(log) = Log::of(&content, args).map_err(about)? else {
         return Failure::bad(why_no_log(&content)).map_err(about);
     };
@@ -40,7 +44,7 @@ fn why_no_log(content: &str) -> String {
     }
     match () {
         () if begin.is_empty() => "this is empty".to_owned(),
-        () if link::from_json(begin).is_ok() => {
+        () if link::from_json(begin).is_ok() || link::is_commented_scenario(begin) => {
             "this is a scenario, not a log: `run`, `draw` and `export` open it".to_owned()
         }
         () if begin.starts_with(['{', '[']) && is_json(begin) => source::unknown_json(begin)

@@ -47,3 +47,50 @@ fn errors_and_skipped_lines_are_named() {
     let said = lightcone_reading("sequenceDiagram\nautonumber\nA->>B: hi", &["run", "-"]);
     assert!(said.code == 0 && said.err.contains("line 2: skipped `autonumber`"), "{}", said.err);
 }
+
+#[test]
+fn json_in_a_label_does_not_make_a_log() {
+    for head in ["", "sequenceDiagram\n", "@startuml\n", "Text.\n```mermaid\nsequenceDiagram\n"] {
+        let printed = output(&format!("{head}P->>Q: set {{\"n\": 1}}\n"), &["run", "-"]);
+        assert!(printed.contains("receives set {\"n\": 1} from P"), "{printed}");
+    }
+}
+
+#[test]
+fn a_flag_chooses_among_diagrams_and_a_link_keeps_the_choice() {
+    let text = "# Login\n```plantuml\nA -> B: in\n```\n# Logout\n```plantuml\nA -> B: out\n```\n";
+    assert!(lightcone_reading(text, &["run", "-"]).err.contains("1 `Login` (line 2), 2 `Logout` (line 6)"));
+    for name in ["2", "logout"] {
+        let link = output(text, &["link", "-", "--diagram", name]);
+        assert!(lightcone(&["run", link.trim()]).out.contains("receives out"));
+    }
+    for name in ["0", "3", "log"] {
+        assert_eq!(lightcone_reading(text, &["run", "-", "--diagram", name]).code, 2);
+    }
+}
+
+#[test]
+fn a_verdict_names_the_nodes_of_a_sketch() {
+    let history = output("Ann write x 1\nBob read x nil", &["history", "-"]);
+    let verdict = lightcone_reading(&history, &["check", "-"]).out;
+    assert!(verdict.contains("Ann") && verdict.contains("Bob") && !verdict.contains("client 0"), "{verdict}");
+}
+
+#[test]
+fn a_link_opens_although_its_release_read_other_nodes() {
+    // `A -> B & C: go`, which 9c1913a saved with two nodes.
+    let said = lightcone(&[
+        "run",
+        "#1~VVDRTsMwDPyVyg88bRIbiGp9QAM-g6EppO4aNU2ixNlWTf137GyAlqfL-Xw--wJHjMl4B81qAUmjU9F4aC53fIievPYWGkgDku6BORXVmERJeCaubBOpSHm0O_dWLV-r9-qh-miqg9-5LbqWCzAvwPkWuWvNCOnk4yAOVhE6PQnMznQ-jgJHI9Mfr28BozpD83T7zmxlfUr7EFjL1TYHazT7_DE60z5mixzNuGVnzaEnSaCt14MEZywBrFetjNPWoKNUekdOyX0sTdjyssjXmEqlLFmQD6z9_GKXhCySO2VHxv6HlINGE-gmC1ZNPcow-FWw9dHgScYnrUpWihmhmCorvKJ7fa9Sz0z9_YLPda3aTd1dA5bsa7lTlPVgtalXooJ5_gE",
+    ]);
+    assert!(said.code == 0 && said.out.contains("C  receives go") && !said.err.is_empty(), "{}", said.err);
+}
+
+#[test]
+fn a_comment_above_a_scenario_does_not_hide_its_error() {
+    let said = lightcone_reading(
+        "// mine\n{\"version\": 1, \"protocol\": \"raft\", \"nodes\": 3, \"until\": 5}",
+        &["run", "-"],
+    );
+    assert!(said.code == 2 && said.err.contains("missing field `seed`"), "{}", said.err);
+}
