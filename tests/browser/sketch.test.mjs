@@ -189,6 +189,22 @@ test("PlantUML is dropped and Mermaid is pasted, and skipped lines are named", a
   await shot("sketch-mermaid");
 });
 
+for (const viewport of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {
+  test(`a list chooses among the diagrams of a long document, ${viewport.width} px wide`, async (t) => {
+    const { page, shot } = await blank(t, { viewport });
+    const section = (heading, lines) => `## ${heading}\n~~~mermaid\nsequenceDiagram\n${lines}\n~~~\n`;
+    const sections = section("Deposit", "Client->>Bank: deposit") + section("Audit", "autonumber\nBank->>Log: audit\nactivate Log\nLog->>Tape: copy");
+    await drop(page, "design.md", `An account is {"balance": 10}.\n${"Prose.\n".repeat(250)}${sections}`);
+    await page.locator("svg.body text.label", { hasText: "deposit" }).waitFor();
+    const list = page.getByRole("combobox", { name: "Diagram", exact: true });
+    await list.selectOption({ label: "2. Audit" });
+    await page.locator("svg.body text.label", { hasText: "audit" }).waitFor();
+    await page.getByText("Line 260: skipped `autonumber` and 1 more line of styling").waitFor();
+    await until(async () => (await list.inputValue()) === "2", "the choice");
+    await shot(`sketch-choice-${viewport.width}`);
+  });
+}
+
 const deck = (lightcone) => `<!DOCTYPE html><html lang="en"><head><meta charset="utf-8"><title>Clocks</title>
 <link rel="stylesheet" href="reveal/reveal.css"><link rel="stylesheet" href="reveal/theme/white.css"></head>
 <body><div class="reveal"><div class="slides">

@@ -20,19 +20,17 @@ pub enum Kind {
     Trace(import::Kind),
 }
 
-/// The kind of a file of this name that begins like this. What is none of a log tells by its name what it is meant to be.
-pub fn kind(name: &str, head: &str) -> Kind {
-    match import::Kind::of(head) {
-        Some(import::Kind::ShiViz) => return Kind::Log,
-        Some(kind) => return Kind::Trace(kind),
-        None => {}
-    }
+/// The kind of a file, by its name and its first lines. `text` is as much of it as is searched for diagrams.
+pub fn kind(name: &str, head: &str, text: &str) -> Kind {
     let name = name.trim_end_matches(".gz");
-    match () {
-        () if lightcone_lectures::is_lecture(name, head) => Kind::Lecture,
-        () if lightcone_sketch::is_sketch(name, head) => Kind::Sketch,
-        () if read::is_history(head) || name.ends_with(".jsonl") || name.ends_with(".edn") => Kind::History,
-        () if name.ends_with(".json") => Kind::Ours,
-        () => Kind::Log,
+    match import::Kind::of(head) {
+        _ if lightcone_lectures::is_lecture(name, head) => Kind::Lecture,
+        Some(_) if lightcone_sketch::is_surely_sketch(name, text) => Kind::Sketch,
+        Some(import::Kind::ShiViz) => Kind::Log,
+        Some(kind) => Kind::Trace(kind),
+        None if lightcone_sketch::is_sketch(name, text) => Kind::Sketch,
+        None if read::is_history(head) || name.ends_with(".jsonl") || name.ends_with(".edn") => Kind::History,
+        None if name.ends_with(".json") => Kind::Ours,
+        None => Kind::Log,
     }
 }

@@ -121,7 +121,10 @@ async fn look(files: &[File]) -> Result<(Kind, Excerpt), String> {
     if head.text.contains('\0') {
         return Err("it holds no text".to_owned());
     }
-    Ok((kind(&first.name(), &head.text), head))
+    // A diagram may stand far down in a document.
+    let is_small = first.size() <= lightcone_sketch::SEARCHED_BYTES as f64;
+    let whole = if is_small { all(&files[..1]).await.ok() } else { None };
+    Ok((kind(&first.name(), &head.text, whole.as_deref().unwrap_or(&head.text)), head))
 }
 
 /// Goes to a lecture in the page of the labs.

@@ -6,7 +6,9 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::recorded::STEP;
 use lightcone_sim::scenario::Action;
-use lightcone_sketch::{Drawn, Point, Sketch, Time, Tool, add_node, draw, scenario, set_clocks, text_of};
+use lightcone_sketch::{
+    Drawn, Point, Sketch, Time, Tool, add_node, choose_diagram, diagrams, draw, scenario, set_clocks, text_of,
+};
 use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
@@ -14,6 +16,7 @@ use crate::diagram::plan::Shown;
 use crate::hooks::latest::use_latest;
 use crate::icons::Sign;
 use crate::parts::button::Button;
+use crate::parts::pick_list::PickList;
 use crate::sketch::pen::Pen;
 use crate::sketch::text::{Text, select_label};
 use crate::store::look::LookAction;
@@ -76,6 +79,7 @@ pub fn Editor(props: &EditorProps) -> Html {
     let (text, ontext) = use_text(&actions, work);
     use_clocks(&actions, work);
     let read = use_memo(text.clone(), |text| Sketch::read(text));
+    let (chooser, first_line) = use_diagrams(&actions, &text, &ontext);
     let change = {
         let (actions, work, text, outcome) = (actions.clone(), work.clone(), text.clone(), outcome.setter());
         Callback::from(move |drawn: Result<Drawn, String>| {
@@ -137,6 +141,7 @@ pub fn Editor(props: &EditorProps) -> Html {
     style::adopt(CSS);
     html! {
         <section class={classes!("sketch", tool.is_some().then_some("drawing"))} aria-label="Sketch">
+            { chooser }
             <div class="sketch-tools">
                 <div role="group" aria-label="Tool">{ for tools }</div>
                 <div role="group" aria-label="Nodes and clocks">
@@ -146,11 +151,33 @@ pub fn Editor(props: &EditorProps) -> Html {
             </div>
             <p class="small sketch-how">{ how }</p>
             <Pen tool={*tool} run={work.run.clone()} shown={props.shown.clone()} {onstroke} />
-            <Text {field} {text} {ontext} lit={picked_line.or(drawn_line)} wrong={(*read).as_ref().err().map(|bad| bad.line)} />
+            <Text {field} {text} {ontext} lit={picked_line.or(drawn_line).or(first_line)} wrong={(*read).as_ref().err().map(|bad| bad.line)} />
             <p role="status" class={if status.is_ok() { "unseen" } else { "wrong" }}>{ status.unwrap_or_else(|why| why) }</p>
             <ul class="small sketch-warnings" aria-label="Skipped lines" tabindex="0" hidden={(*read).iter().all(|sketch| sketch.warnings.is_empty())}>{ warnings }</ul>
         </section>
     }
+}
+
+/// The list of the text's sequence diagrams, if it has several, and the line of the chosen one, if it is not at the top.
+#[hook]
+fn use_diagrams(actions: &Actions, text: &str, ontext: &Callback<String>) -> (Html, Option<usize>) {
+    let all = use_memo(text.to_owned(), |text| diagrams(text));
+    let chosen = all.iter().position(|diagram| diagram.is_chosen).unwrap_or(0);
+    let choices: Vec<(AttrValue, AttrValue)> = (1..)
+        .zip(all.iter())
+        .map(|(number, it): (usize, _)| (number.to_string().into(), format!("{number}. {}", it.name).into()))
+        .collect();
+    let (open, text, ontext) = (actions.open.clone(), text.to_owned(), ontext.clone());
+    let onpick = Callback::from(move |number: String| {
+        let text = choose_diagram(&text, number.parse().unwrap_or(1));
+        // Another diagram is another document, with its own length and notes. One with an error is only shown as text.
+        match Sketch::read(&text) {
+            Ok(_) => open.emit(super::opening(text)),
+            Err(_) => ontext.emit(text),
+        }
+    });
+    let list = html! { if all.len() > 1 { <PickList label="Diagram" {choices} value={(chosen + 1).to_string()} {onpick} /> } };
+    (list, all.get(chosen).map(|diagram| diagram.line).filter(|&line| line > 1))
 }
 
 /// Makes a text without errors the sketch on the page, as one step of undo.

@@ -24,7 +24,7 @@ pub struct TextProps {
     pub field: NodeRef,
     pub text: String,
     pub ontext: Callback<String>,
-    /// The line of the last stroke, or of the selection.
+    /// The line of the last stroke or of the selection, or the first line of the chosen diagram.
     pub lit: Option<usize>,
     /// The line with an error.
     pub wrong: Option<usize>,
@@ -37,10 +37,10 @@ pub fn Text(props: &TextProps) -> Html {
         let Some(scroller) = scroller.cast::<web_sys::Element>() else { return };
         let Ok(Some(lit)) = scroller.query_selector(".lit") else { return };
         let (outer, line) = (scroller.get_bounding_client_rect(), lit.get_bounding_client_rect());
-        scroller.scroll_by_with_x_and_y(
-            0.0,
-            (line.top() - outer.top()).min(0.0) + (line.bottom() - outer.bottom()).max(0.0),
-        );
+        // The line goes to the top, because a diagram continues below its first line.
+        if line.top() < outer.top() || line.bottom() > outer.bottom() {
+            scroller.scroll_by_with_x_and_y(0.0, line.top() - outer.top() - line.height());
+        }
     });
     let lines = props.text.split('\n').count();
     let number = |line| {
