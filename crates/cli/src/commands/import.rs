@@ -18,8 +18,8 @@ pub(super) fn run(args: &SourceArgs, events: usize, streams: &mut Streams<'_>) -
     let Text { text: content, notes } = source::content(args, streams)?;
     let about = |failure: Failure| failure.about(source::named(args));
     if source::is_sketch(&content, args) {
-        let what = "this is a sketch, or a diagram of Mermaid or PlantUML, not a log: `lightcone run` and `draw` open it";
-        return Failure::bad(what).map_err(about);
+        let typed = || "this is a sketch, not a log: `lightcone run` and `draw` open it".to_owned();
+        return Failure::bad(import::foreign(&content).unwrap_or_else(typed)).map_err(about);
     }
     let Some(log) = Log::of(&content, args).map_err(about)? else {
         return Failure::bad(why_no_log(&content)).map_err(about);
