@@ -8,17 +8,48 @@ use super::{Acks, Kafka, Metadata, Params, Stable, Variant};
 
 /// The controller's leader has each producer's last acknowledged record, at its offset.
 const NOTHING_LOST: &str = "no acknowledged message is lost";
+/// The leader and each in-sync follower have the same records below both of their high watermarks.
+const REPLICAS_AGREE: &str = "in-sync replicas agree";
 const ACKNOWLEDGED: &str = "a message is acknowledged";
 const REPLACED: &str = "the leader is replaced";
 
+fn disk<'a>(world: &World<'a, Kafka>, node: NodeId) -> Option<&'a Stable> {
+    world.nodes.iter().find(|(other, _)| *other == node).map(|&(_, local)| &local.stable)
+}
+
+/// The number of records that both brokers have committed; 0 unless the controller has them as leader and in-sync follower.
+fn committed_by_both(metadata: &Metadata, leader: (NodeId, &Stable), follower: (NodeId, &Stable)) -> usize {
+    let is_in_sync = metadata.leader == Some(leader.0) && metadata.isr.contains(&follower.0);
+    if is_in_sync { leader.1.watermark.min(follower.1.watermark) } else { 0 }
+}
+
+/// Compares only the records that a step adds to those that must agree: whole logs would make a run take quadratic time.
+fn divergence(before: &World<'_, Kafka>, after: &World<'_, Kafka>) -> Option<String> {
+    let controller = after.protocol.controller();
+    let (old_metadata, metadata) = (&disk(before, controller)?.metadata, &disk(after, controller)?.metadata);
+    let leader = metadata.leader?;
+    let (old_leader_disk, leader_disk) = (disk(before, leader)?, disk(after, leader)?);
+    before.nodes.iter().zip(&after.nodes).find_map(|(&(node, old), &(_, new))| {
+        let from = committed_by_both(old_metadata, (leader, old_leader_disk), (node, &old.stable));
+        let to = committed_by_both(metadata, (leader, leader_disk), (node, &new.stable));
+        let place = (from..to).find(|&place| leader_disk.log.get(place) != new.stable.log.get(place))?;
+        Some(format!(
+            "{node} is in sync and has committed {} at offset {}, but the leader {leader} has committed {} there.",
+            new.stable.log.get(place)?.value,
+            place + 1,
+            leader_disk.log.get(place)?.value
+        ))
+    })
+}
+
 impl Explored for Kafka {
-    const PROPERTIES: &'static [&'static str] = &[NOTHING_LOST];
+    const PROPERTIES: &'static [&'static str] = &[NOTHING_LOST, REPLICAS_AGREE];
     const LOOKS_AT_ALL: bool = true;
+    const LOOKS_BETWEEN: bool = true;
     const SOMETIMES: &'static [&'static str] = &[ACKNOWLEDGED, REPLACED];
 
     fn always(&self, world: &World<'_, Kafka>) -> Result<(), Broken> {
-        let disk =
-            |node| world.nodes.iter().find(|(other, _)| *other == node).map(|(_, local)| &local.stable);
+        let disk = |node| disk(world, node);
         let leader = disk(self.controller()).and_then(|controller| controller.metadata.leader);
         // A leader that has lost its disk serves nobody, and the controller will elect again.
         let intact = leader.and_then(disk).filter(|disk| disk.metadata.version != Metadata::NONE);
@@ -33,6 +64,10 @@ impl Explored for Kafka {
             }
         }
         Ok(())
+    }
+
+    fn between(&self, before: &World<'_, Kafka>, after: &World<'_, Kafka>) -> Result<(), Broken> {
+        divergence(before, after).map_or(Ok(()), |text| Err(Broken { property: REPLICAS_AGREE, text }))
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<Kafka>) -> Vec<&'static str> {

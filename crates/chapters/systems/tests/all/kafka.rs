@@ -183,6 +183,27 @@ fn a_count_waits_until_the_acknowledged_records_are_committed() {
     }
 }
 
+/// Scenario 2 of KIP-101. The unclean election loses b under either rule.
+#[test]
+fn in_sync_replicas_that_differ_at_a_committed_offset_are_reported() {
+    let script = [
+        call(30, 1, "send a"),
+        crash(300, B),
+        call(900, 1, "send b"),
+        crash(1_000, A),
+        recover(1_100, B),
+        op(1_800, C1, "send c", B),
+        recover(2_200, A),
+    ];
+    let scenario = with(Scenario { nodes: 3, ..scripted::<Kafka>(script) }, "unclean", true);
+    assert_eq!(play::<Kafka>(scenario.clone()).broken(), ["no acknowledged message is lost"]);
+    let story = play::<Kafka>(with(scenario, "variant", "truncate-to-watermark"));
+    assert_eq!(
+        story.session().trace().violations().last().unwrap().text,
+        "A is in sync and has committed b at offset 2, but the leader B has committed c there."
+    );
+}
+
 /// KIP-279: each of two brokers leads while the other is down, so A has never heard of B's epoch.
 #[test]
 fn logs_converge_after_two_unclean_elections_only_with_leader_epochs() {
@@ -201,6 +222,7 @@ fn logs_converge_after_two_unclean_elections_only_with_leader_epochs() {
     for (variant, follower) in [("correct", "m1 m3"), ("truncate-to-watermark", "m2 m3")] {
         let story = play::<Kafka>(with(scenario.clone(), "variant", variant));
         assert_eq!([log(&story, A), log(&story, B)], ["m1 m3", follower]);
+        assert_eq!(story.broken().contains(&"in-sync replicas agree"), variant != "correct");
     }
 }
 
