@@ -4,6 +4,7 @@
 
 mod causality;
 mod charts;
+mod conditions;
 mod controls;
 mod course;
 mod format;
