@@ -4,3 +4,4 @@
 
 mod exercises;
 mod homework;
+mod released;

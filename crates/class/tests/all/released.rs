@@ -1,0 +1,28 @@
+//! Hand-ins that release `9c1913a` wrote keep their marks. Never renew these files: students have such files too.
+
+use std::rc::Rc;
+
+use lightcone_class::{Assignment, Grader, HandIn, Mark};
+use lightcone_labs::{course, find, read};
+use lightcone_protocols::all;
+
+/// The mark of each item in an assignment with these lines.
+fn marks(work: &HandIn, lines: &str) -> Vec<(String, Mark)> {
+    let assignment = Assignment::read(&format!("assignment 1\ntitle {}\n{lines}", work.assignment)).unwrap();
+    let lab = |id: &str| (id.to_owned(), Rc::new(read(id, find(id).unwrap(), all()).unwrap()));
+    let labs = assignment.labs().map(lab).collect();
+    let grader = Grader::new(assignment, labs, all()).unwrap();
+    grader.items.iter().map(|item| (item.id.clone(), grader.mark(item, work).mark)).collect()
+}
+
+/// The file has the right choice of every question and the solution of every task.
+#[test]
+fn every_right_answer_of_the_course_stays_right() {
+    let work = HandIn::read(include_bytes!("released/course.hand-in.json")).unwrap();
+    let marks: Vec<_> = course().iter().flat_map(|lab| marks(&work, &format!("lab {}", lab.id))).collect();
+    let mark = |id: &String| marks.iter().find(|(item, _)| item == id).map(|(_, mark)| mark);
+    let items = work.answers.keys().chain(work.edits.keys()).map(|id| (id, mark(id)));
+    let lost: Vec<_> = items.filter(|(_, mark)| *mark != Some(&Mark::Right)).collect();
+    assert!(lost.is_empty(), "{lost:#?}");
+    assert_eq!((work.answers.len(), work.edits.len()), (304, 171));
+}
