@@ -149,7 +149,7 @@ impl Judge<'_> {
             match part.predicate {
                 Predicate::Added(bound) => {
                     let (allowed, is_one) = count(*bound, !part.holds);
-                    let made = self.added().count();
+                    let made = self.changes();
                     orders.push(format!(
                         "Make {allowed} change{}. You made {made}.",
                         if is_one { "" } else { "s" }

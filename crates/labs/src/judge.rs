@@ -8,12 +8,12 @@ use lightcone_sim::scenario::Entry;
 use lightcone_sim::session::{Condition as Runs, Session};
 use lightcone_sim::trace::{FateKind, OpRecord};
 
-use crate::causal;
 use crate::history::acknowledged_write_lost;
 use crate::predicate::{
     Bound, Condition, Done, FateWord, Field, Judged, Log, Measured, Operation, Predicate, Role,
     Runs as RunsWord, Sent,
 };
+use crate::{causal, changes};
 
 /// The end of a run: all that its scenario lets happen.
 pub fn end(session: &dyn Session) -> Key {
@@ -65,7 +65,7 @@ impl<'a> Judge<'a> {
             Predicate::Concurrent(places) => causal::concurrent(self.session.trace(), places, now),
             Predicate::Lamport(claim) => causal::lamport(self.session.trace(), claim, now),
             Predicate::ConsistentCut(claim) => causal::consistent_cut(self.session.trace(), claim, now),
-            Predicate::Added(bound) => bound.admits(self.added().count()),
+            Predicate::Added(bound) => bound.admits(self.changes()),
         }
     }
 
@@ -210,6 +210,10 @@ impl<'a> Judge<'a> {
     pub(crate) fn added(&self) -> impl Iterator<Item = &'a Entry> + use<'a> {
         let given = self.given;
         self.session.scenario().script.iter().filter(move |entry| !given.contains(entry))
+    }
+
+    pub(crate) fn changes(&self) -> usize {
+        changes::count(self.added())
     }
 
     fn done(&self, done: &Done, now: Key) -> bool {

@@ -15,6 +15,7 @@ mod beats;
 mod blocks;
 mod catalog;
 mod causal;
+mod changes;
 mod chart;
 mod check;
 mod control;

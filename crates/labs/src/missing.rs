@@ -68,7 +68,7 @@ impl Judge<'_> {
             Predicate::Operation(operation) if operation.at_least.max(operation.at_most).is_some() => {
                 number(self.calls(operation, now).len())
             }
-            Predicate::Added(_) => number(self.added().count()),
+            Predicate::Added(_) => number(self.changes()),
             Predicate::Field(field) => {
                 let view = self.view(field.node, now)?;
                 let found = view.fields.into_iter().find(|found| found.name == field.name)?;

@@ -63,7 +63,7 @@ pub enum Predicate {
     ConsistentCut(ConsistentCut),
     /// The reader has so many entries of this kind in the script, that acted: `done = { what = "crash", node = "C" }`.
     Done(Done),
-    /// The reader has added so many entries to the script: `added = { at-most = 2 }`.
+    /// The reader has made so many changes: `added = { at-most = 2 }`. The script entries of one gesture count once.
     Added(Bound),
 }
 
