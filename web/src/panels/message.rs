@@ -2,6 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::order::Key;
+use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, MessageRecord, Trace};
@@ -10,7 +11,7 @@ use yew::prelude::*;
 use crate::actions::Actions;
 use crate::icons::Sign;
 use crate::panels::event::going;
-use crate::panels::next::more_message;
+use crate::panels::next::more_message_at;
 use crate::parts::button::Button;
 use crate::store::pick::Pick;
 use crate::store::work::{Intervention, Work};
@@ -29,16 +30,19 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
         .then_some(EventId { node: record.to, index: record.fate.event });
     let under_way = record.is_under_way(now.instant());
     let sent = trace.event(sender).map(|event| event.key);
-    // Where the message is not under way, its loss is put just behind its sending.
-    let drop = if under_way {
-        Intervention::Now(Action::Drop { message: id })
-    } else {
-        Intervention::At(record.sent.0 + Ns(1), Action::Drop { message: id })
+    // A message that is not under way at the playhead is changed just after it is sent.
+    let at = (!under_way).then_some(record.sent.0 + Ns(1));
+    let drop = Intervention::at(at, Action::Drop { message: id });
+    let (deliver_label, deliver) = match at {
+        Some(at) => ("Deliver at once", Intervention::Arrive(id, at)),
+        None => ("Deliver next", Intervention::Deliver(id)),
     };
     // What a person did to it last, and whether that was its loss.
     let by_hand = |entry: &&Entry| words::target(entry) == Some(Pick::Message(id));
     let last = scenario.script.iter().filter(by_hand).max_by_key(|entry| entry.id);
     let is_lost = last.is_some_and(|entry| matches!(entry.action, Action::Drop { .. }));
+    let is_gone = is_lost || record.never_left() || trace.replaced_by(id).is_some();
+    let can_move = under_way || !(is_gone || is_recorded(scenario));
     let undo = last.map(|entry| {
         let label = format!("Remove: {}", words::action(&entry.action, scenario, &*session));
         Button::new(Sign::Undo, label, actions.acting(Intervention::Remove(entry.id)))
@@ -61,12 +65,12 @@ pub fn message(actions: &Actions, work: &Work, id: MsgId) -> Html {
                 }
             </div>
             <div class="row message-acts">
-                <span hidden={!under_way}>{ Button::new(Sign::Go, "Deliver next", actions.acting(Intervention::Deliver(id))).worded().html() }</span>
+                <span hidden={!can_move}>{ Button::new(Sign::Go, deliver_label, actions.acting(deliver)).worded().html() }</span>
                 <span hidden={is_lost}>{ Button::new(Sign::Cross, "Drop", actions.acting(drop)).worded().html() }</span>
                 <span hidden={undo.is_none()}>{ undo.unwrap_or_default() }</span>
             </div>
-            <div class="message-acts" hidden={!under_way}>
-                if under_way { { more_message(actions, id, record.is_held()) } }
+            <div class="message-acts" hidden={!can_move}>
+                if can_move { { more_message_at(actions, id, record.is_held(), at) } }
             </div>
         </div>
     }

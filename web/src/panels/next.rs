@@ -214,6 +214,12 @@ const DELAYS: [Ns; 4] = [Ns::ms(20), Ns::ms(100), Ns::ms(500), Ns::s(2)];
 
 /// What else can be done with a message under way.
 pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
+    more_message_at(actions, id, held, None)
+}
+
+/// The same for any message. It is held or copied at `at`, or else at the playhead.
+pub(super) fn more_message_at(actions: &Actions, id: MsgId, held: bool, at: Option<Ns>) -> Html {
+    let act = |action| actions.acting(Intervention::at(at, action));
     let delay = |by: Ns| {
         let words = format!("+{}", words::span(by).replace(".00", ""));
         html! {
@@ -225,8 +231,8 @@ pub fn more_message(actions: &Actions, id: MsgId, held: bool) -> Html {
     html! {
         <div class="row">
             <span class="row" role="group" aria-label="Delay">{ for DELAYS.into_iter().map(delay) }</span>
-            { Button::new(sign, word, actions.now(hold)).worded().html() }
-            { Button::new(Sign::Copy, "Duplicate", actions.now(Action::Duplicate { message: id })).worded().html() }
+            { Button::new(sign, word, act(hold)).worded().disabled(held && at.is_some()).html() }
+            { Button::new(Sign::Copy, "Duplicate", act(Action::Duplicate { message: id })).worded().html() }
         </div>
     }
 }

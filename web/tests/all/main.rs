@@ -1,5 +1,6 @@
 //! Tests of the page that run without the page's host. All tests are one program, since each has the whole page in it.
 
+mod challenges;
 mod pitfalls;
 mod work;
 

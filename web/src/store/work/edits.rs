@@ -91,8 +91,11 @@ impl Work {
             }
             Intervention::Fire(timer) => Some((self.next_instant(here), Action::Fire { timer })),
             Intervention::Delay(message, by) => {
-                let due = session.trace().message(message).map(|message| message.fate.at.0);
-                let due = due.filter(|&due| due != Ns::NEVER).unwrap_or(self.now.at);
+                let due = match session.trace().message(message) {
+                    Some(record) if record.fate.at.0 != Ns::NEVER => record.fate.at.0,
+                    Some(held) => held.natural.0.max(self.now.at),
+                    None => self.now.at,
+                };
                 self.reschedule(&mut scenario, message, due + by);
                 None
             }
@@ -145,6 +148,8 @@ impl Work {
     /// A message arrives at a time. To be later than it would be by itself, it has to wait from its sending on.
     fn reschedule(&self, scenario: &mut Scenario, message: MsgId, at: Ns) {
         forget_arrivals(scenario, message, Ns::ZERO);
+        // An earlier release would let the message arrive before its new time.
+        scenario.script.retain(|entry| entry.action != Action::Release { message });
         self.forget_wait(scenario, message);
         let session = self.run.session();
         if let Some(record) = session.trace().message(message).filter(|record| at > record.natural.0) {
