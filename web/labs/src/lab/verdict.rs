@@ -12,7 +12,7 @@ use lightcone_web::store::run::Run;
 pub enum Verdict {
     /// There is none yet.
     Waiting,
-    /// It is another run than the one that is asked about: another seed, another protocol, other parameters.
+    /// It is another run than the one that is asked about: another seed, another protocol, other parameters, an answer's run.
     Elsewhere,
     /// The step's controls have made it.
     Controlled,
@@ -39,6 +39,11 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<&Scenario>) -> Ve
     let judge = Judge::new(&*session, &given.script);
     if judge.holds(&task.when, end(&*session)) {
         return Verdict::Done;
+    }
+    // The entries that an answer has added are not the reader's changes.
+    let choices = lab.steps.get(step).and_then(|step| step.prediction.as_ref()).map(|it| &it.choices);
+    if choices.into_iter().flatten().flat_map(|choice| &choice.given).any(|it| made.script.contains(it)) {
+        return Verdict::Elsewhere;
     }
     let is_changed = made.script != given.script;
     Verdict::NotYet(if is_changed { judge.feedback(task, &code::loaded()).into() } else { [].into() })
