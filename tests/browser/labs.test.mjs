@@ -390,7 +390,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
 
 test("the run that an answer speaks of can be seen, and left again", async (t) => {
   const { page, shot, sandbox } = await lab(t, "net/two-generals");
-  await page.locator(".choice").nth(1).click();
+  await page.getByRole("button", { name: "The third, the last" }).click();
   await page.getByRole("button", { name: "See that run" }).click();
   await showPanels(sandbox);
   await sandbox.locator('[data-monitor="agreement"][data-violated="true"]').waitFor();

@@ -1,6 +1,23 @@
 // Shows what a lab says, and then a figure of its run, before the program has come. The build has made both from the labs
 // (`lightcone lab texts` and `lightcone lab figures`). The program takes the place of all this once it runs.
 (() => {
+  /** Readers' seeds are below this. The texts have an order of the choices for each (`SEEDS` in texts.rs). */
+  const SEEDS = 24;
+
+  /** The seed of this reader's order of choices. Without storage it is 0, so that a reload keeps the order. */
+  function readerSeed() {
+    if (/[?&]embed/.test(location.search)) return 0;
+    try {
+      localStorage["lightcone.seed"] ??= Math.floor(Math.random() * SEEDS);
+      return (localStorage["lightcone.seed"] >>> 0) % SEEDS;
+    } catch {
+      return 0;
+    }
+  }
+  const seed = readerSeed();
+  // The program reads it here.
+  document.documentElement.dataset.seed = seed;
+
   const place = document.getElementById("starting");
   // The build names the labs here, so that nothing is asked for that is not there.
   const labs = document.documentElement.dataset.labs.split(" ");
@@ -54,9 +71,17 @@
     return element("div", { className: "home" }, top, main);
   }
 
+  /** @param {HTMLElement} list the choices of a question */
+  function shuffle(list) {
+    const order = list.dataset.orders.split(" ")[seed].split(",");
+    list.replaceChildren(...order.map((place) => list.children[place]));
+    list.querySelectorAll(".choice-number").forEach((number, place) => (number.textContent = place + 1));
+  }
+
   function lab(text, id, step) {
     const steps = [...text.querySelectorAll("[data-step]")];
     const shown = steps[Math.min(Math.max(step, 1), steps.length) - 1];
+    shown.querySelectorAll("[data-orders]").forEach(shuffle);
     // On a phone the way on follows the text, as it does in the program.
     if (matchMedia("(max-width: 760px)").matches) shown.querySelector(".text-scroll").append(shown.querySelector(".steps"));
     const src = `../figures/${id}/${shown.dataset.step}.svg`;

@@ -122,6 +122,7 @@ pub(crate) struct ShowsBlock {
 pub(crate) struct PredictionBlock {
     pub question: String,
     pub choice: Vec<ChoiceBlock>,
+    pub ordered: Option<bool>,
     #[serde(default)]
     pub reading: bool,
     #[serde(default)]

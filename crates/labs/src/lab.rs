@@ -141,6 +141,9 @@ pub struct Outcome {
     pub from: Option<Ns>,
     /// Where the playhead stops.
     pub at: Option<Ns>,
+    /// A question's key `ordered`. A field in [`Prediction`] would break code that builds one.
+    #[serde(skip)]
+    pub(crate) keeps_choice_order: bool,
 }
 
 /// Something in the diagram that a step points at.
@@ -188,7 +191,7 @@ impl fmt::Display for Selection {
 pub struct Prediction {
     /// What is asked.
     pub question: String,
-    /// What may be answered; exactly one choice holds in the run.
+    /// In the author's order; readers get [`Prediction::shuffled`]. Exactly one holds in the run.
     pub choices: Vec<Choice>,
     /// Whether it asks the reader to read the picture, in which the answer is therefore visible.
     pub reading: bool,

@@ -41,6 +41,7 @@ mod runs;
 mod scenario;
 mod scene;
 mod search;
+mod shuffle;
 mod strict;
 mod summary;
 mod table;

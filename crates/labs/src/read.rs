@@ -21,7 +21,7 @@ use crate::predicate::{Name, Predicate};
 use crate::prose::Builder;
 use crate::quantity::Quantity;
 use crate::table::Table;
-use crate::{FORMAT, scenario};
+use crate::{FORMAT, scenario, shuffle};
 
 /// A file that is larger is no lab.
 const MAX_SIZE: usize = 256 * 1024;
@@ -270,8 +270,9 @@ impl<'a> Reader<'a> {
             choices.push(Choice { text: choice.text, given, when: choice.when, because: choice.because });
         }
         let PredictionBlock { question, reading, focus, state, from, at, .. } = block;
-        let prediction =
-            Prediction { question, choices, reading, outcome: Outcome { focus, state, from, at } };
+        let keeps_choice_order = block.ordered.unwrap_or_else(|| shuffle::look_ordered(&choices));
+        let outcome = Outcome { focus, state, from, at, keeps_choice_order };
+        let prediction = Prediction { question, choices, reading, outcome };
         match self.step() {
             Some(Step { prediction: Some(_), .. }) => {
                 Err(TextError::new("a step has one prediction at most"))
@@ -323,7 +324,7 @@ impl<'a> Reader<'a> {
         }
         let entries = scenario::entries(&solution, &self.scenario);
         let solution = entries.map_err(|error| error.near(source, "solution"))?;
-        let outcome = Outcome { focus, state, from, at };
+        let outcome = Outcome { focus, state, from, at, ..Outcome::default() };
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
                 Err(TextError::new("a step has one action or challenge at most"))

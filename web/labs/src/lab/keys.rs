@@ -4,8 +4,9 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::document;
 use js_sys::Reflect;
 use lightcone_web::hooks::latest::use_latest;
+use lightcone_web::store::preferences::Preferences;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Document, Event, KeyboardEvent};
+use web_sys::{Document, Event, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 use crate::lab::frame::Frame;
@@ -89,9 +90,30 @@ fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Command>) -> bo
     if event.default_prevented() || with_more || writes(event) {
         return false;
     }
+    if !presenting && answer(event) {
+        event.prevent_default();
+        return true;
+    }
     let Some(command) = meaning(&event.key(), presenting) else { return false };
     event.prevent_default();
     obey.emit(command);
+    true
+}
+
+/// Presses the choice with the key's number, and says whether an open question took the key. The question takes all digits, so
+/// that a slip does not switch the sandbox's view.
+fn answer(event: &KeyboardEvent) -> bool {
+    let choice = |number: u8| {
+        let button = document().query_selector(&format!(".choice[aria-keyshortcuts='{number}']")).ok()??;
+        button.dyn_into::<HtmlElement>().ok().filter(|button| button.offset_parent().is_some())
+    };
+    let Ok(number) = event.key().parse() else { return false };
+    if choice(1).is_none() || Preferences::recall().keyless {
+        return false;
+    }
+    if let Some(button) = choice(number) {
+        button.click();
+    }
     true
 }
 

@@ -226,7 +226,7 @@ fn present(lecturing: &Lecturing) -> Html {
 fn keys_line() -> Html {
     html! {
         <p class="small keys-line">
-            <kbd>{ "N" }</kbd>{ " next step, " }<kbd>{ "Shift+N" }</kbd>{ " previous step, " }<kbd>{ "v" }</kbd>{ " lecture mode. Other keys work as in the sandbox: " }
+            <kbd>{ "N" }</kbd>{ " next step, " }<kbd>{ "Shift+N" }</kbd>{ " previous step, " }<kbd>{ "v" }</kbd>{ " lecture mode. A number answers an open question. Other keys work as in the sandbox: " }
             <kbd>{ "→" }</kbd>{ " steps the run, " }<kbd>{ "Space" }</kbd>{ " plays it, " }<kbd>{ "?" }</kbd>{ " lists all keys." }
         </p>
     }

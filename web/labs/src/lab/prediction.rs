@@ -3,6 +3,7 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
+use gloo::utils::document_element;
 use lightcone_labs::{Choice, Prediction as Question, Term};
 use lightcone_web::hooks::reveal::use_reveal;
 use lightcone_web::icons::{Sign, icon};
@@ -62,15 +63,16 @@ pub fn Prediction(props: &Props) -> Html {
             <h3>{ "What do you think?" }</h3>
             <p class="question">{ explained(&question.question, &props.terms) }</p>
             <ol class="choices">
-                { for question.choices.iter().enumerate().map(|(place, choice)| {
+                { for (1_usize..).zip(question.shuffled(reader_seed())).map(|(number, (place, choice))| {
+                    let shortcut = (!knows && number < 10).then(|| number.to_string());
                     let is_right = chosen.contains(&place).then(|| right(place)).flatten();
                     let onclick = {
                         let (right, onanswer, text) = (right.clone(), props.onanswer.clone(), choice.text.clone());
                         Callback::from(move |_: MouseEvent| onanswer.emit((text.clone(), right(place).unwrap_or(false))))
                     };
                     html! { <li ref={if chosen.last() == Some(&place) { latest.clone() } else { NodeRef::default() }} key={place.to_string()} class={sort(is_right)}>
-                        <button type="button" class="choice" aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
-                            <span class="choice-number" aria-hidden="true">{ place + 1 }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
+                        <button type="button" class="choice" aria-keyshortcuts={shortcut} aria-pressed={if chosen.contains(&place) { "true" } else { "false" }} {onclick}>
+                            <span class="choice-number" aria-hidden="true">{ number }</span>{ sign(is_right) }<span>{ marked(&choice.text) }</span>
                         </button>
                         <div class="because">{ is_right.map(|right| because(right, choice, &props.onif)) }</div>
                     </li> }
@@ -82,6 +84,11 @@ pub fn Prediction(props: &Props) -> Html {
             { (*reviewed && !is_due).then(|| html! { <a class="button review-on" href="#">{ left(props.left) }</a> }) }
         </section>
     }
+}
+
+/// The seed of this reader's order of choices. `first.js` draws and stores it.
+fn reader_seed() -> u32 {
+    document_element().get_attribute("data-seed").and_then(|seed| seed.parse().ok()).unwrap_or(0)
 }
 
 /// Where a review goes on.

@@ -13,6 +13,9 @@ use crate::failure::{Code, Failure};
 use super::cards::escaped;
 use super::{bad, put};
 
+/// `first.js` gives each reader a seed below this.
+const SEEDS: u32 = 24;
+
 /// Writes the list of the labs and the text of each.
 pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, Failure> {
     put(&folder.join("course.html"), list())?;
@@ -91,16 +94,10 @@ fn step(id: &str, lab: &Lab, place: usize) -> String {
 fn task_html(step: &Step) -> String {
     let mut html = String::new();
     if let Some(prediction) = &step.prediction {
-        let choice = |(number, choice): (usize, &labs::Choice)| {
-            format!(
-                "<li><div class=\"choice\"><span class=\"choice-number\">{number}</span><span>{}</span></div></li>",
-                marked(&choice.text)
-            )
-        };
-        let choices: String = (1..).zip(&prediction.choices).map(choice).collect();
         html += &format!(
-            "<section class=\"ask\"><h3>What do you think?</h3><p class=\"question\">{}</p><ol class=\"choices\">{choices}</ol></section>",
-            marked(&prediction.question)
+            "<section class=\"ask\"><h3>What do you think?</h3><p class=\"question\">{}</p>{}</section>",
+            marked(&prediction.question),
+            choices(prediction)
         );
     }
     if let Some(task) = &step.task {
@@ -111,6 +108,27 @@ fn task_html(step: &Step) -> String {
         );
     }
     html
+}
+
+/// The choices in the audience's order. `data-orders` lists their places in the order of each seed.
+fn choices(question: &labs::Prediction) -> String {
+    let shown = question.for_audience();
+    let item = |(number, (_, choice)): (usize, &(usize, &labs::Choice))| {
+        format!(
+            "<li><div class=\"choice\"><span class=\"choice-number\">{number}</span><span>{}</span></div></li>",
+            marked(&choice.text)
+        )
+    };
+    let order = |seed| {
+        let places = question
+            .shuffled(seed)
+            .into_iter()
+            .filter_map(|(index, _)| shown.iter().position(|it| it.0 == index));
+        places.map(|place| place.to_string()).collect::<Vec<_>>().join(",")
+    };
+    let orders = (0..SEEDS).map(order).collect::<Vec<_>>().join(" ");
+    let items: String = (1..).zip(&shown).map(item).collect();
+    format!("<ol class=\"choices\" data-orders=\"{orders}\">{items}</ol>")
 }
 
 /// A step's prose or the text after it, with each control at its first setting. It can be moved once the program is there.
