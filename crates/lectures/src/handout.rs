@@ -174,8 +174,8 @@ fn opening(step: &Step) -> Vec<String> {
         text.push(format!("Question: {}", question.question));
         text.extend(
             (1..)
-                .zip(&question.choices)
-                .map(|(number, choice): (u32, _)| format!("{number}. {}", choice.text)),
+                .zip(question.for_audience())
+                .map(|(number, (_, choice)): (u32, _)| format!("{number}. {}", choice.text)),
         );
     }
     text.extend(step.task.iter().map(|task| format!("Task: {}", task.goal)));

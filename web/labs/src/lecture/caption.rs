@@ -122,14 +122,14 @@ fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
         <>
             <p class="caption-question">{ marked(&question.question) }</p>
             <ol class="caption-choices">
-                { for question.choices.iter().enumerate().map(|(place, choice)| {
+                { for (1_usize..).zip(question.for_audience()).map(|(number, (place, choice))| {
                     let (class, sign) = match is_right(place) {
                         None => ("", html! { <span class="unseen"></span> }),
                         Some(true) => ("right", html! { <span class="caption-sign">{ icon(Sign::Check) }<span class="unseen">{ "Right:" }</span></span> }),
                         Some(false) => ("wrong-choice", html! { <span class="caption-sign">{ icon(Sign::Cross) }<span class="unseen">{ "Not so:" }</span></span> }),
                     };
                     // Nodes have letters, so choices have numbers.
-                    html! { <li key={place.to_string()} {class}><span class="caption-number">{ place + 1 }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
+                    html! { <li key={place.to_string()} {class}><span class="caption-number">{ number }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
                 }) }
             </ol>
             <p class="caption-because">{ because.map(|(_, choice)| marked(&choice.because)) }</p>

@@ -58,7 +58,7 @@ pub fn prose(lab: &Lab, place: usize, step: &Step) -> Vec<String> {
     if let Some(prediction) = &step.prediction {
         all.push(prediction.question.clone());
         let right = stage::answers(lab, place).unwrap_or_default();
-        let choices = prediction.choices.iter().enumerate();
+        let choices = prediction.for_audience().into_iter();
         all.extend(choices.map(|(place, choice)| {
             let sign = if right.get(place).copied().unwrap_or(false) { "✓" } else { "✗" };
             format!("{sign} {} {}", sentence(&choice.text), choice.because)
