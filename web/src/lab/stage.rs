@@ -237,7 +237,7 @@ mod tests {
         let generals = lab("net/two-generals");
         let lost = before_audience(&generals, 0, Beat::Answer);
         assert_eq!(lost.scenario.script.len(), generals.scenario.script.len() + 1);
-        let right = &generals.steps[0].prediction.as_ref().unwrap().choices[1];
+        let right = &generals.steps[0].prediction.as_ref().unwrap().choices[2];
         let alone = what_if(&generals, 0, right);
         assert_eq!(alone, Document { quiz: false, ..lost }, "who works alone sees the same");
         assert!(is_what_if(&generals, 0, &alone.scenario));

@@ -4,6 +4,7 @@
 
 mod causality;
 mod charts;
+mod choices;
 mod conditions;
 mod controls;
 mod course;

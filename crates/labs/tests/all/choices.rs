@@ -1,0 +1,58 @@
+//! The place of a choice does not tell whether it is right.
+
+use std::collections::BTreeSet;
+
+use lightcone_labs::{Prediction, catalog, read};
+use lightcone_protocols::all;
+
+fn question(keys: &str, texts: &[&str]) -> Prediction {
+    let mut text = format!(
+        "{}\n## Last\n\nSo.\n\n```prediction\nquestion = \"Which?\"\n{keys}\n",
+        lightcone_labs::TEMPLATE
+    );
+    for choice in texts {
+        text += &format!("[[choice]]\ntext = \"{choice}\"\nwhen = {{ safe = true }}\nbecause = \"So.\"\n");
+    }
+    read("own.md", &(text + "```\n"), all()).unwrap().steps.pop().unwrap().prediction.unwrap()
+}
+
+fn orders(question: &Prediction) -> BTreeSet<Vec<usize>> {
+    (0..64).map(|seed| question.shuffled(seed).iter().map(|(index, _)| *index).collect()).collect()
+}
+
+#[test]
+fn readers_get_every_order_unless_the_choices_form_a_scale() {
+    let times = ["2.5 ms", "About 20 ms: as c1 asks", "100 ms"];
+    for shuffled in [question("", &["c1", "c2", "c3"]), question("ordered = false", &times)] {
+        assert_eq!(orders(&shuffled).len(), 6);
+    }
+    for scale in [
+        question("ordered = true", &["None", "Half", "All"]),
+        question("", &times),
+        question("", &["Tea", "Coffee", "None of the above"]),
+    ] {
+        assert_eq!(orders(&scale), [vec![0, 1, 2]].into());
+    }
+}
+
+#[test]
+fn always_taking_the_same_place_is_no_better_than_guessing() {
+    // The recorded answers spare this test the runs.
+    let recorded = include_str!("../../../class/tests/all/released/course.hand-in.json");
+    let recorded: serde_json::Value = serde_json::from_str(recorded).unwrap();
+    let (mut shuffled, mut scales) = ([0; 9], [0; 9]);
+    for (id, text) in catalog() {
+        for (number, step) in (1..).zip(read(&id, text, all()).unwrap().steps) {
+            let right = recorded["answers"][format!("{id}/{number} question")][0].as_str();
+            let Some((question, right)) = step.prediction.zip(right) else { continue };
+            let place = question.for_audience().iter().position(|(_, choice)| choice.text == right).unwrap();
+            let counts = if orders(&question).len() == 1 { &mut scales } else { &mut shuffled };
+            counts[place] += 1;
+        }
+    }
+    // Most shuffled questions have two choices, and a scale has at least three.
+    for (counts, percent) in [(shuffled, 55), (scales, 45)] {
+        let total: u32 = counts.iter().sum();
+        assert!(counts.iter().all(|count| count * 100 <= total * percent), "{counts:?}");
+    }
+}
