@@ -26,3 +26,18 @@ fn every_right_answer_of_the_course_stays_right() {
     assert!(lost.is_empty(), "{lost:#?}");
     assert_eq!((work.answers.len(), work.edits.len()), (304, 171));
 }
+
+/// The page wrote this file. In step 2, Ada first chose a wrong answer and then the right one.
+#[test]
+fn a_hand_in_from_the_page_keeps_its_marks() {
+    let work = HandIn::read(include_bytes!("released/ada.hand-in.json")).unwrap();
+    let mut marks = marks(&work, "lab clocks/vector\nexercise lamport 3");
+    marks.retain(|(_, mark)| *mark != Mark::Missing);
+    let expected = [
+        ("clocks/vector/2 question", Mark::Wrong("Two events: B starts, and reads the question".into())),
+        ("clocks/vector/4 question", Mark::Right),
+        ("clocks/vector/4 task", Mark::Right),
+        ("exercise lamport 1", Mark::Right),
+    ];
+    assert_eq!(marks, expected.map(|(id, mark)| (id.to_owned(), mark)));
+}
