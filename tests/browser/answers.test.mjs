@@ -1,0 +1,120 @@
+// A student answers questions and solves challenges, and right answers count.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+
+import { root } from "./browser.mjs";
+import { painted, until } from "./hands.mjs";
+import { address, open } from "./harness.mjs";
+import { lab, LAPTOP, PHONE, sandboxOf, verdict } from "./in-labs.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const STILL = { reducedMotion: "reduce" };
+
+/** @type {(name: string) => string} */
+const released = (name) => readFileSync(join(root, "crates", "class", "tests", "all", "released", name), "utf8");
+
+/** The numbers and texts of the choices. @type {(page: Page) => Promise<string[]>} */
+const choices = (page) => page.locator(".choice").allTextContents();
+
+/**
+ * Clicks a message's arrow, until its panel opens: the diagram may still be moving.
+ * @type {(page: Page, sandbox: import("playwright-core").Frame, id: string) => Promise<void>}
+ */
+async function select(page, sandbox, id) {
+  await until(async () => {
+    const point = await sandbox.locator(`svg.body [data-target='message ${id}']`).first().evaluate((mark) => {
+      // Other arrows cross this one, so look along its box's diagonals for a point where it is on top.
+      const { x, y, width, height } = mark.getBoundingClientRect();
+      const points = [0.5, 0.3, 0.7, 0.2].flatMap((share) => [share, 1 - share].map((down) => [x + width * share, y + height * down]));
+      return points.find((point) => document.elementFromPoint(...point)?.closest("[data-target]")?.dataset.target === mark.dataset.target) ?? points[0];
+    });
+    const frame = await page.locator("iframe").boundingBox();
+    await page.mouse.click(frame.x + point[0], frame.y + point[1]);
+    await painted(sandbox);
+    return sandbox.locator(".look-message", { hasText: id }).isVisible();
+  }, `the panel of ${id}`);
+}
+
+test("one press of +100 ms is one change", async (t) => {
+  const { page, sandbox, shot } = await lab(t, "paxos/single/4", { viewport: LAPTOP, context: STILL });
+  await verdict(page, "not-yet");
+  await select(page, sandbox, "c2#1");
+  await sandbox.locator(".look-message").getByRole("button", { name: "+100 ms" }).click();
+  await verdict(page, "done");
+  await shot("answers-paxos");
+});
+
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`a message can be delayed after the answer has played past it, at ${viewport.width} px`, async (t) => {
+    const { page, sandbox, shot } = await lab(t, "cons/linearizable/1", { viewport, context: STILL });
+    await page.getByRole("button", { name: "x=1: A has the write" }).click();
+    await sandbox.waitForFunction(() => Number.parseInt(document.querySelector("[data-now]")?.dataset.now) >= 200e6);
+    await select(page, sandbox, "c1#1");
+    await sandbox.locator('.look-message [data-fate="delivered"]').waitFor();
+    await shot(`answers-delivered-${viewport.width}`);
+    await sandbox.locator(".look-message").getByRole("button", { name: "+100 ms" }).click();
+    await verdict(page, "done");
+  });
+}
+
+test("a reader keeps one order of choices, from the first text on, and answers with a number key", async (t) => {
+  const { page, context, shot } = await open(t, { url: "about:blank", viewport: LAPTOP, context: STILL, routed: true });
+  await context.addInitScript(() => (localStorage["lightcone.seed"] ??= "1"));
+  let goOn;
+  const held = new Promise((done) => (goOn = done));
+  await context.route("**/*.wasm", (route) => held.then(() => route.continue()));
+  await page.goto(new URL("labs/#spec/chang-roberts/3", await address()).href);
+  await page.locator(".choices").waitFor();
+  const first = await choices(page);
+  goOn();
+  const sandbox = await sandboxOf(page);
+  assert.deepEqual(await choices(page), first);
+
+  await page.keyboard.press("4");
+  await sandbox.locator("body").press(first.find((text) => text.includes("Nobody"))[0]);
+  await page.locator(".choices .right", { hasText: "Nobody" }).waitFor();
+  // The answer's run loses a message, which is no attempt at the step's challenge.
+  await verdict(page, "elsewhere");
+  assert.equal(await sandbox.locator(".row-table").count(), 0);
+  await shot("answers-key");
+  await page.keyboard.press("4");
+  await sandbox.locator(".row-table").waitFor();
+
+  await page.keyboard.press("v");
+  await page.locator(".lecturing").waitFor();
+  await page.keyboard.press("PageDown");
+  await page.locator(".caption-choices").waitFor();
+  const presented = await page.locator(".caption-choices li").allTextContents();
+  assert.deepEqual(presented, ["1D: all others have lost", "2Nobody", "3E: the next in order"]);
+  assert.notDeepEqual(first, presented);
+});
+
+test("answers that release 9c1913a stored give the hand-in that it wrote", async (t) => {
+  const { page, context } = await open(t, { url: "about:blank", viewport: LAPTOP });
+  await context.addInitScript((stored) => {
+    for (const [key, value] of Object.entries(stored)) localStorage[key] ??= value;
+  }, JSON.parse(released("local-storage.json")));
+  await page.goto(new URL("labs/#homework", await address()).href);
+  const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Hand in" }).click()]);
+  const [now, then] = [readFileSync(await file.path(), "utf8"), released("ada.hand-in.json")].map((text) => JSON.parse(text));
+  for (const key of Object.keys(then)) assert.deepEqual(now[key], then[key], key);
+});
+
+test("progress that release 9c1913a exported is imported whole", async (t) => {
+  const { page } = await open(t, { url: "labs/", viewport: LAPTOP, context: STILL });
+  await page.getByLabel("Import progress").evaluate((field, text) => {
+    const data = new DataTransfer();
+    data.items.add(new File([text], "progress.json"));
+    field.files = data.files;
+    field.dispatchEvent(new Event("change", { bubbles: true }));
+  }, released("progress.json"));
+  await page.getByText("Added your progress in 1 lab.").waitFor();
+  assert.deepEqual(await page.evaluate(() => JSON.parse(localStorage["lightcone.labs"])), JSON.parse(released("progress.json")).progress);
+  await page.evaluate(() => (location.hash = "#clocks/vector/4"));
+  await page.locator(".choices .right", { hasText: "Yes, through B" }).waitFor();
+  await page.getByText("You solved it earlier.").waitFor();
+});
