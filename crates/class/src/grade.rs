@@ -9,7 +9,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::session::Progress;
 
-use crate::{Assignment, Edits, Exercise, Grades, HandIn, Part, Row, tidy};
+use crate::{Assignment, Edits, Exercise, Grades, HandIn, Part, Row, Upload, tidy};
 
 /// A student's run may have so many events.
 const MAX_EVENTS: u64 = 200_000;
@@ -152,6 +152,14 @@ impl Grader {
                 grades.refused.push(format!("{file} is for “{}”, not for “{title}”", work.assignment))
             }
             Err(why) => grades.refused.push(format!("{file} {why}")),
+        }
+    }
+
+    /// Like [`Grader::grade`], for a file that may have been unreadable. [`Upload::unpack`] an archive first.
+    pub fn grade_upload(&self, grades: &mut Grades, Upload { path, content }: &Upload) {
+        match content {
+            Ok(bytes) => self.grade(grades, path, bytes),
+            Err(why) => grades.refused.push(format!("{path} {why}").replace(char::is_control, " ")),
         }
     }
 

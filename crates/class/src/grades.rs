@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use crate::hand_in::sort_key;
 use crate::{Cell, HandIn, Item, Mark};
 
 /// So many wrong answers are listed for an item.
@@ -36,13 +37,27 @@ impl Row {
 }
 
 impl Grades {
-    /// Adds a row. A copy of a hand-in counts once.
+    /// Adds a row, unless its file has one. Another file with the same content can be another student's.
     pub(crate) fn add(&mut self, row: Row) {
-        if self.rows.iter().all(|other| other.work != row.work) {
-            let name = row.work.name.to_lowercase();
-            let place = self.rows.partition_point(|other| other.work.name.to_lowercase() <= name);
+        if self.rows.iter().all(|other| other.file != row.file || other.work != row.work) {
+            let key = (sort_key(&row.work.name), &row.file);
+            let place = self.rows.partition_point(|other| (sort_key(&other.work.name), &other.file) <= key);
             self.rows.insert(place, row);
         }
+    }
+
+    /// A sentence for each name that has several rows. Only the lecturer can tell namesakes from a repeated hand-in.
+    pub fn warnings(&self) -> Vec<String> {
+        let groups =
+            self.rows.chunk_by(|one, other| one.work.name.to_lowercase() == other.work.name.to_lowercase());
+        let warning = |rows: &[Row]| {
+            let HandIn { name, answers, edits, .. } = &rows[0].work;
+            let are_equal = rows.iter().all(|row| row.work.answers == *answers && row.work.edits == *edits);
+            let equal = if are_equal { " and the same answers" } else { "" };
+            let files = rows.iter().map(|row| row.file.as_str()).collect::<Vec<_>>().join(", ");
+            format!("{} hand-ins have the name “{name}”{equal}, and each has a row: {files}", rows.len())
+        };
+        groups.filter(|rows| rows.len() > 1).map(warning).collect()
     }
 
     /// A row's name, with its file if another row has the same name.

@@ -10,6 +10,7 @@ use crate::VERSION;
 
 /// A larger file is neither an assignment nor a hand-in.
 pub const MAX_BYTES: usize = 1 << 20;
+pub(crate) const TOO_LARGE: &str = "is too large for a hand-in: the limit is 1 MiB";
 const MAX_NAME: usize = 100;
 /// A student's run lasts at most so many times as long as the lab's.
 const MAX_STRETCH: u64 = 10;
@@ -84,7 +85,7 @@ impl HandIn {
     /// Reads a file. An error follows the file's name.
     pub fn read(bytes: &[u8]) -> Result<HandIn, String> {
         if bytes.len() > MAX_BYTES {
-            return Err("is too large for a hand-in: the limit is 1 MiB".to_owned());
+            return Err(TOO_LARGE.to_owned());
         }
         let text =
             lightcone_decode::text(bytes).ok().map(|text| text.text).filter(|text| HandIn::is_one(text));
@@ -108,6 +109,39 @@ pub fn tidy(name: &str) -> String {
     let words = name.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
     let short: String = words.collect::<Vec<_>>().join(" ").chars().take(MAX_NAME).collect();
     short.trim_end().to_owned()
+}
+
+/// Orders names by their base letters, and only then by accents. No locale is used, so every machine gives the same table.
+pub(crate) fn sort_key(name: &str) -> (String, String) {
+    let (name, mut base) = (name.to_lowercase(), String::new());
+    for letter in decomposed(&name).chars() {
+        match letter {
+            '\u{300}'..='\u{36f}' | '\'' | '’' | 'ʻ' => {}
+            // Unicode does not decompose these letters.
+            'æ' => base.push_str("ae"),
+            'đ' | 'ð' => base.push('d'),
+            'ə' => base.push('e'),
+            'ħ' => base.push('h'),
+            'ı' => base.push('i'),
+            'ł' => base.push('l'),
+            'ø' => base.push('o'),
+            'œ' => base.push_str("oe"),
+            'ß' => base.push_str("ss"),
+            'þ' => base.push_str("th"),
+            _ => base.push(letter),
+        }
+    }
+    (base, name)
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+fn decomposed(text: &str) -> String {
+    unicode_normalization::UnicodeNormalization::nfkd(text).collect()
+}
+
+#[cfg(target_arch = "wasm32")]
+fn decomposed(text: &str) -> String {
+    js_sys::JsString::from(text).normalize("NFKD").into()
 }
 
 /// Unicode's form NFC. Some systems write `é` as `e` and an accent.

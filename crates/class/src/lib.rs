@@ -2,7 +2,7 @@
 //!
 //! - An [`Exercise`] is a random sketch with questions. Its run decides the answers. [`sheet`] lays it out for paper.
 //! - An [`Assignment`] names labs and exercises. A student's [`HandIn`] holds answers and edits, and no verdicts.
-//! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`].
+//! - A [`Grader`] replays hand-ins, and collects their marks in [`Grades`]. An [`Upload`] unpacks a zip archive of them.
 
 mod assignment;
 mod causality;
@@ -12,6 +12,7 @@ mod grades;
 mod hand_in;
 mod history;
 pub mod sheet;
+mod upload;
 
 pub use assignment::{Assignment, BadLine, Part};
 pub use exercise::{Blank, Exercise, Form};
@@ -19,6 +20,7 @@ pub use grade::{Cell, Grader, Item, Mark, Subject};
 pub use grades::{Grades, Row};
 pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
 pub use lightcone_labs::{ExerciseKind, Practice};
+pub use upload::Upload;
 
 /// The version of assignments and of hand-ins.
 pub const VERSION: u32 = 1;

@@ -306,7 +306,7 @@ pub(crate) enum LabCommand {
     Grade {
         /// The assignment.
         assignment: PathBuf,
-        /// The files from "Hand in". Without any, only check the assignment and list its items.
+        /// The files from "Hand in", or folders and zip archives of them. Without any, only check the assignment and list its items.
         files: Vec<PathBuf>,
         /// Write the table as CSV instead; `-` is standard output.
         #[arg(long, value_name = "FILE")]

@@ -1,8 +1,9 @@
 //! From an assignment's text to the table of marks.
 
+use std::io::Write;
 use std::rc::Rc;
 
-use lightcone_class::{Assignment, Edits, Grader, Grades, HandIn, Mark, Subject};
+use lightcone_class::{Assignment, Edits, Grader, Grades, HandIn, Mark, Subject, Upload};
 use lightcone_labs::{Lab, course, find, read};
 use lightcone_protocols::all;
 use lightcone_sim::time::Ns;
@@ -75,15 +76,8 @@ fn hand_ins_are_replayed_and_a_damaged_one_spoils_no_other() {
     bob.edits.get_mut(TASK).unwrap().script.last_mut().unwrap().at = Ns::ms(300);
     let claims = r#"{"lightcone-hand-in":1,"assignment":"week 3","name":"=1+1","points":9}"#;
     let other = HandIn { assignment: "Week 2".into(), ..ada.clone() };
-    let files = [
-        bob.write(),
-        ada.write()[..80].into(),
-        ada.write(),
-        claims.into(),
-        other.write(),
-        ada.write(),
-        "hello".into(),
-    ];
+    let files =
+        [bob.write(), ada.write()[..80].into(), ada.write(), claims.into(), other.write(), "hello".into()];
     let grades = grades(&grader, &files);
 
     let points: Vec<_> = grades.rows.iter().map(|row| (row.work.name.as_str(), row.points())).collect();
@@ -93,7 +87,7 @@ fn hand_ins_are_replayed_and_a_damaged_one_spoils_no_other() {
     assert_eq!(grades.rows[2].cells[place(TASK)].run.as_ref().unwrap().script, bob.edits[TASK].script);
     assert_eq!(grades.refused.len(), 3);
     for (refused, begins) in
-        grades.refused.iter().zip(["1.json is damaged", "4.json is for “Week 2”", "6.json is not"])
+        grades.refused.iter().zip(["1.json is damaged", "4.json is for “Week 2”", "5.json is not"])
     {
         assert!(refused.starts_with(begins), "{refused}");
     }
@@ -144,4 +138,77 @@ fn an_accent_counts_the_same_whether_composed_or_not() {
     let grades = grades(&grader, &[work.write()]);
     assert_eq!(grades.refused, [""; 0]);
     assert_eq!(grades.rows[0].points(), 1);
+}
+
+const CUT: &str = "assignment 1\ntitle Week 3\nexercise cut";
+
+#[test]
+fn namesakes_with_equal_answers_get_two_rows_and_a_warning() {
+    let grader = grader(CUT);
+    let grades = grades(&grader, &["Li Wei", "Lì Wei", "Li Wei"].map(|name| solved(&grader, name).write()));
+    assert_eq!([0, 1, 2].map(|row| grades.label(row)), ["Li Wei (0.json)", "Li Wei (2.json)", "Lì Wei"]);
+    assert_eq!(
+        grades.warnings(),
+        ["2 hand-ins have the name “Li Wei” and the same answers, and each has a row: 0.json, 2.json"]
+    );
+}
+
+#[test]
+fn names_are_sorted_by_their_base_letters() {
+    let names = ["Đức", "Ella", "Émile", "eva", "İpek", "Łukasz", "Mia", "Øystein", "Šimon", "Zoe", "李"];
+    let grader = grader(CUT);
+    let files: Vec<_> = names.iter().rev().map(|name| solved(&grader, name).write()).collect();
+    assert_eq!(grades(&grader, &files).rows.iter().map(|row| &row.work.name).collect::<Vec<_>>(), names);
+}
+
+fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
+    let mut archive = rawzip::ZipArchiveWriter::new(Vec::new());
+    for &(name, bytes) in files {
+        let file = archive.new_file(name).compression_method(rawzip::CompressionMethod::DEFLATE);
+        let (mut entry, config) = file.start().unwrap();
+        let mut writer =
+            config.wrap(flate2::write::DeflateEncoder::new(&mut entry, flate2::Compression::fast()));
+        writer.write_all(bytes).unwrap();
+        let (encoder, descriptor) = writer.finish().unwrap();
+        encoder.finish().unwrap();
+        entry.finish(descriptor).unwrap();
+    }
+    archive.finish().unwrap()
+}
+
+#[test]
+fn archives_of_moodle_and_canvas_are_graded_and_each_bad_file_is_named() {
+    let grader = grader(CUT);
+    let work = |name| solved(&grader, name).write().into_bytes();
+    let own = zip(&[("w.json", &work("Cy")), ("__MACOSX/._w.json", b"x")]);
+    let archive = zip(&[
+        ("Ada L_7_assignsubmission_file/w.json", &work("Ada")),
+        ("bob_LATE_12_345_w-1.json", &work("Bob")),
+        ("cy_13_346_w.ZIP", &own),
+        (". Dev_8_assignsubmission_file/w.json", &work("Dev")),
+        (".DS_Store", b"x"),
+        ("essay.docx", &own),
+        ("cut.zip", &own[..40]),
+        ("empty.zip", &zip(&[])),
+        ("scan.pdf", &vec![0; lightcone_class::MAX_BYTES + 1]),
+        ("a.zip", &zip(&[("b.zip", &zip(&[("c.zip", &own)]))])),
+    ]);
+    let mut grades = Grades::default();
+    for file in (Upload { path: "all.zip".into(), content: Ok(archive) }).unpack() {
+        grader.grade_upload(&mut grades, &file);
+    }
+    let points: Vec<_> = grades.rows.iter().map(|row| (row.work.name.as_str(), row.points())).collect();
+    assert_eq!(points, [("Ada", 1), ("Bob", 1), ("Cy", 1), ("Dev", 1)]);
+    assert_eq!(grades.rows[2].file, "all.zip/cy_13_346_w.ZIP/w.json");
+    let reasons = [
+        "essay.docx is not",
+        "cut.zip is damaged",
+        "empty.zip holds no",
+        "scan.pdf is too large",
+        "c.zip is inside 3",
+    ];
+    assert_eq!(grades.refused.len(), reasons.len());
+    for (refused, reason) in grades.refused.iter().zip(reasons) {
+        assert!(refused.contains(reason), "{refused}");
+    }
 }

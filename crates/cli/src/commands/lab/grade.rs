@@ -1,12 +1,12 @@
 //! `lightcone lab grade`
 
-use std::collections::BTreeMap;
-use std::fs::File;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use lightcone_class::{Assignment, CAVEAT, Grader, Grades, MAX_BYTES, Mark};
+use lightcone_class::{Assignment, CAVEAT, Grader, Grades, MAX_BYTES, Mark, Upload};
 use lightcone_sim::registry::ProtocolEntry;
 
 use super::{open, put};
@@ -32,11 +32,10 @@ pub(super) fn run(
     }
     let grader = Grader::new(assignment, labs, registry).map_err(bad)?;
     let mut grades = Grades::default();
+    // The assignment and the table can be in the folder of the hand-ins.
+    let mut visited = [Some(path), csv].into_iter().filter_map(|path| path?.canonicalize().ok()).collect();
     for file in files.iter().filter(|file| *file != path) {
-        match read(file) {
-            Ok(bytes) => grader.grade(&mut grades, &file.to_string_lossy(), &bytes),
-            Err(error) => grades.refused.push(format!("{} cannot be read: {error}", file.display())),
-        }
+        grade_path(&grader, &mut grades, file, &mut visited);
     }
     match csv {
         Some(path) if path.as_os_str() == "-" => {
@@ -45,16 +44,52 @@ pub(super) fn run(
         Some(path) => put(path, grades.csv(&grader.items))?,
         None => print(&grader, &grades, streams.out)?,
     }
+    for warning in grades.warnings() {
+        writeln!(streams.err, "Warning: {warning}")?;
+    }
     for why in &grades.refused {
         writeln!(streams.err, "Not graded: {why}")?;
     }
     Ok(if grades.refused.is_empty() { Code::Fine } else { Code::Violated })
 }
 
+/// Grades a hand-in, an archive, or all files below a folder. `visited` holds canonical paths, so a cycle of links ends.
+fn grade_path(grader: &Grader, grades: &mut Grades, path: &Path, visited: &mut BTreeSet<PathBuf>) {
+    if path.canonicalize().is_ok_and(|canonical| !visited.insert(canonical)) {
+        return;
+    }
+    let unreadable = |error: io::Error| format!("cannot be read: {error}");
+    let content = match path.is_dir().then(|| children(path)) {
+        None => read(path).map_err(unreadable),
+        Some(Err(error)) => Err(unreadable(error)),
+        Some(Ok(children)) if children.is_empty() => Err("holds no files".to_owned()),
+        Some(Ok(children)) => {
+            return children.iter().for_each(|child| grade_path(grader, grades, child, visited));
+        }
+    };
+    let upload = Upload { path: path.to_string_lossy().into_owned(), content };
+    for file in upload.unpack() {
+        grader.grade_upload(grades, &file);
+    }
+}
+
+fn children(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
+    let mut paths = BTreeSet::new();
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        // Reading a named pipe would wait for ever.
+        let is_special = entry.path().metadata().is_ok_and(|it| !it.is_file() && !it.is_dir());
+        if !is_special && !Upload::is_hidden(&entry.file_name().to_string_lossy()) {
+            paths.insert(entry.path());
+        }
+    }
+    Ok(paths)
+}
+
 /// Reads a file, or enough of it to tell that it is too large.
 fn read(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    File::open(path)?.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    File::open(path)?.take(Upload::bytes_to_read(&path.to_string_lossy())).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
