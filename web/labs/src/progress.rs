@@ -14,6 +14,8 @@ use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 const KEPT: &str = "lightcone.labs";
+/// The key under which a tab keeps the run that its reader has made, so that a reload takes nothing away.
+pub const RUN_KEY: &str = "lightcone.labs.run";
 /// So many days after a wrong answer its question is asked again.
 const REST: u32 = 3;
 
@@ -321,6 +323,10 @@ impl Reducible for Progress {
     fn reduce(self: Rc<Self>, did: Did) -> Rc<Self> {
         let stored = Progress::recall();
         let mut progress = self.rebased(&stored, &did).after(did, today());
+        if progress.is_empty() && !self.is_empty() {
+            // The tab's last run would solve its task again, for the next reader.
+            keep::set(RUN_KEY, "");
+        }
         let lasting = progress.lasting();
         progress.is_unsaved = lasting != stored && !lasting.keep();
         if progress == *self { self } else { Rc::new(progress) }

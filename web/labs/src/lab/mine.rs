@@ -4,9 +4,8 @@ use lightcone_formats::link::Document;
 use lightcone_web::{keep, link};
 
 use crate::course::Known;
+use crate::progress::RUN_KEY;
 
-/// Where the tab keeps the run that its reader has made, so that a reload takes nothing away.
-const MINE: &str = "lightcone.labs.run";
 /// What stands there where a solution was shown in it.
 const HELPED: &str = "helped";
 
@@ -22,12 +21,12 @@ pub struct Mine {
 /// Keeps the run that the reader has made in a step.
 pub fn remember(id: &str, step: usize, made: &Document, helped: bool) {
     let helped = if helped { HELPED } else { "" };
-    keep::set(MINE, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
+    keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
 }
 
 /// The run that the reader had made in this step when the page was left.
 pub fn recall(known: &Known, step: usize) -> Option<Mine> {
-    let kept = keep::get(MINE)?;
+    let kept = keep::get(RUN_KEY)?;
     let mut lines = kept.splitn(3, '\n');
     let (place, helped, fragment) = (lines.next()?, lines.next()?, lines.next()?);
     let made = link::from_link(fragment).ok().filter(|_| place == format!("{} {step}", known.id))?;
