@@ -1,9 +1,12 @@
 // Exercises, and homework from the lecturer's link to the table of marks.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import test from "node:test";
 
+import { undrivable } from "./browser.mjs";
 import { drop } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
 import { DESK, lab, PHONE, sandboxOf, verdict } from "./in-labs.mjs";
@@ -151,4 +154,66 @@ test("three students hand in, and the lecturer grades their files", async (t) =>
   await screenshot(run, "homework-run");
   await page.setViewportSize(PHONE);
   assert.deepEqual(await sideways(page), []);
+});
+
+test("a student is asked before a change of name, and leaves nothing to the next student", async (t) => {
+  const { page, shot } = await open(t, { url: LINK, viewport: DESK });
+  const [name, task] = [page.getByLabel("Your name"), page.getByRole("link", { name: "Task: The answer before the question" })];
+  const tried = (count) => page.getByText(`You have tried ${count} of 7.`).waitFor();
+  await name.fill("Emile");
+  await fillClocks(page);
+  for (const [typed, choice, count] of [["Émile", "Keep the name", 1], ["Émile", "Change name", 0], ["emile", "Change name", 1]]) {
+    await name.fill(typed);
+    await page.getByRole("button", { name: "Hand in", disabled: true }).waitFor();
+    await shot("homework-rename");
+    await page.getByRole("button", { name: choice }).click();
+    await tried(count);
+  }
+  await task.click();
+  await page.getByRole("button", { name: "Yes, through B" }).click();
+  await page.getByRole("button", { name: "Start again" }).click();
+  await solve(page);
+  await page.getByRole("link", { name: "Homework" }).click();
+  await tried(3);
+
+  page.on("dialog", (dialog) => dialog.accept());
+  await page.getByRole("button", { name: "Close, and forget" }).click();
+  await page.getByLabel("Assignment", { exact: true }).fill(WEEK);
+  await page.getByRole("link", { name: "Open this assignment" }).click();
+  await name.fill("Zoe");
+  await task.click();
+  await verdict(page, "not-yet");
+  await page.getByRole("link", { name: "Homework" }).click();
+  await tried(0);
+});
+
+/** A zip archive with Zoe's empty hand-in for the assignment T, named as Canvas names it. */
+const ZIP = "UEsDBBQAAAAIAGYPnF2BkrhlNQAAADUAAAAOAAAAem9lXzFfMl90Lmpzb26rVsrJTM8oSc7PS9XNSMxL0c3MU7Iy1FFKLC7OTM/LTc0rUbJSClHSUcpLzE0F"
+  + "MqPyU5VqAVBLAQIUAxQAAAAIAGYPnF2BkrhlNQAAADUAAAAOAAAAAAAAAAAAAACAAQAAAAB6b2VfMV8yX3QuanNvblBLBQYAAAAAAQABADwAAABhAAAAAAA=";
+
+test("a lecturer grades a folder with namesakes and an archive in it", undrivable("only Chromium lets a test drop a folder"), async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "hand-ins-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const work = JSON.stringify({ "lightcone-hand-in": 1, assignment: "T", name: "Émile" });
+  const files = { "E_1_assignsubmission_file/t.json": work, "E_2_assignsubmission_file/t.json": work, ".DS_Store": "", "late.zip": Buffer.from(ZIP, "base64") };
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), content);
+  }
+  const { page, context, shot } = await open(t, { url: `labs/#homework?${encodeURIComponent("assignment 1\ntitle T\nexercise cut")}`, viewport: DESK });
+  await page.getByRole("button", { name: "For lecturers" }).click();
+  const choose = () => page.getByLabel("Open a folder").setInputFiles(folder);
+  const drag = async () => {
+    const devtools = await context.newCDPSession(page);
+    const data = { items: [], files: [folder], dragOperationsMask: 1 };
+    for (const type of ["dragEnter", "dragOver", "drop"]) await devtools.send("Input.dispatchDragEvent", { type, x: 20, y: 200, data });
+  };
+  for (const give of [choose, drag]) {
+    await give();
+    await page.getByText("2 hand-ins have the name “Émile” and the same answers").waitFor();
+    assert.deepEqual((await page.getByRole("rowheader").allTextContents()).map((row) => row.split(" ")[0]), ["Émile", "Émile", "Zoe"]);
+    assert.equal(await page.getByText("Not graded").count(), 0);
+    await shot("homework-folder");
+    await page.getByRole("button", { name: "Close the hand-ins" }).click();
+  }
 });

@@ -98,8 +98,8 @@ pub fn open_file(file: web_sys::File, open: Callback<Opening>) {
 /// Opens what is dropped on the page.
 pub fn dropped(event: &DragEvent, open: Callback<Opening>) {
     event.prevent_default();
-    if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
-        crate::class::open_files(&files, open);
+    if let Some(data) = event.data_transfer() {
+        crate::class::open_dropped(&data, open);
     }
 }
 

@@ -4,7 +4,7 @@ use std::cell::Cell as Flag;
 use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
-use lightcone_class::{Cell, Grader, Grades, Item, Mark, Subject};
+use lightcone_class::{Cell, Grader, Grades, Item, Mark, Subject, Upload};
 use lightcone_web::dom;
 use lightcone_web::hooks::reveal::use_reveal;
 use lightcone_web::icons::{Sign, icon};
@@ -13,7 +13,6 @@ use lightcone_web::lab::stage;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use super::Loaded;
 use super::exercise::Sheet;
 use super::homework::Shared;
 use crate::lab::share::with_run;
@@ -24,7 +23,7 @@ const SLICE_MS: f64 = 100.0;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub grader: Shared<Grader>,
-    pub files: Vec<Shared<Loaded>>,
+    pub files: Vec<Shared<Upload>>,
 }
 
 #[component]
@@ -59,6 +58,7 @@ pub fn Grading(props: &Props) -> Html {
             <ul class="alert refused" aria-label="Not graded" hidden={grades.refused.is_empty()}>
                 { for grades.refused.iter().map(|why| html! { <li>{ format!("Not graded: {why}.") }</li> }) }
             </ul>
+            <div>{ for grades.warnings().iter().map(|warning| html! { <p class="note">{ format!("{warning}.") }</p> }) }</div>
             <div class="grades" tabindex="0" role="group" aria-label="Marks">
                 <table>
                     <thead><tr><th scope="col">{ "Student" }</th><th scope="col">{ format!("Points of {}", grader.items.len()) }</th>{ for grader.items.iter().enumerate().map(head) }</tr></thead>
@@ -91,7 +91,7 @@ fn use_grades(props: &Props, chosen: UseStateSetter<Option<(usize, usize)>>) -> 
                 if !goes_on.get() {
                     return;
                 }
-                grader.grade(&mut grades, &file.0, &file.1);
+                grader.grade_upload(&mut grades, file);
             }
             set.set((files.len(), Some(Rc::new(grades))));
         });

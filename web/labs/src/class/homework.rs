@@ -8,7 +8,7 @@ use gloo::events::EventListener;
 use gloo::file::Blob;
 use gloo::utils::window;
 use js_sys::{decode_uri_component, encode_uri_component};
-use lightcone_class::{Assignment, CAVEAT, Grader, MAX_BYTES};
+use lightcone_class::{Assignment, CAVEAT, Grader, MAX_BYTES, Upload};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::{code, place};
 use lightcone_web::parts::button::Button;
@@ -20,15 +20,17 @@ use yew::prelude::*;
 
 use super::grading::Grading;
 use super::student::{self, Student};
-use super::{ARRIVED, INBOX, Loaded, ROUTE, is_open, open_files};
+use super::{ARRIVED, INBOX, ROUTE, is_open, open_files};
 use crate::course;
-use crate::progress::Progress;
+use crate::progress::{Did, Progress};
 use crate::source::describe_refusal;
 
 /// Where the browser keeps the assignment that is open.
 const KEPT: &str = "lightcone.homework.assignment";
 /// Where the browser keeps the text that the lecturer writes.
 const WRITTEN: &str = "lightcone.homework.written";
+const FORGET: &str = "Forget your name, your exercises, and your answers and solutions in all labs? The next student at this \
+    browser starts afresh. To keep your work, cancel, hand in, and choose “Export progress” in the list of labs.";
 const EXAMPLE: &str = "assignment 1\ntitle Week 3: clocks\nnote Due on Friday.\nlab clocks/vector\nexercise lamport\nexercise vector 5";
 
 /// A shared value that is compared by its address.
@@ -60,15 +62,15 @@ struct Desk {
     /// The assignment's text, which has no errors.
     text: Option<String>,
     /// All other files.
-    files: Vec<Shared<Loaded>>,
-    /// Why the last assignment did not open.
+    files: Vec<Shared<Upload>>,
+    /// The reason why one of the last files did not open.
     refusal: Option<String>,
     /// Whether the reader has left the student's page for the lecturer's.
     is_setting: bool,
 }
 
 enum Change {
-    Open(Vec<Loaded>),
+    Open(Vec<Upload>),
     /// Closes any hand-ins, and shows the lecturer's page.
     Set,
     /// Closes the assignment, and forgets the student.
@@ -91,22 +93,42 @@ impl Reducible for Desk {
             }
         };
         let mut desk = Desk { refusal: None, ..(*self).clone() };
-        for (name, bytes) in files {
-            let text = lightcone_decode::text(&bytes).ok().map(|text| text.text.into_owned());
-            let Some(text) = text.filter(|text| bytes.len() <= MAX_BYTES && Assignment::is_one(text)) else {
-                desk.is_setting = false;
-                desk.files.push(Shared(Rc::new((name, bytes))));
-                continue;
-            };
-            match Assignment::read(&text) {
-                Ok(_) => {
-                    store(KEPT, Some(&text));
-                    (desk.text, desk.is_setting) = (Some(text), false);
-                }
-                Err(bad) => desk.refusal = Some(format!("{name}, {bad}.")),
-            }
+        let (inner, outer): (Vec<_>, Vec<_>) =
+            files.into_iter().flat_map(Upload::unpack).partition(|file| file.path.contains('/'));
+        for file in outer {
+            desk.open(file);
+        }
+        for file in inner {
+            // An assignment in a folder or an archive can be a student's upload, so it never replaces the lecturer's.
+            if desk.text.is_some() { desk.add_hand_in(file) } else { desk.open(file) }
         }
         Rc::new(desk)
+    }
+}
+
+impl Desk {
+    fn open(&mut self, file: Upload) {
+        let bytes = file.content.as_deref().ok().filter(|bytes| bytes.len() <= MAX_BYTES);
+        let text =
+            bytes.and_then(|bytes| lightcone_decode::text(bytes).ok()).map(|text| text.text.into_owned());
+        let Some(text) = text.filter(|text| Assignment::is_one(text)) else { return self.add_hand_in(file) };
+        match Assignment::read(&text) {
+            Ok(_) => {
+                store(KEPT, Some(&text));
+                (self.text, self.is_setting) = (Some(text), false);
+            }
+            Err(bad) => self.refusal = Some(format!("{}, {bad}.", file.path)),
+        }
+    }
+
+    fn add_hand_in(&mut self, file: Upload) {
+        self.is_setting = false;
+        if self.files.iter().any(|other| **other == file) {
+            let advice = "If two students gave you the same file, rename one.";
+            self.refusal.get_or_insert(format!("{} is already open, and counts once. {advice}", file.path));
+        } else {
+            self.files.push(Shared(Rc::new(file)));
+        }
     }
 }
 
@@ -131,8 +153,9 @@ pub fn Homework(props: &Props) -> Html {
     let desk = use_desk();
     let grader = use_grader(desk.text.clone());
     let set = use_callback(desk.dispatcher(), |_, desk| desk.dispatch(Change::Set));
-    let close = use_callback(desk.dispatcher(), |_, desk| {
-        if gloo::dialogs::confirm("Forget your name and your answers to all exercises?") {
+    let close = use_callback((desk.dispatcher(), props.progress.dispatcher()), |_, (desk, progress)| {
+        if gloo::dialogs::confirm(FORGET) {
+            progress.dispatch(Did::Forget);
             desk.dispatch(Change::Close);
         }
     });
@@ -155,7 +178,7 @@ pub fn Homework(props: &Props) -> Html {
         }
     };
     let (closing, onclose) = match is_student {
-        true => ("Close, and forget my name and exercises", close),
+        true => ("Close, and forget my name and answers", close),
         false => ("Close the hand-ins", set.clone()),
     };
     html! {
@@ -184,9 +207,9 @@ fn opening() -> Html {
     html! {
         <section class="chapter" aria-label="Open and grade">
             <h2>{ "Open and grade" }</h2>
-            <p class="home-lead">{ "To grade, drop the assignment and all hand-ins on this page. Each is replayed here. Nothing is sent anywhere." }</p>
+            <p class="home-lead">{ "To grade, drop the assignment and all hand-ins on this page: as files, as a folder, or as the zip archive from Moodle or Canvas. Each hand-in is replayed here. Nothing is sent anywhere." }</p>
             <p class="home-lead">{ CAVEAT }</p>
-            <div class="row">{ chooser() }</div>
+            <div class="row">{ chooser("Open an assignment or hand-ins…", false) }{ chooser("Open a folder…", true) }</div>
         </section>
     }
 }
@@ -204,7 +227,9 @@ fn use_desk() -> UseReducerHandle<Desk> {
             let mut files = INBOX.take();
             let linked =
                 place::take_attached().map(|text| decode_uri_component(&text).map_or(text, String::from));
-            files.extend(linked.map(|text| ("The link".to_owned(), text.into_bytes())));
+            files.extend(
+                linked.map(|text| Upload { path: "The link".to_owned(), content: Ok(text.into_bytes()) }),
+            );
             if !files.is_empty() {
                 desk.dispatch(Change::Open(files));
             }
@@ -301,7 +326,7 @@ fn fragment(text: &str) -> String {
     format!("#{ROUTE}?{}", String::from(encode_uri_component(text)))
 }
 
-fn chooser() -> Html {
+fn chooser(label: &'static str, is_folder: bool) -> Html {
     let onchange = |event: Event| {
         let Some(field) = event.target_dyn_into::<HtmlInputElement>() else { return };
         field.files().iter().for_each(|files| open_files(files, Callback::noop()));
@@ -310,8 +335,8 @@ fn chooser() -> Html {
     };
     html! {
         <label class="button open-lab">
-            { icon(Sign::Folder) }<span>{ "Open an assignment or hand-ins…" }</span>
-            <input type="file" class="unseen" multiple=true {onchange} />
+            { icon(Sign::Folder) }<span>{ label }</span>
+            <input type="file" class="unseen" multiple=true webkitdirectory={is_folder} {onchange} />
         </label>
     }
 }

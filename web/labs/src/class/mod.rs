@@ -1,21 +1,20 @@
 //! Exercises and homework. Their code is a chunk of its own; this module holds the ways into it.
 
 mod exercise;
+mod files;
 mod grading;
 mod homework;
 mod student;
 
 use std::cell::RefCell;
 
-use gloo::file::Blob;
-use gloo::file::futures::read_as_bytes;
 use gloo::utils::window;
-use lightcone_class::{Assignment, HandIn, MAX_BYTES, Practice};
+use lightcone_class::{Assignment, HandIn, Practice, Upload};
 use lightcone_labs::Beat;
 use lightcone_web::lab::place::Place;
 use lightcone_web::lazy::{self, Lazy};
 use wasm_bindgen_futures::spawn_local;
-use web_sys::{File, FileList};
+use web_sys::{DataTransfer, File, FileList};
 use yew::prelude::*;
 
 use crate::progress::Progress;
@@ -26,12 +25,9 @@ pub const ROUTE: &str = "homework";
 /// The window's event that says that the inbox has files.
 const ARRIVED: &str = "lightcone-homework";
 
-/// A file's name and content.
-type Loaded = (String, Vec<u8>);
-
 thread_local! {
     /// Files that the page of homework has not taken yet.
-    static INBOX: RefCell<Vec<Loaded>> = const { RefCell::new(Vec::new()) };
+    static INBOX: RefCell<Vec<Upload>> = const { RefCell::new(Vec::new()) };
 }
 
 #[derive(PartialEq)]
@@ -64,19 +60,27 @@ fn is_open() -> bool {
     matches!(Place::current(), Place::Lab { id, .. } if id == ROUTE)
 }
 
-/// Opens files as homework if one is an assignment or a hand-in, or if that page is open. Otherwise opens the first as a lab.
+/// Opens dropped files. A folder is taken for hand-ins.
+pub fn open_dropped(data: &DataTransfer, open: Callback<Opening>) {
+    if let Some(entries) = files::entries_with_folder(data) {
+        spawn_local(async move { deliver(files::read_entries(entries).await) });
+    } else if let Some(list) = data.files() {
+        open_files(&list, open);
+    }
+}
+
+/// Opens files as homework if one is an assignment, a hand-in or an archive, or if that page is open. Otherwise opens the first as a lab.
 pub fn open_files(list: &FileList, open: Callback<Opening>) {
     let files: Vec<File> = (0..list.length()).filter_map(|place| list.get(place)).collect();
     spawn_local(async move {
         let mut loaded = Vec::new();
         for file in &files {
-            // One byte too many tells that a file is too large.
-            let head = Blob::from(web_sys::Blob::from(file.clone())).slice(0, MAX_BYTES as u64 + 1);
-            loaded.push((file.name(), read_as_bytes(&head).await.unwrap_or_default()));
+            loaded.extend(files::read_file(file).await);
         }
-        let is_homework = |(_, bytes): &Loaded| {
-            lightcone_decode::text(bytes)
-                .is_ok_and(|it| Assignment::is_one(&it.text) || HandIn::is_one(&it.text))
+        let is_homework = |file: &Upload| {
+            Upload::is_archive(&file.path)
+                || lightcone_decode::text(file.content.as_deref().unwrap_or_default())
+                    .is_ok_and(|it| Assignment::is_one(&it.text) || HandIn::is_one(&it.text))
         };
         if is_open() || loaded.iter().any(is_homework) {
             deliver(loaded);
@@ -87,7 +91,7 @@ pub fn open_files(list: &FileList, open: Callback<Opening>) {
 }
 
 /// Hands files to the page of homework, and goes there.
-fn deliver(files: Vec<Loaded>) {
+fn deliver(files: Vec<Upload>) {
     INBOX.with_borrow_mut(|inbox| inbox.extend(files));
     Place::Lab { id: ROUTE.to_owned(), step: 0 }.go();
     if let Ok(event) = Event::new(ARRIVED) {

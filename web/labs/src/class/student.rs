@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use gloo::events::EventListener;
+use gloo::utils::window;
 use lightcone_class::{Grader, HandIn, Item, Mark, Subject, tidy};
 use lightcone_web::dom;
 use lightcone_web::icons::{Sign, icon};
@@ -48,22 +50,9 @@ pub struct Props {
 #[component]
 pub fn Student(props: &Props) -> Html {
     let grader = &props.grader;
-    let draft = use_state_eq(|| Draft::recall().unwrap_or_default());
-    let (is_unsaved, saved) = (use_state_eq(|| false), use_state_eq(|| None::<HandIn>));
-    let change = {
-        let (draft, is_unsaved) = (draft.clone(), is_unsaved.clone());
-        Callback::from(move |change: Box<dyn FnOnce(&mut Draft)>| {
-            // Another tab may have added answers.
-            let mut changed = Draft::recall().filter(|_| !*is_unsaved).unwrap_or_else(|| (*draft).clone());
-            change(&mut changed);
-            is_unsaved.set(!store(KEPT, serde_json::to_string(&changed).ok().as_deref()));
-            draft.set(changed);
-        })
-    };
-    let oninput = change.reform(|event: InputEvent| {
-        let name = dom::written(&event);
-        Box::new(|draft: &mut Draft| draft.name = name)
-    });
+    let (draft, is_unsaved, change) = use_draft();
+    let saved = use_state_eq(|| None::<HandIn>);
+    let new_name = use_state_eq(|| None::<String>);
     let work = collect(grader, &draft, &props.progress);
     let has_name = !work.name.is_empty();
     let tried = grader
@@ -72,6 +61,7 @@ pub fn Student(props: &Props) -> Html {
         .filter(|it| work.answers.contains_key(&it.id) || work.edits.contains_key(&it.id))
         .count();
     let status = match *saved == Some(work.clone()) {
+        _ if new_name.is_some() => "Confirm or cancel the change of your name first.".to_owned(),
         true => format!("Saved {}. Give this file to your lecturer.", work.file_name()),
         false if has_name => format!("You have tried {tried} of {}.", grader.items.len()),
         false => "Enter your name first.".to_owned(),
@@ -101,18 +91,83 @@ pub fn Student(props: &Props) -> Html {
     html! {
         <>
             <div>{ for grader.assignment.notes.iter().map(|note| html! { <p class="home-lead">{ note }</p> }) }</div>
-            <div class="row">
-                <label class="search"><span>{ "Your name" }</span><input type="text" autocomplete="name" maxlength="100" value={draft.name.clone()} {oninput} /></label>
-                <span class="small">{ "Another name gets other exercises. In a lab, your first answer to a question counts." }</span>
-            </div>
-            <p class="alert" hidden={!*is_unsaved}>{ "This browser does not save your answers. Hand in before you leave this page." }</p>
+            { name_field(&draft, &new_name, &change) }
+            <p class="alert" hidden={!is_unsaved}>{ "This browser does not save your answers. Hand in before you leave this page." }</p>
             <div>{ for grader.assignment.labs().map(|id| lab(grader, id, &work)) }</div>
             <div>{ for grader.items.iter().filter_map(exercise) }</div>
             <div class="row hand-in">
-                <button type="button" class="button strong" disabled={!has_name} {onclick}>{ icon(Sign::Save) }<span>{ "Hand in" }</span></button>
+                <button type="button" class="button strong" disabled={!has_name || new_name.is_some()} {onclick}>{ icon(Sign::Save) }<span>{ "Hand in" }</span></button>
                 <span role="status">{ status }</span>
             </div>
         </>
+    }
+}
+
+type Change = Callback<Box<dyn FnOnce(&mut Draft)>>;
+
+/// The draft that all tabs share, whether the browser has refused to store it, and the callback that changes it.
+#[hook]
+fn use_draft() -> (Draft, bool, Change) {
+    let draft = use_state_eq(|| Draft::recall().unwrap_or_default());
+    let is_unsaved = use_state_eq(|| false);
+    use_effect_with((draft.setter(), *is_unsaved), |(draft, is_unsaved)| {
+        let draft = draft.clone();
+        let follow = move |_: &Event| draft.set(Draft::recall().unwrap_or_default());
+        let listener = (!is_unsaved).then(|| EventListener::new(&window(), "storage", follow));
+        move || drop(listener)
+    });
+    let current = ((*draft).clone(), *is_unsaved);
+    let change = Callback::from(move |change: Box<dyn FnOnce(&mut Draft)>| {
+        // Another tab may have added answers, or forgotten them.
+        let mut changed = if *is_unsaved { (*draft).clone() } else { Draft::recall().unwrap_or_default() };
+        change(&mut changed);
+        is_unsaved.set(!store(KEPT, serde_json::to_string(&changed).ok().as_deref()));
+        draft.set(changed);
+    });
+    (current.0, current.1, change)
+}
+
+/// The name decides the exercises. Once one is answered, another name waits in `new_name` until the student confirms it.
+fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: &Change) -> Html {
+    let (old, typed) = (tidy(&draft.name), (**new_name).clone().unwrap_or_else(|| draft.name.clone()));
+    let has_work = !old.is_empty() && draft.answers.values().flatten().any(|answer| !answer.is_empty());
+    let rename = {
+        let new_name = new_name.setter();
+        change.reform(move |name: String| {
+            new_name.set(None);
+            Box::new(|draft: &mut Draft| draft.name = name)
+        })
+    };
+    let oninput = {
+        let (old, new_name, rename) = (old.to_lowercase(), new_name.setter(), rename.clone());
+        move |event: InputEvent| match dom::written(&event) {
+            name if has_work && tidy(&name).to_lowercase() != old => new_name.set(Some(name)),
+            name => rename.emit(name),
+        }
+    };
+    let choose = |name: String| {
+        rename.reform(move |_: MouseEvent| {
+            dom::focus("#student-name");
+            name.clone()
+        })
+    };
+    let question = new_name.is_some().then(|| html! {
+        <div class="note">
+            <p>{ format!("Your exercises were made for the name “{old}”. Another spelling gets other exercises. Your answers in labs stay, and the old name brings its exercises and answers back.") }</p>
+            <div class="row">
+                <button type="button" class="button strong" onclick={choose(draft.name.clone())}>{ "Keep the name and my answers" }</button>
+                <button type="button" class="button" disabled={tidy(&typed).is_empty()} onclick={choose(typed.clone())}>{ "Change name and exercises" }</button>
+            </div>
+        </div>
+    });
+    html! {
+        <div>
+            <div class="row">
+                <label class="search"><span>{ "Your name" }</span><input id="student-name" type="text" autocomplete="name" maxlength="100" value={typed} {oninput} /></label>
+                <span class="small">{ "Check the spelling: your name decides your exercises. In a lab, your first answer to a question counts." }</span>
+            </div>
+            <div role="alert">{ question }</div>
+        </div>
     }
 }
 
