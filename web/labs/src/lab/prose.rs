@@ -27,12 +27,13 @@ pub struct ProseRenderer<'a> {
     onspot: &'a Callback<Spot>,
     /// The terms that are still to be explained.
     terms: RefCell<Vec<&'static Term>>,
+    has_links: bool,
 }
 
 impl<'a> ProseRenderer<'a> {
     /// A renderer for prose that introduces these terms.
     pub fn new(onspot: &'a Callback<Spot>, terms: &[&'static Term]) -> ProseRenderer<'a> {
-        ProseRenderer { onspot, terms: RefCell::new(terms.to_vec()) }
+        ProseRenderer { onspot, terms: RefCell::new(terms.to_vec()), has_links: true }
     }
 
     /// Blocks, one after another. Each has the place of its list as its key: prose does not change.
@@ -75,7 +76,7 @@ impl<'a> ProseRenderer<'a> {
     fn inline(&self, inline: &Inline) -> Html {
         match inline {
             Inline::Text(text) => self.text(text),
-            Inline::Code(text) => match text.strip_prefix(EXPLORE) {
+            Inline::Code(text) => match text.strip_prefix(EXPLORE).filter(|_| self.has_links) {
                 // Who reads this has no command line at hand, but the same explorer.
                 Some(question) => {
                     let spot = Spot::Search(question.to_owned());
@@ -86,6 +87,7 @@ impl<'a> ProseRenderer<'a> {
             },
             Inline::Emphasis(content) => html! { <em>{ self.inlines(content) }</em> },
             Inline::Strong(content) => html! { <strong>{ self.inlines(content) }</strong> },
+            Inline::Link { content, .. } if !self.has_links => self.inlines(content),
             // A term within a link would be a button within another.
             Inline::Link { to, content } => {
                 link(to, ProseRenderer::new(self.onspot, &[]).inlines(content), self.onspot)
@@ -152,6 +154,12 @@ fn link(to: &Target, content: Html, onspot: &Callback<Spot>) -> Html {
             html! { <a href={href.clone()} target="_blank" rel="noopener">{ content }</a> }
         }
     }
+}
+
+/// Prose for a slide, with its links as plain text.
+pub fn unlinked(blocks: &[Block]) -> Html {
+    let onspot = Callback::noop();
+    ProseRenderer { has_links: false, ..ProseRenderer::new(&onspot, &[]) }.blocks(blocks)
 }
 
 /// A short text, marked as [`Telling::marked`] says, that explains nothing.
