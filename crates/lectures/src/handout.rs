@@ -1,17 +1,19 @@
 //! A lecture for students: one scene a page, as an HTML file without scripts, or as the pictures of a PDF.
 
+use std::collections::BTreeSet;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use lightcone_class::Exercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
-use lightcone_diagram::{Flow, Focus, Theme, svg_on};
+use lightcone_diagram::{Flow, Focus, Theme, logs, longest_log, svg_on};
 use lightcone_formats::picture::{Picture, Size};
 use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs, right};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 
-use crate::{Item, Stop, Story};
+use crate::{Item, Stop, Story, intro};
 
 /// The width and height of a page in px: A4, landscape.
 pub const PAGE: (f32, f32) = (1123.0, 794.0);
@@ -44,7 +46,7 @@ pub fn pages(item: &Item, lab: Option<&Lab>, registry: &[ProtocolEntry]) -> Resu
         (Item::Lab { steps, .. }, Some(lab)) => {
             let scenes = Scenes::new(lab, registry);
             let all: Result<Vec<_>, _> =
-                steps.clone().map(|step| of_step(lab, step, &scenes, registry)).collect();
+                steps.clone().map(|step| of_step(lab, (step, steps.start), &scenes, registry)).collect();
             Ok(all?.concat())
         }
         _ => item.story(registry)?.map_or(Ok(Vec::new()), |story| of_story(item, &story)),
@@ -98,7 +100,7 @@ fn happened(run: &dyn Session, now: Key) -> Option<String> {
 /// A step's scene with its question or task, then the answer and the solution, then its tables and charts.
 fn of_step(
     lab: &Lab,
-    place: usize,
+    (place, first_step): (usize, usize),
     scenes: &Scenes<'_>,
     registry: &[ProtocolEntry],
 ) -> Result<Vec<Page>, String> {
@@ -110,9 +112,12 @@ fn of_step(
         figure: Some(figure),
         table: Vec::new(),
     };
+    let lead = (place == 0).then(|| lab.lead().to_owned());
+    let text: Vec<String> =
+        lead.into_iter().chain(paragraphs(&intro(lab, place, first_step))).chain(opening(step)).collect();
     if let Some(exercise) = step.exercise.map(Exercise::sample) {
         let picture = |is_solved| exercise.picture(is_solved, Theme::Light).0;
-        let asked = [opening(step), vec![format!("Question: {}", exercise.question)]].concat();
+        let asked = [text, vec![format!("Question: {}", exercise.question)]].concat();
         return Ok(vec![
             page("", asked, picture(false)),
             page(" · answer", vec![exercise.key()], picture(true)),
@@ -125,7 +130,11 @@ fn of_step(
         let shapes = layout.scene(&*scene.run, &frame);
         Ok::<_, String>(svg_on(&shapes, Theme::Light, frame.window.unwrap_or_default(), None))
     };
-    let mut pages = vec![page("", opening(step), drawn(Beat::Tell)?)];
+    let mut pages = vec![page("", text, drawn(Beat::Tell)?)];
+    if step.look.view.as_deref() == Some("logs") {
+        let scene = scenes.at(place, Beat::Tell)?;
+        (pages[0].figure, pages[0].table) = (None, log_table(&*scene.run, scene.playhead));
+    }
     if let Some(question) = &step.prediction {
         let scenario = lab.scenario_of(place);
         let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
@@ -157,6 +166,34 @@ fn of_step(
         pages.push(page(" · chart", Vec::from_iter(job.undecided()), plotted(job.plot())));
     }
     Ok(pages)
+}
+
+/// The servers' logs, a row each. The diagram has room only for their last few entries.
+fn log_table(run: &dyn Session, now: Key) -> Vec<Vec<String>> {
+    const MAX_COLUMNS: u64 = 16;
+    let servers: Vec<_> = run.trace().nodes().iter().filter(|node| !node.is_client()).collect();
+    let longest = longest_log(run, &servers, now);
+    let skipped = longest.saturating_sub(MAX_COLUMNS);
+    let logs = logs(run, &servers, now, (skipped, longest - skipped));
+    let texts: BTreeSet<_> = logs.iter().flat_map(|log| &log.entries).map(|entry| &entry.item.text).collect();
+    let row = |name: String, cell: &dyn Fn(u64) -> Option<String>| -> Vec<String> {
+        [name]
+            .into_iter()
+            .chain((skipped + 1..=longest).map(|index| cell(index).unwrap_or_default()))
+            .collect()
+    };
+    let mut rows = vec![row("Log index".to_owned(), &|index| Some(index.to_string()))];
+    for log in &logs {
+        rows.push(row(log.node.to_string(), &|index| {
+            let item = &log.entries.iter().find(|entry| entry.item.index == index)?.item;
+            Some(match item.epoch.map(|epoch| run.epoch_name(epoch)) {
+                Some(epoch) if texts.len() == 1 => epoch,
+                Some(epoch) => format!("{epoch} {}", item.text),
+                None => item.text.clone(),
+            })
+        }));
+    }
+    rows
 }
 
 /// A table's headings and computed cells, by rows.
@@ -191,7 +228,12 @@ impl Page {
     /// Its pictures for a PDF: each an SVG, with the left, top, width and height of its room on the [`PAGE`].
     pub fn pictures(&self) -> Vec<(String, [f32; 4])> {
         let figure = self.figure.clone().or_else(|| table_svg(&self.table));
-        let scale = if figure.is_some() { 1.0 } else { 1.8 };
+        let scale = match figure {
+            None => 1.8,
+            // A long text must leave the figure its room.
+            Some(_) if self.text.concat().len() > 600 => 0.82,
+            Some(_) => 1.0,
+        };
         let width = PAGE.0 - 2.0 * MARGIN;
         let blocks = [(&self.context, 13.0, 400), (&self.heading, 23.0, 700)];
         let blocks = blocks.into_iter().chain(self.text.iter().map(|text| (text, 15.0, 400)));

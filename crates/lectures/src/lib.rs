@@ -7,6 +7,7 @@
 
 mod course;
 pub mod handout;
+mod intro;
 mod link;
 mod read;
 mod story;
@@ -16,10 +17,12 @@ use std::ops::Range;
 
 use lightcone_labs::{OFFERED, Summary};
 use lightcone_sim::recorded::is_sketch;
+use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sketch::Sketch;
+use lightcone_sketch::{Remark, Sketch};
 
 pub use course::course;
+pub use intro::intro;
 pub use link::ROUTE;
 pub use read::{BadLecture, is_lecture};
 pub use story::{Stop, Story};
@@ -91,6 +94,13 @@ impl Item {
         let text = lightcone_sketch::text_of(scenario);
         let is_valid = is_sketch(scenario) && !text.trim().is_empty() && Sketch::read(text).is_ok();
         is_valid.then(|| Item::Sketch(text.to_owned()))
+    }
+
+    /// The warnings of a sketch, or of a run that links to one. Lines count from the start of the sketch's text.
+    pub fn warnings(&self, registry: &[ProtocolEntry]) -> Vec<Remark> {
+        let scenario = self.needs(registry).filter(is_sketch);
+        let sketch = scenario.and_then(|scenario| Sketch::read(lightcone_sketch::text_of(&scenario)).ok());
+        sketch.map(|sketch| sketch.warnings).unwrap_or_default()
     }
 
     /// The word that begins its line.

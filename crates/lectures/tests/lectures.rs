@@ -123,3 +123,27 @@ fn a_handout_has_exercises_with_their_keys_and_tables_with_their_cells() {
     assert!(handout::html("", &pages).contains(&format!("<td>{}</td>", row.cells[0].is)));
     assert!(page.pictures()[1].0.contains(&format!(">{}<", row.cells[0].is)));
 }
+
+#[test]
+fn a_handout_says_that_a_rule_is_switched_off_at_the_start_and_at_each_question_about_that_run() {
+    let lab = read("lab", find("raft/safety").expect("a lab"), all()).expect("it reads");
+    let headings = |steps: &str| {
+        let item = &lecture(&format!("lab raft/safety {steps}")).items[0];
+        let pages = handout::pages(item, Some(&lab), all()).expect("pages").into_iter();
+        pages
+            .filter(|page| page.text.concat().contains("is switched off here"))
+            .map(|page| page.heading)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(headings("1-5"), ["x is stored by two", "A majority has x"]);
+    assert_eq!(headings("4"), ["And it is gone"]);
+}
+
+#[test]
+fn a_handout_shows_the_whole_logs_that_a_question_is_about() {
+    let lab = read("lab", find("raft/replication").expect("a lab"), all()).expect("it reads");
+    let pages =
+        handout::pages(&lecture("lab raft/replication 1").items[0], Some(&lab), all()).expect("pages");
+    assert_eq!(pages[0].table.len(), 1 + 7);
+    assert_eq!(pages[0].table[3][..6], ["C", "1", "1", "1", "4", ""]);
+}

@@ -17,7 +17,7 @@ use crate::{Streams, log};
 pub(crate) enum LectureCommand {
     /// List the lectures of the course.
     List,
-    /// Check a lecture, and list its items.
+    /// Check a lecture and its sketches, and list its items.
     Check {
         /// A file, a link, a lecture of the course such as course-1, or `-` for standard input.
         lecture: String,
@@ -75,10 +75,12 @@ fn summary(lecture: &Lecture) -> String {
     format!("{} ({} {items}, about {} min)", lecture.title, lecture.items.len(), lecture.minutes())
 }
 
-/// Reads a lecture, and checks that its runs start.
+/// Reads a lecture, prints the warnings of its sketches, and checks that its runs start.
 fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> Result<Opened, Failure> {
     let linked = source.split_once(&format!("#{ROUTE}")).and_then(|(_, rest)| rest.split('/').next());
     let address = linked.or(source.starts_with("course-").then_some(source));
+    // By item, the number of lines in the file before the text of its sketch.
+    let mut offsets = Vec::new();
     let (lecture, places): Opened = if let Some(address) = address.filter(|_| !Path::new(source).exists()) {
         let lecture = Lecture::at_address(address).map_err(Failure::BadInput)?;
         let places = (1..=lecture.items.len()).map(|number| format!("item {number}")).collect();
@@ -92,9 +94,18 @@ fn open(registry: &[ProtocolEntry], source: &str, streams: &mut Streams<'_>) -> 
         let text = text.or_else(|error| Failure::bad(format!("cannot read {source}: {error}")))?.text;
         let (lecture, lines) = Lecture::read_with_lines(&text)
             .or_else(|bad| Failure::bad(format!("{source}:{}: {}", bad.line, bad.text)))?;
+        let blanks_after = |line| text.lines().skip(line).take_while(|line| line.trim().is_empty()).count();
+        offsets.extend(lines.iter().map(|&line| line + blanks_after(line)));
         (lecture, lines.iter().map(|line| format!("{source}:{line}")).collect())
     };
-    for (item, place) in lecture.items.iter().zip(&places) {
+    for (index, (item, place)) in lecture.items.iter().zip(&places).enumerate() {
+        for warning in item.warnings(registry) {
+            let place = match (item, offsets.get(index)) {
+                (Item::Sketch(_), Some(offset)) => format!("{source}: line {}", offset + warning.line),
+                _ => format!("{place}: line {} of the sketch", warning.line),
+            };
+            writeln!(streams.err, "lightcone: {place}: {}", warning.text)?;
+        }
         item.story(registry).or_else(|why| Failure::bad(format!("{place}: {why}")))?;
     }
     Ok((lecture, places))

@@ -5,6 +5,7 @@
 mod binary;
 mod brought;
 mod check;
+mod class;
 mod common;
 mod draw;
 mod explore;

@@ -12,6 +12,7 @@ use lightcone_web::parts::button::Button;
 use lightcone_web::{dom, keep};
 use yew::prelude::*;
 
+use super::deck::registry;
 use super::export::Export;
 use super::player::LAST;
 use super::{Spot, go, href, parse, read};
@@ -228,6 +229,16 @@ fn row(address: &str, (place, count): (usize, usize), item: &Item, edit: Option<
                 <button type="button" class="button quiet" aria-label={from_here.clone()} title={from_here} onclick={presenting(address, (number, 0))}>{ icon(Sign::Screen) }</button>
                 { buttons }
             </div>
+            { warnings(item) }
         </li>
+    }
+}
+
+fn warnings(item: &Item) -> Html {
+    let warnings = item.warnings(&registry());
+    html! {
+        <div class="small item-warnings" role="note" aria-label="Warnings" hidden={warnings.is_empty()}>
+            { for warnings.iter().map(|it| html! { <p>{ format!("Line {} of the sketch: {}.", it.line, it.text) }</p> }) }
+        </div>
     }
 }
