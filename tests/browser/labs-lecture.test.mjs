@@ -27,7 +27,7 @@ test("a clicker goes through a lab step by step, asks, answers, and goes the sam
   }
   assert.equal(await page.locator(".text").isVisible(), false);
   await shows(page, "Everybody waits", "tell");
-  await page.getByText("At the beginning nobody leads.", { exact: true }).waitFor();
+  await page.locator(".caption-lab").getByText("At the beginning nobody leads.").waitFor();
   const textSize = () => page.locator(".caption-told").evaluate((told) => Number.parseFloat(getComputedStyle(told).fontSize));
   const size = await textSize();
   assert.ok(size >= 22, `${size} px`);

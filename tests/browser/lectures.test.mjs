@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 
-import { openLesson, ready } from "./hands.mjs";
+import { openLesson, ready, until } from "./hands.mjs";
 import { open, screenshot } from "./harness.mjs";
 
 const LABS = ["clocks/lamport", "elect/bully", "raft/election/2", "net/two-generals", "prod/littles-law"];
@@ -213,4 +213,25 @@ test("a lesson, a sketch and a practice step join a lecture, and the clicker fil
   await page.locator(".blank.right").first().waitFor();
   assert.equal(await first.inputValue(), "1");
   assert.equal(await page.locator(".exercise img").getAttribute("alt"), asked);
+});
+
+test("a slide holds all that its question needs", async (t) => {
+  const { page, shot } = await open(t, { url: "labs/#lecture/course-15/5.1", viewport: { width: 1280, height: 720 } });
+  const text = page.locator(".caption-told");
+  for (const [spot, words] of [["5.1", "switched off"], ["5.4", "switched off"], ["4.12", "begins its term with an empty entry"], ["4.7", "Each append carries"]]) {
+    await page.evaluate((spot) => (location.hash = `#lecture/course-15/${spot}`), spot);
+    await at(page, spot);
+    await text.getByText(words).waitFor();
+    await until(() => text.evaluate((it) => it.scrollHeight <= it.clientHeight), `all text of ${spot} in sight`);
+  }
+  const last = page.frameLocator("iframe").locator('[data-log="G"]');
+  await until(() => last.evaluate((row) => row.getBoundingClientRect().bottom <= innerHeight), "the seventh log in sight");
+  await shot("lecture-seven-logs");
+});
+
+test("the outline names the lines that a sketch skips", async (t) => {
+  const { page, shot } = await open(t, { url: "labs/#lectures" });
+  await drop(page, "ping.lecture", Buffer.from("sketch\n  sequenceDiagram\n  P->>Q: ping\n  Q=>P: pong\n"));
+  await page.getByText("Line 3 of the sketch: skipped `Q=>P: pong`").waitFor();
+  await shot("lecture-warning");
 });

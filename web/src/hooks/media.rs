@@ -43,10 +43,12 @@ fn window_hall_px() -> f64 {
     hall_px((px(window().inner_width()), px(window().inner_height())), dom::is_framed())
 }
 
-/// The same for a window of this width and height. Below a lab's frame, its question has a part of the screen.
+/// The same for a window of this width and height. A lab's frame shares the screen with the text below it or beside it.
 pub fn hall_px((width, height): (f64, f64), is_framed: bool) -> f64 {
-    let usual = if is_framed { 400.0 } else { 720.0 };
-    (PRESENTER_TEXT_PX * (width / 1_280.0).min(height / usual)).max(PRESENTER_TEXT_PX).round()
+    let scale = |usual_width: f64, usual_height: f64| (width / usual_width).min(height / usual_height);
+    let scale =
+        if is_framed { scale(1_280.0, 400.0).max(scale(900.0, 720.0)) } else { scale(1_280.0, 720.0) };
+    (PRESENTER_TEXT_PX * scale.max(1.0)).round()
 }
 
 /// A narrow window, such as a phone's.

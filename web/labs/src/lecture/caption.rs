@@ -1,6 +1,7 @@
-//! The lecture caption below the diagram.
+//! The text of a lab's slide.
 
-use lightcone_labs::{Beat, Prediction, Step, Task, TaskKind, summed_up};
+use lightcone_labs::{Beat, Lab, Prediction, Step, Task, TaskKind};
+use lightcone_lectures::intro;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::stage;
@@ -13,7 +14,8 @@ use yew::prelude::*;
 use crate::course::Known;
 use crate::lab::controls::Controls;
 use crate::lab::page::tables;
-use crate::lab::prose::marked;
+use crate::lab::prose::{marked, unlinked};
+use crate::lecture::fit::use_fit;
 use crate::lecture::{Command, Lecturing};
 
 /// Properties of [`Caption`].
@@ -23,6 +25,9 @@ pub struct Props {
     pub known: Known,
     /// The step, from 0.
     pub step: usize,
+    /// The step at which the lecture enters the lab.
+    #[prop_or_default]
+    pub first_step: usize,
     /// What is shown of it.
     pub beat: Beat,
     /// Whether the reader has edited this step's run, which the lecture does not show.
@@ -38,16 +43,17 @@ pub struct Props {
     pub leads_on: bool,
 }
 
-/// What the audience reads below the diagram, and what lies over all.
+/// A slide's text and buttons, the dark screen and the red dot.
 #[component]
 pub fn Caption(props: &Props) -> Html {
-    let Props { known, step, beat, is_edited, controls, lecturing, onrun, leads_on } = props;
+    let Props { known, step, first_step, beat, is_edited, controls, lecturing, onrun, leads_on } = props;
     let lab = &known.lab;
     // The runs that answer are computed once.
     let right = use_memo((known.clone(), *step), |(known, step)| {
         stage::answers(&known.lab, *step).unwrap_or_default()
     });
     let deeds = use_memo((known.clone(), *step), |(known, step)| deeds(known, *step));
+    let text = use_fit((known.clone(), *step, *beat, *is_edited, lecturing.detour.is_some()));
     let Some(of) = lab.steps.get(*step) else { return html! { <section /> } };
     let beats = of.beats();
     let is_last = step + 1 == lab.steps.len() && beats.last() == Some(beat) && lecturing.detour.is_none();
@@ -55,13 +61,14 @@ pub fn Caption(props: &Props) -> Html {
     let notice = if *is_edited { " · This is the lab's own run, without your changes." } else { "" };
     html! {
         <section class="caption-lab" aria-label="Lecture" data-beat={if lecturing.detour.is_some() { "detour" } else { name(*beat) }} data-lecture={if lecturing.lecture.black { "black" } else { "on" }}>
-            <div class="caption-told" aria-live="polite">
+            <div ref={text} class="caption-told" aria-live="polite" tabindex="0">
                 if let Some(happened) = &lecturing.detour {
                     <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
                     <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
                 } else {
                     <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
                     <h1>{ &of.title }</h1>
+                    { prose(lab, (*step, *first_step), *beat) }
                     if *beat == Beat::Table {
                         <div class="tables">{ tables(known, *step, onrun) }</div>
                     } else {
@@ -90,6 +97,23 @@ fn name(beat: Beat) -> &'static str {
     }
 }
 
+/// The step's whole text. A question or a task refers to it, so it stays in sight until the answer or the solution.
+fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat) -> Html {
+    let step = &lab.steps[place];
+    let opens_step = step.beats().first() == Some(&beat);
+    if !opens_step && !matches!(beat, Beat::Ask | Beat::Goal) {
+        return html! { <div hidden=true /> };
+    }
+    let intro = intro(lab, place, first_step);
+    html! {
+        <div class="caption-prose">
+            <p class="caption-intro" hidden={place > 0 || !opens_step}>{ marked(lab.lead()) }</p>
+            <div class="caption-intro" hidden={intro.is_empty()}>{ unlinked(&intro) }</div>
+            { unlinked(&step.prose) }
+        </div>
+    }
+}
+
 fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
     match (beat, &step.prediction, &step.task) {
         (Beat::Ask, Some(question), _) => choices(question, None),
@@ -101,7 +125,7 @@ fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html
                 <ul class="caption-deeds">{ for deeds.iter().map(|deed| html! { <li key={deed.clone()}>{ icon(Sign::Check) }<span>{ deed }</span></li> }) }</ul>
             </>
         },
-        _ => html! { <p>{ summed_up(&step.prose) }</p> },
+        _ => html! { <p hidden=true /> },
     }
 }
 

@@ -1,10 +1,11 @@
-//! Lecture mode for a lab: the diagram with large captions below it, advanced one press at a time.
+//! Lecture mode for a lab: the diagram with the step's text in large letters, advanced one press at a time.
 //!
 //! The run is the lab's own, whatever has been done to it at home, and nothing that is shown counts as done. An edit
 //! before the audience is a detour. What the sandbox's own lecture has (dark screen, red dot, the window with notes) is used from there.
 
 pub mod caption;
 pub mod detour;
+mod fit;
 pub mod notes;
 
 use lightcone_labs::Beat;

@@ -24,6 +24,8 @@ pub struct LabProps {
     pub known: Known,
     /// The step, from 0.
     pub step: usize,
+    /// The step at which the lecture enters the lab.
+    pub first_step: usize,
     /// What is shown of it.
     pub beat: Beat,
     /// The playhead of the sandbox.
@@ -53,7 +55,7 @@ pub fn LabPart(props: &LabProps) -> Html {
         <>
             <div class="lecture-charts" hidden={charts.is_none()}>{ charts }</div>
             <div class="caption-place">
-                <Caption known={known.clone()} {step} {beat} is_edited=false {controls} lecturing={lecturing.clone()} {onrun} />
+                <Caption known={known.clone()} {step} first_step={props.first_step} {beat} is_edited=false {controls} lecturing={lecturing.clone()} {onrun} />
             </div>
         </>
     }

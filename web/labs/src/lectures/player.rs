@@ -97,7 +97,7 @@ fn Player(props: &PlayerProps) -> Html {
         }
         Content::Lab(known, beats) => {
             let (step, beat) = beats[spot.1];
-            html! { <LabPart {key} {known} {step} {beat} {now} {frame} {moved} lecturing={lecturing.clone()} /> }
+            html! { <LabPart {key} {known} {step} first_step={beats[0].0} {beat} {now} {frame} {moved} lecturing={lecturing.clone()} /> }
         }
         Content::Story(_) => {
             html! { <StoryPart {key} deck={deck.clone()} spot={*spot} {place} {now} lecturing={lecturing.clone()} /> }
