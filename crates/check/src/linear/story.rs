@@ -25,11 +25,8 @@ pub(super) fn explain(history: &History, calls: &[Call], smallest: &Smallest, mo
     };
     let phenomenon = story.impossible_read().or_else(|| story.old_read()).or_else(|| story.same_change());
     let phenomenon = phenomenon.or_else(|| story.two_texts()).or_else(|| story.holders());
-    let (anomaly, text) = match phenomenon {
-        _ if let Some(text) = story.wrong_cas() => (phenomenon.map(|(anomaly, _)| anomaly), text),
-        Some((anomaly, text)) => (Some(anomaly), text),
-        None => (None, story.lead().unwrap_or_default() + &story.all()),
-    };
+    let (anomaly, text) = phenomenon.unzip();
+    let text = story.wrong_cas().or(text).unwrap_or_else(|| story.lead().unwrap_or_default() + &story.all());
     let edge = |link: &Link| {
         let operation = |at: u32| &history.operations[place(at) as usize];
         let read = match link.why {
