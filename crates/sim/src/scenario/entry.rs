@@ -9,21 +9,31 @@ use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
 use crate::ids::{BadId, EntryId, excerpt};
-use crate::scenario::{Entry, KINDS, kinds, shorthand};
+use crate::scenario::{Entry, KINDS, kinds, shorthand, spelling};
 use crate::time::Ns;
 
 /// The fields of what is written as one object, each until it has been read.
 pub(crate) struct Fields {
     pub what: String,
     pub rest: Map<String, Value>,
+    /// The names that were looked for in vain. A field that is left over may be a misspelling of one.
+    absent: Vec<String>,
 }
 
 pub(crate) type Read<T> = Result<T, String>;
 
 impl Fields {
+    pub fn new(what: String, rest: Map<String, Value>) -> Fields {
+        Fields { what, rest, absent: Vec::new() }
+    }
+
     /// What stands in a field, if anything does.
     pub fn take(&mut self, name: &str) -> Option<Value> {
-        self.rest.remove(name).filter(|value| !value.is_null())
+        let value = self.rest.remove(name);
+        if value.is_none() {
+            self.absent.push(name.to_owned());
+        }
+        value.filter(|value| !value.is_null())
     }
 
     fn missing<T>(&self, name: &str) -> Read<T> {
@@ -101,10 +111,9 @@ impl Fields {
 
     /// Whether all has been read.
     pub fn end(&self) -> Read<()> {
-        match self.rest.keys().next() {
-            Some(name) => Err(format!("`{}` has no field `{}`", self.what, excerpt(name))),
-            None => Ok(()),
-        }
+        let Some(name) = self.rest.keys().next() else { return Ok(()) };
+        let hint = spelling::hint(name, &self.absent.iter().map(String::as_str).collect::<Vec<_>>());
+        Err(format!("`{}` has no field `{}`{hint}", self.what, excerpt(name)))
     }
 }
 
@@ -125,7 +134,7 @@ impl<'de> Deserialize<'de> for Entry {
                 )));
             }
         };
-        Fields { what, rest }.entry().map_err(serde::de::Error::custom)
+        Fields::new(what, rest).entry().map_err(serde::de::Error::custom)
     }
 }
 
@@ -165,6 +174,8 @@ mod tests {
             error(r#"{"id":1,"at":0,"do":"crash","node":"A","op":"x"}"#)
                 .contains("`crash` has no field `op`")
         );
+        let misspelt = error(r#"{"id":1,"at":0,"do":"cut","from":"A","to":"B","untill":5}"#);
+        assert!(misspelt.contains("has no field `untill` (did you mean `until`?)"), "{misspelt}");
         assert!(error(r#"{"id":1,"at":0,"do":"explode"}"#).contains("one of crash, crash-inside"));
         assert!(error(r#"{"id":1,"at":0,"do":"crash","node":"A","why":1}"#).contains("why"));
     }

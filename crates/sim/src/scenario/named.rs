@@ -58,7 +58,7 @@ impl Description {
         let is_timer = entry.get("timer").is_some();
         let (field, placeholder) = if is_timer { ("timer", "A@1") } else { ("message", "A#1") };
         let Some(Value::Object(object)) = entry.get_mut(field) else { return Ok(None) };
-        let mut fields = Fields { what: field.to_owned(), rest: std::mem::take(object) };
+        let mut fields = Fields::new(field.to_owned(), std::mem::take(object));
         entry[field] = placeholder.into();
         let mut node = |name| fields.id(name).and_then(|node| fields.must(name, node));
         let (node, receiver) =

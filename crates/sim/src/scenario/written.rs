@@ -161,7 +161,7 @@ pub(super) fn object<'de, D: Deserializer<'de>, T>(
     what: &str,
     read: fn(&mut Fields) -> Read<T>,
 ) -> Result<T, D::Error> {
-    let mut fields = Fields { what: what.to_owned(), rest: Map::deserialize(from)? };
+    let mut fields = Fields::new(what.to_owned(), Map::deserialize(from)?);
     let found = read(&mut fields).and_then(|found| fields.end().map(|()| found));
     found.map_err(serde::de::Error::custom)
 }
