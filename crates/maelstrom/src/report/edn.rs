@@ -57,10 +57,10 @@ fn text(to: &mut Formatter<'_>, text: &str, as_keyword: bool) -> fmt::Result {
 
 impl Display for Edn<'_> {
     fn fmt(&self, to: &mut Formatter<'_>) -> fmt::Result {
+        if let Some(number) = numbers::long(self.value) {
+            return write!(to, "{number}{}", if numbers::is_integer(self.value) { 'N' } else { 'M' });
+        }
         match self.value {
-            value if let Some(number) = numbers::long(value) => {
-                write!(to, "{number}{}", if numbers::is_integer(value) { 'N' } else { 'M' })
-            }
             Value::Null => to.write_str("nil"),
             Value::Bool(_) | Value::Number(_) => write!(to, "{}", self.value),
             Value::String(value) => text(to, value, self.style == Style::Keyword),
