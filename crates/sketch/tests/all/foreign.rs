@@ -224,3 +224,14 @@ fn a_log_that_quotes_an_arrow_or_a_diagram_stays_a_log() {
         assert!(!is_surely_sketch("-", log), "{log}");
     }
 }
+
+#[test]
+fn doubtful_plantuml_that_a_release_opened_opens_with_a_warning() {
+    for body in
+        ["digraph g {\nA -> B;\n}", "!ifdef NEVER\nA -> B", "!procedure $unused()\nA -> B\n!endprocedure"]
+    {
+        let text = format!("@startuml\n{body}\n@enduml");
+        assert_eq!(Sketch::read(&text).unwrap().items.len(), 1, "{body}");
+        assert!(warned(&text).contains(&2), "{body}");
+    }
+}

@@ -54,6 +54,14 @@ pub(super) fn read(sequence: &mut Sequence, source: &[Line], bytes_left: &mut us
             result => result?,
         }
     }
+    // Saved links hold such texts, and must open.
+    let is_directive = |(_, text): &&Line| text.starts_with('!');
+    if let Some((number, _)) = source.iter().find(is_directive).filter(|_| sequence.sketch.nodes.is_empty()) {
+        sequence.line = *number;
+        sequence.warn("the preprocessor leaves nothing to draw, so its lines are ignored".to_owned());
+        let plain: Vec<Line> = source.iter().filter(|line| !is_directive(line)).cloned().collect();
+        return read(sequence, &plain, bytes_left);
+    }
     Ok(())
 }
 
@@ -151,6 +159,9 @@ impl Reader<'_> {
             "note" | "hnote" | "rnote" => self.note(rest, lines)?,
             "return" => self.reply(rest, line)?,
             "autoactivate" => self.is_autoactivating = rest.eq_ignore_ascii_case("on"),
+            "digraph" => {
+                self.sequence.skip(line, "this is a graph of Graphviz, and its edges are drawn as messages")
+            }
             "ref" => {
                 self.sequence.skip(line, "the messages that it refers to are missing");
                 if split_label(rest).is_none() {
