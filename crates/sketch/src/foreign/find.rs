@@ -47,8 +47,10 @@ pub(super) fn blocks(text: &str) -> Vec<Block<'_>> {
             has_prose |= !line.is_empty() && !is_setting;
             continue;
         };
+        let is_code = starts_with_any(opener, &FENCES) || (opener.is_empty() && !has_prose);
         let frame = Frame {
             dialect,
+            closers: if is_code { &FENCES } else { &CLOSERS },
             opener: std::mem::take(&mut opener),
             is_quoted: whole.trim_start().starts_with('>'),
             is_indented: !is_set_apart && starts_with_any(whole, &["   ", "\t"]),
@@ -67,6 +69,8 @@ struct Frame<'a> {
     dialect: Dialect,
     /// The line with its fence or tag; may be empty.
     opener: &'a str,
+    /// The beginnings of lines that end a Mermaid diagram.
+    closers: &'a [&'a str],
     is_quoted: bool,
     /// Only indentation parts it from the prose.
     is_indented: bool,
@@ -102,7 +106,7 @@ impl Frame<'_> {
         let is_closed = match self.dialect {
             Dialect::Mermaid => {
                 let is_outdented = self.is_indented && whole.starts_with(|c: char| !c.is_whitespace());
-                (starts_with_any(line, &CLOSERS) || is_outdented)
+                (starts_with_any(line, self.closers) || is_outdented)
                     && !line.contains("->>")
                     && !line.starts_with("%%")
             }

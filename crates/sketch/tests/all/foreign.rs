@@ -235,3 +235,12 @@ fn doubtful_plantuml_that_a_release_opened_opens_with_a_warning() {
         assert!(warned(&text).contains(&2), "{body}");
     }
 }
+
+#[test]
+fn a_line_of_dots_does_not_end_a_mermaid_diagram() {
+    let bare = "sequenceDiagram\nA->>B: x\n....\nB->>A: y\n";
+    for (text, line) in [(bare.to_owned(), 3), (format!("Prose\n```mermaid\n{bare}```"), 5)] {
+        assert_eq!(Sketch::read(&text).unwrap().items.len(), 2);
+        assert_eq!(warned(&text), [line]);
+    }
+}
