@@ -18,6 +18,7 @@ mod query;
 mod recorder;
 mod stretch;
 mod tally;
+mod targets;
 mod windows;
 
 pub use change::{changed, fitted, get, merge, set};

@@ -7,8 +7,9 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::change::{changed, fitted, protocol, set};
 use crate::chart::{Chart, Kind, Variant};
-use crate::query::{By, Quantity, Query, name_of, tier_of};
+use crate::query::{By, Quantity, Query};
 use crate::recorder::{Readings, Recorder, Series};
+use crate::targets;
 use crate::windows::Windows;
 
 /// A chart has at most so many runs and quantities.
@@ -183,17 +184,8 @@ impl Plan {
     /// A warning if the script hits different servers in different runs, as it does when a sweep changes a tier's `count`.
     pub fn moved_target(&self) -> Option<String> {
         let pairs = self.cases.windows(2).filter(|pair| pair[0].variant == pair[1].variant);
-        pairs.map(|pair| (&pair[0].scenario, &pair[1].scenario)).filter(|(one, next)| one.names != next.names).find_map(|(one, next)| {
-            one.script.iter().find_map(|entry| {
-                let fields = serde_json::to_value(entry).ok()?;
-                let mut nodes = ["node", "from", "to"].into_iter().filter_map(|key| fields[key].as_str()?.parse().ok());
-                let node = nodes.find(|&node| tier_of(one, node) != tier_of(next, node))?;
-                Some(format!(
-                    "script entry {} hits `{}` in one run and `{}` in the next. List its tier before the one that grows",
-                    entry.id, name_of(one, node), name_of(next, node)
-                ))
-            })
-        })
+        let pairs = pairs.map(|pair| (&pair[0].scenario, &pair[1].scenario));
+        pairs.filter(|(one, next)| one.names != next.names).find_map(|(one, next)| targets::moved(one, next))
     }
 
     /// Why each quantity that has no point in these readings has none, unless [`Plan::undecided`] says so.

@@ -67,7 +67,7 @@ impl BareTimes {
     fn check(&mut self, place: &str, time: Ns, least: Ns) {
         if Ns::ZERO < time && time < least {
             self.warnings.push(format!(
-                "{place} is {time}: a number without a unit means nanoseconds. For milliseconds, write \"{}ms\"",
+                "{place} is {time}: a number without a unit means nanoseconds. If you meant milliseconds, write \"{}ms\"",
                 time.0
             ));
         }

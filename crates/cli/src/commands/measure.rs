@@ -30,7 +30,6 @@ const SUMMARY: [&str; 16] = [
     "goodput",
     "errors",
     "errors:by=outcome",
-    "undecided",
     "attempts",
     "mean",
     "median",
@@ -39,6 +38,7 @@ const SUMMARY: [&str; 16] = [
     "p99.9",
     "max",
     "waited:by=tier",
+    "undecided",
 ];
 const CURVES: [&str; 4] = ["load", "goodput", "median", "p99"];
 

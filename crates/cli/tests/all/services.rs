@@ -194,3 +194,11 @@ fn names_stand_for_nodes_once_the_flags_have_set_the_tiers() {
             .contains("hits `DB` in one run and `user_db 2` in the next")
     );
 }
+
+#[test]
+fn a_sweep_warns_if_a_fault_of_a_whole_tier_misses_the_added_servers() {
+    let script = json!([{ "at": "1s", "do": "crash", "node": "web" }]);
+    let file = system("grows", json!([{ "name": "web", "count": 2 }]), json!({ "script": script }));
+    let output = lightcone(&["measure", file.path(), "--sweep", "tiers.web.count=2,3"]);
+    assert!(output.err.contains("does not hit the servers that the sweep adds to `web`"), "{}", output.err);
+}
