@@ -47,6 +47,10 @@ pub(crate) fn apply(
         };
         let (path, value) = (path_in(key, &usual), lightcone_hunt::setting_value(value));
         let Some(name) = path.strip_prefix("params.").and_then(|path| path.split('.').next()) else {
+            // Like `--nodes`, this counts both before and after the scenario is fitted.
+            if path == "nodes" {
+                set(scenario, entry, setting, &path, value.clone())?;
+            }
             others.push((setting, path, value));
             continue;
         };

@@ -57,7 +57,15 @@ pub(super) fn run(
         return Failure::bad(format!("--time is {time}. Give it a unit, as in 30s"));
     }
     let source = source::open(registry, &args.source, streams)?;
-    let fixed = fixed(&source, &args);
+    let paths = set_paths(&source, &args);
+    let is_drawn =
+        |path: &&String| ["network", "faults", "clocks", "until"].iter().any(|part| path.starts_with(part));
+    if let Some(path) = paths.iter().find(is_drawn).filter(|_| args.replay.is_none()) {
+        return Failure::bad(format!(
+            "--set {path} is only for --replay: a hunt chooses the network, faults, clocks and length of each run"
+        ));
+    }
+    let fixed = fixed(&source, &args, &paths);
     let hunt = Hunt::new(source.entry, source.document.scenario.clone(), fixed)?.beyond(args.beyond);
     let report = if args.replay.is_some() {
         replay(source, &hunt, args.beyond)?
@@ -76,14 +84,17 @@ pub(super) fn run(
     Ok(if report.found.is_some() { Code::Violated } else { Code::Fine })
 }
 
+/// The paths into the scenario that `--set` changes.
+fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
+    let keys = args.source.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0));
+    keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect()
+}
+
 /// A file or a link fixes all that it states. With a protocol's name, only the flags fix something.
-fn fixed(source: &Source<'_>, args: &HuntArgs) -> Fixed {
+fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> Fixed {
     if args.source.scenario != source.entry.name {
         return Fixed::all(&source.document.scenario);
     }
-    let keys = args.source.settings.iter().filter_map(|setting| Some(setting.split_once('=')?.0));
-    let paths: Vec<String> =
-        keys.map(|key| crate::settings::path_in(key, &source.document.scenario.params)).collect();
     let params = paths.iter().filter_map(|path| path.strip_prefix("params.")?.split('.').next());
     Fixed {
         params: params.chain([TRANSPORT]).map(str::to_owned).collect(),

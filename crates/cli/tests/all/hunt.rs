@@ -161,3 +161,9 @@ fn a_client_that_restarts_begins_another_session() {
     assert_eq!(as_one.code, 1, "{history}");
     assert_eq!(lightcone_reading(&restarted, &["hunt", "--replay", "-"]).code, 0);
 }
+
+#[test]
+fn a_setting_that_the_hunt_would_overwrite_is_refused() {
+    let output = lightcone(&["hunt", "raft", "--runs", "1", "--set", "network.loss_ppm=1000"]);
+    assert!(output.code == 2 && output.err.contains("only for --replay"), "{}", output.err);
+}
