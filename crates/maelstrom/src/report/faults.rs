@@ -20,7 +20,7 @@ fn nemesis(fault: &Fault) -> Nemesis {
 }
 
 /// Whether a fault touched a message. The journal does not say why a message was late, so `reorder` counts any late one.
-fn touches(fault: &Fault, message: &Message) -> bool {
+fn touches(record: &Record, fault: &Fault, message: &Message) -> bool {
     let &Message { src, dest, sent, fate, .. } = message;
     match (&fault.kind, fate) {
         (FaultKind::Partition { cut, .. }, Fate::Lost(at, Loss::Partition)) => {
@@ -31,7 +31,8 @@ fn touches(fault: &Fault, message: &Message) -> bool {
         (FaultKind::Loss(_), Fate::Lost(at, Loss::Random)) => fault.is_active(at),
         (FaultKind::Duplicate(_), _) => fault.is_active(sent) && message.copy_delivered.is_some(),
         (FaultKind::Reorder(share), Fate::Delivered(at)) => {
-            *share > 0.0 && fault.is_active(sent) && at.saturating_sub(sent) >= LEAST_DETOUR
+            let latency = record.test.latency.as_nanos() as Nanos;
+            *share > 0.0 && fault.is_active(sent) && at.saturating_sub(sent) >= latency + LEAST_DETOUR
         }
         _ => false,
     }
@@ -51,8 +52,8 @@ pub(super) fn without_effect(record: &Record) -> Vec<String> {
         return Vec::new();
     }
     let has_effect = |fault: &Fault| match nemesis(fault) {
-        Nemesis::Kill | Nemesis::Pause => record.journal.messages.iter().any(|it| touches(fault, it)),
-        _ => record.between_nodes().any(|(_, it)| touches(fault, it)),
+        Nemesis::Kill | Nemesis::Pause => record.journal.messages.iter().any(|it| touches(record, fault, it)),
+        _ => record.between_nodes().any(|(_, it)| touches(record, fault, it)),
     };
     let sentence = |kind: Nemesis| {
         let effect = match kind {
@@ -93,7 +94,7 @@ pub(super) fn lost(record: &Record, message: &Message) -> String {
 
 /// A sentence on the fault that lost a message.
 pub(super) fn behind(record: &Record, message: &Message) -> Option<String> {
-    record.faults.iter().find(|fault| touches(fault, message)).map(|fault| meanwhile(record, fault))
+    record.faults.iter().find(|fault| touches(record, fault, message)).map(|fault| meanwhile(record, fault))
 }
 
 pub(super) fn meanwhile(record: &Record, fault: &Fault) -> String {
