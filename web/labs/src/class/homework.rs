@@ -95,12 +95,8 @@ impl Reducible for Desk {
         let mut desk = Desk { refusal: None, ..(*self).clone() };
         let (inner, outer): (Vec<_>, Vec<_>) =
             files.into_iter().flat_map(Upload::unpack).partition(|file| file.path.contains('/'));
-        for file in outer {
+        for file in outer.into_iter().chain(inner) {
             desk.open(file);
-        }
-        for file in inner {
-            // An assignment in a folder or an archive can be a student's upload, so it never replaces the lecturer's.
-            if desk.text.is_some() { desk.add_hand_in(file) } else { desk.open(file) }
         }
         Rc::new(desk)
     }
@@ -112,6 +108,14 @@ impl Desk {
         let text =
             bytes.and_then(|bytes| lightcone_decode::text(bytes).ok()).map(|text| text.text.into_owned());
         let Some(text) = text.filter(|text| Assignment::is_one(text)) else { return self.add_hand_in(file) };
+        // An assignment in a folder or an archive can be a student's upload, so it never replaces the lecturer's.
+        if let Some(open) = self.text.as_ref().filter(|_| file.path.contains('/')) {
+            if *open != text {
+                self.refusal =
+                    Some(format!("{} is another assignment. To grade by it, open it on its own.", file.path));
+            }
+            return self.add_hand_in(file);
+        }
         match Assignment::read(&text) {
             Ok(_) => {
                 store(KEPT, Some(&text));
