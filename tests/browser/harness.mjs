@@ -52,6 +52,7 @@ export async function open(
   const [context, base] = await Promise.all([newContext(options), address()]);
   context.setDefaultTimeout(PATIENCE);
   if (routed) await context.route("**/no-such-file", (route) => route.continue());
+  if (!inFirefox) await context.addInitScript(pinOrderOfChoices);
   const problems = [];
   context.on("page", (page) => watch(page, problems));
   t.after(async () => {
@@ -67,6 +68,15 @@ export async function open(
 }
 
 after(stop);
+
+/** Runs in each page. A reader's order of choices is random, and a test must not be. */
+function pinOrderOfChoices() {
+  try {
+    if (location.pathname.endsWith("/labs/")) localStorage["lightcone.seed"] ??= "1";
+  } catch {
+    // Without storage, the order is fixed anyway.
+  }
+}
 
 function watch(page, problems) {
   page.on("pageerror", (error) => {
