@@ -149,7 +149,7 @@ test("a doubtful file opens with warnings, and its chart says how many calls are
   const warnings = page.getByRole("region", { name: "Charts" }).getByRole("list", { name: "Warnings" });
   await warnings.getByText(/work is 50 ns/).waitFor();
   await pause(page);
-  await page.locator(".plot-picture").getByText(/^Undecided at the end: 2\d of 40 calls/).waitFor();
+  await page.locator(".plot-picture").getByText(/^Undecided \d+\ss after the end: 2\d of 40 calls/).waitFor();
   const { panel, write, pick } = await setup(page);
   await panel.getByText(/jitter has no effect without backoff/).waitFor();
   await shot("load-warnings");

@@ -178,7 +178,14 @@ impl Plan {
         details.retain(|detail| !detail.is_empty());
         let most = if readings.len() > 1 { "up to " } else { "" };
         let noun = if query.is_at_servers() { "requests" } else { "calls" };
-        Some(format!("Undecided at the end: {most}{undecided} of {begun} {noun} ({})", details.join(", ")))
+        let when = match self.chart.to {
+            Some(to) if to < case.scenario.until => format!("{} after", case.scenario.until.since(to)),
+            _ => "at".to_owned(),
+        };
+        Some(format!(
+            "Undecided {when} the end: {most}{undecided} of {begun} {noun} ({})",
+            details.join(", ")
+        ))
     }
 
     /// A warning if the script hits different servers in different runs, as it does when a sweep changes a tier's `count`.
