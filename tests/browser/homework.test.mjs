@@ -162,7 +162,7 @@ test("a student is asked before a change of name, and leaves nothing to the next
   const tried = (count) => page.getByText(`You have tried ${count} of 7.`).waitFor();
   await name.fill("Emile");
   await fillClocks(page);
-  for (const [typed, choice, count] of [["Émile", "Keep the name", 1], ["Émile", "Change name", 0], ["emile", "Change name", 1]]) {
+  for (const [typed, choice, count] of [["Émile", "and my answers", 1], ["Émile", "Change name", 0], ["emile", "Change name", 1]]) {
     await name.fill(typed);
     await page.getByRole("button", { name: "Hand in", disabled: true }).waitFor();
     await shot("homework-rename");

@@ -155,7 +155,7 @@ fn name_field(draft: &Draft, new_name: &UseStateHandle<Option<String>>, change: 
         <div class="note">
             <p>{ format!("Your exercises were made for the name “{old}”. Another spelling gets other exercises. Your answers in labs stay, and the old name brings its exercises and answers back.") }</p>
             <div class="row">
-                <button type="button" class="button strong" onclick={choose(draft.name.clone())}>{ "Keep the name and my answers" }</button>
+                <button type="button" class="button strong" onclick={choose(draft.name.clone())}>{ format!("Keep “{old}” and my answers") }</button>
                 <button type="button" class="button" disabled={tidy(&typed).is_empty()} onclick={choose(typed.clone())}>{ "Change name and exercises" }</button>
             </div>
         </div>

@@ -66,7 +66,7 @@ pub fn Caption(props: &Props) -> Html {
                     <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
                     <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
                 } else {
-                    <p class="caption-step">{ format!("{} · {} of {}", lab.title, step + 1, lab.steps.len()) }<span>{ notice }</span></p>
+                    <p class="caption-step">{ format!("{} · ", lab.title) }<span class="caption-count">{ format!("{} of {}", step + 1, lab.steps.len()) }</span><span>{ notice }</span></p>
                     <h1>{ &of.title }</h1>
                     { prose(lab, (*step, *first_step), *beat) }
                     if *beat == Beat::Table {
