@@ -4,6 +4,7 @@ pub mod chapter;
 pub mod client;
 pub mod commit;
 pub mod connection;
+pub mod declare;
 pub mod digest;
 pub mod fifo;
 pub mod hunted;
