@@ -7,6 +7,7 @@
 //! a master is elected is left out: it is A.)
 
 use itertools::Itertools;
+use lightcone_kit::params;
 use lightcone_kit::readings::{ms, signed};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -16,7 +17,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{ClockSpec, Latency, Scenario};
 use lightcone_sim::sorted::{Map, sort};
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 /// The master.
 pub const MASTER: NodeId = NodeId::server(0);
@@ -27,23 +27,14 @@ pub struct Berkeley {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// From one round to the next.
-    pub period: Ns,
-    /// How long the master waits for answers.
-    pub wait: Ns,
-    /// Clocks of which two are further apart than this (γ) do not count together.
-    pub gamma: Ns,
-    /// By how much a clock drifts at most, in parts per million: what the monitor allows for.
-    pub rho_ppm: u32,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { period: Ns::s(1), wait: Ns::ms(200), gamma: Ns::ms(100), rho_ppm: 200 }
+params! {
+    pub struct Params {
+        pub period: Ns = Ns::s(1) => "from one round to the next, in ns of local time",
+        pub wait: Ns = Ns::ms(200) => "how long the master waits for answers, in ns of local time",
+        /// The paper's γ.
+        pub gamma: Ns = Ns::ms(100) => "clocks further apart than this are not averaged together, in ns",
+        pub rho_ppm: u32 = 200
+            => "the largest clock drift, in parts per million; only the monitor looks at it",
     }
 }
 
@@ -124,12 +115,7 @@ impl Protocol for Berkeley {
     const NAME: &'static str = "berkeley";
     const TITLE: &'static str = "Berkeley algorithm";
     const SUMMARY: &'static str = "A master averages the clocks that roughly agree, and corrects every clock";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("period", "from one round to the next, in ns of local time"),
-        ("wait", "how long the master waits for answers, in ns of local time"),
-        ("gamma", "clocks further apart than this are not averaged together, in ns"),
-        ("rho_ppm", "the largest clock drift, in parts per million; only the monitor looks at it"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["time"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Berkeley, String> {

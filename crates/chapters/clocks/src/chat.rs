@@ -6,6 +6,7 @@
 //! Distributed System* (1978) has the words, and vector clocks (Fidge; Mattern, both 1988) the means to see it.
 
 use lightcone_kit::list::List;
+use lightcone_kit::params;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
@@ -14,7 +15,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// The protocol.
 #[derive(Debug)]
@@ -22,19 +22,11 @@ pub struct Chat {
     params: Params,
 }
 
-/// How long the friends think.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// At least so long after reading a question, on one's own clock.
-    pub think_min: Ns,
-    /// At most so long.
-    pub think_max: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { think_min: Ns::ms(20), think_max: Ns::ms(120) }
+params! {
+    pub struct Params {
+        pub think_min: Ns = Ns::ms(20)
+            => "the shortest time that a friend thinks about a question, in ns of local time",
+        pub think_max: Ns = Ns::ms(120) => "the longest such time",
     }
 }
 
@@ -72,10 +64,7 @@ impl Protocol for Chat {
     const NAME: &'static str = "chat";
     const TITLE: &'static str = "Chat";
     const SUMMARY: &'static str = "Friends write to all others, and answer what they read";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("think_min", "the shortest time that a friend thinks about a question, in ns of local time"),
-        ("think_max", "the longest such time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["lunch?", "it rains"];
 
     fn new(params: Params, _: Nodes) -> Result<Chat, String> {

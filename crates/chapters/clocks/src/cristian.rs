@@ -7,6 +7,7 @@
 //! differ decides how much of that it is. A round trip that is too long says too little: the node tries again. (The
 //! paper drops the terms in ρ².)
 
+use lightcone_kit::params;
 use lightcone_kit::readings::{ms, signed};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -16,7 +17,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{ClockSpec, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 /// The time server: what its wall clock shows is the time.
 pub const TIME_SERVER: NodeId = NodeId::server(0);
@@ -31,25 +31,14 @@ pub struct Cristian {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// From one synchronisation to the next.
-    pub period: Ns,
-    /// A round trip that takes longer is tried again; zero: any will do.
-    pub accept: Ns,
-    /// How often it is tried again before the shortest so far must do.
-    pub tries: u32,
-    /// The least that a message takes, as far as is known.
-    pub min: Ns,
-    /// By how much a clock drifts at most, in parts per million (the paper's ρ).
-    pub rho_ppm: u32,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { period: Ns::ms(500), accept: Ns::ZERO, tries: 3, min: Ns::ZERO, rho_ppm: 200 }
+params! {
+    pub struct Params {
+        pub period: Ns = Ns::ms(500) => "from one synchronisation to the next, in ns of local time",
+        pub accept: Ns = Ns::ZERO => "a round trip that takes longer is tried again, in ns; 0: any will do",
+        pub tries: u32 = 3 => "how many retries are made before the shortest round trip is used",
+        pub min: Ns = Ns::ZERO => "the shortest known message delay, in ns",
+        /// The paper's ρ.
+        pub rho_ppm: u32 = 200 => "the largest clock drift, in parts per million",
     }
 }
 
@@ -133,13 +122,7 @@ impl Protocol for Cristian {
     const TITLE: &'static str = "Cristian's algorithm";
     const SUMMARY: &'static str =
         "Clocks are set by a time server, and are wrong by half the round trip at most";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("period", "from one synchronisation to the next, in ns of local time"),
-        ("accept", "a round trip that takes longer is tried again, in ns; 0: any will do"),
-        ("tries", "how many retries are made before the shortest round trip is used"),
-        ("min", "the shortest known message delay, in ns"),
-        ("rho_ppm", "the largest clock drift, in parts per million"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["time"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Cristian, String> {

@@ -5,12 +5,10 @@
 //! Replicas tell the others of each write, and now and then of all that they have, so that they come to agree. But what
 //! they agree on is the write of the fastest clock, and that need not be the last one.
 
-use std::fmt;
-use std::str::FromStr;
-
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::readings::{RealTime, ms};
+use lightcone_kit::{operations, params};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Form, Item, Picture};
@@ -19,7 +17,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 /// After how long a client asks the next replica.
 const PATIENCE: Ns = Ns::s(1);
@@ -30,19 +27,12 @@ pub struct LastWriteWins {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// After how long a replica tells another all that it has.
-    pub gossip: Ns,
-    /// Whether a replica stamps a write later than what it has of that key, whatever its clock shows.
-    pub never_before: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { gossip: Ns::ms(500), never_before: false }
+params! {
+    pub struct Params {
+        pub gossip: Ns = Ns::ms(500)
+            => "how often a replica sends all its data to another, in ns of local time",
+        pub never_before: bool = false
+            => "whether a write is stamped later than the replica's current value, whatever its clock shows",
     }
 }
 
@@ -55,27 +45,13 @@ pub enum Op {
     Get(String),
 }
 
-impl FromStr for Op {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Op, &'static str> {
-        let words: Vec<&str> = text.split_whitespace().collect();
-        match words[..] {
-            _ if text.len() > 80 => Err("it must be shorter than that"),
-            ["put", key, value] => Ok(Op::Put(key.to_owned(), value.to_owned())),
-            ["get", key] => Ok(Op::Get(key.to_owned())),
-            _ => Err("it must be `put KEY VALUE` or `get KEY`"),
-        }
+operations! {
+    Op {
+        "put" => Op::Put(key, value),
+        "get" => Op::Get(key),
     }
-}
-
-impl fmt::Display for Op {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Op::Put(key, value) => write!(f, "put {key} {value}"),
-            Op::Get(key) => write!(f, "get {key}"),
-        }
-    }
+    usage: "it must be `put KEY VALUE` or `get KEY`",
+    max_bytes: 80 => "it must be shorter than that",
 }
 
 /// When a write was made, by the clock of the replica that took it; and which one that was, for two at one instant.
@@ -135,13 +111,7 @@ impl Protocol for LastWriteWins {
     const TITLE: &'static str = "Last write wins";
     const SUMMARY: &'static str =
         "Replicas keep the write with the latest timestamp, by clocks that disagree";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("gossip", "how often a replica sends all its data to another, in ns of local time"),
-        (
-            "never_before",
-            "whether a write is stamped later than the replica's current value, whatever its clock shows",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, _: Nodes) -> Result<LastWriteWins, String> {

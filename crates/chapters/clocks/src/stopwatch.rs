@@ -6,6 +6,7 @@
 //! stands still while its machine is suspended, and `core_lag` makes it step back, as faulty hardware can.
 
 use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::params;
 use lightcone_kit::readings::ms;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -28,14 +29,12 @@ pub struct Stopwatch {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// By which clock it measures.
-    pub clock: Measure,
-    /// A fault: the resolver handles answers on another core, whose clocks are behind by so much.
-    pub core_lag: Ns,
+params! {
+    pub struct Params {
+        pub clock: Measure = Measure::default() => "the clock that it measures with: wall, monotonic",
+        pub core_lag: Ns = Ns::ZERO
+            => "a fault: the resolver handles answers on another core, whose clocks are behind by so much, in ns",
+    }
 }
 
 /// A clock to measure a duration by.
@@ -116,13 +115,7 @@ impl Protocol for Stopwatch {
     const NAME: &'static str = "stopwatch";
     const TITLE: &'static str = "Stopwatch";
     const SUMMARY: &'static str = "A node measures how long others take to answer, by one clock or another";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("clock", "the clock that it measures with: wall, monotonic"),
-        (
-            "core_lag",
-            "a fault: the resolver handles answers on another core, whose clocks are behind by so much, in ns",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["resolve example.org"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Stopwatch, String> {

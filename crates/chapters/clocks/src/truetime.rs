@@ -11,6 +11,7 @@ use std::str::FromStr;
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::readings::{RealTime, ms};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -21,7 +22,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{ClockSpec, Scenario, WeightedOp};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 /// After how long a client asks again.
 const PATIENCE: Ns = Ns::s(1);
@@ -34,17 +34,9 @@ pub struct TrueTime {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether servers wait out the uncertainty before they answer.
-    pub commit_wait: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { commit_wait: true }
+params! {
+    pub struct Params {
+        pub commit_wait: bool = true => "whether servers wait out the uncertainty before they answer",
     }
 }
 
@@ -146,8 +138,7 @@ impl Protocol for TrueTime {
     const TITLE: &'static str = "TrueTime";
     const SUMMARY: &'static str =
         "Servers order transactions by clocks alone, and wait out the clocks' uncertainty";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("commit_wait", "whether servers wait out the uncertainty before they answer")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["commit T1", "commit T2"];
 
     fn new(params: Params, _: Nodes) -> Result<TrueTime, String> {

@@ -13,6 +13,7 @@ use std::cmp::Ordering;
 
 use itertools::Itertools;
 use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_kit::params;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -33,21 +34,14 @@ pub struct BenOr {
     servers: u16,
 }
 
-/// What the processes have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What each process begins with, a digit each, 0 or 1; those beyond begin with 0.
-    pub inputs: String,
-    /// What a process does of which nobody proposed anything.
-    pub coin: Coin,
-    /// After so many rounds a process gives up. 0: never.
-    pub rounds: u32,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { inputs: "001".to_owned(), coin: Coin::Flip, rounds: 0 }
+params! {
+    /// What the processes have agreed on beforehand.
+    pub struct Params {
+        /// Each digit is 0 or 1. A process without a digit begins with 0.
+        pub inputs: String = "001".to_owned() => "the initial values, one digit per process: 001",
+        pub coin: Coin = Coin::Flip
+            => "if nobody proposes: flip (a coin), or other (take the value that the last other process reported)",
+        pub rounds: u32 = 0 => "after how many rounds a process gives up; 0: never",
     }
 }
 
@@ -220,14 +214,7 @@ impl Protocol for BenOr {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Processes report and propose in rounds until one value wins. Without a proposal, they flip a coin";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("inputs", "the initial values, one digit per process: 001"),
-        (
-            "coin",
-            "if nobody proposes: flip (a coin), or other (take the value that the last other process reported)",
-        ),
-        ("rounds", "after how many rounds a process gives up; 0: never"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<BenOr, String> {
         if let Some(wrong) = params.inputs.chars().find(|digit| !matches!(digit, '0' | '1')) {

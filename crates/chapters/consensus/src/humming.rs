@@ -25,6 +25,8 @@
 use std::fmt;
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
+use lightcone_kit::params;
 use lightcone_kit::quorum::majority;
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
@@ -49,19 +51,13 @@ pub struct Humming {
     servers: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers a chain must have.
-    pub mode: Mode,
-    /// How long a server waits for answers, at least. At most it waits half as long again.
-    pub every: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { mode: Mode::Consistent, every: Ns::ms(100) }
+params! {
+    pub struct Params {
+        pub mode: Mode = Mode::Consistent
+            => "how many servers a chain must have: consistent (more than half of all), available (any number)",
+        /// The wait is random, from 1 to 1.5 times this value.
+        pub every: Ns = Ns::ms(100)
+            => "how long a server waits for answers before it looks at them, in ns of local time",
     }
 }
 
@@ -200,13 +196,7 @@ impl Protocol for Humming {
     const TITLE: &'static str = "Humming Consensus";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Servers agree on a chain's members without a leader or a vote. They rewrite the list until all copies match";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "mode",
-            "how many servers a chain must have: consistent (more than half of all), available (any number)",
-        ),
-        ("every", "how long a server waits for answers before it looks at them, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["chain"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Humming, String> {
@@ -412,11 +402,7 @@ impl Modelled for Humming {
         &[(&[("timeouts", 4)], ONE_CHAIN)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Humming>, String> {
-        let mode = match set("mode") {
-            0 => Mode::Available,
-            1 => Mode::Consistent,
-            _ => return Err("there are modes 0 and 1".to_owned()),
-        };
+        let mode = numbered("modes", set("mode"), &[Mode::Available, Mode::Consistent])?;
         let params = Params { mode, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })
     }

@@ -13,6 +13,7 @@
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -23,7 +24,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, LinkSpec, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// After how long a server asks those again that have not answered: the paper's links lose nothing, these do.
 const AGAIN: Ns = Ns::ms(100);
@@ -36,17 +36,10 @@ pub struct Abd {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether a read makes sure that a majority has what it tells.
-    pub write_back: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { write_back: true }
+params! {
+    pub struct Params {
+        pub write_back: bool = true
+            => "whether a read makes sure that a majority has the value that it returns",
     }
 }
 
@@ -132,8 +125,7 @@ impl Protocol for Abd {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Every read and write asks a majority, twice: linearizable without a leader";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("write_back", "whether a read makes sure that a majority has the value that it returns")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Abd, String> {

@@ -13,6 +13,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
@@ -73,19 +74,11 @@ pub enum Harvest {
     Full,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How long the shards have.
-    pub deadline: Ns,
-    /// What is given up when one of them is late.
-    pub harvest: Harvest,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { deadline: Ns::ms(120), harvest: Harvest::Partial }
+params! {
+    pub struct Params {
+        pub deadline: Ns = Ns::ms(120) => "how long the shards have to answer, in ns of local time",
+        pub harvest: Harvest = Harvest::Partial
+            => "partial: when a shard is late, answer with the results so far; full: then there is no answer",
     }
 }
 
@@ -197,13 +190,7 @@ impl Protocol for Search {
     const TITLE: &'static str = "Search over shards";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "A search with a deadline: answer with partial results, or not at all";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("deadline", "how long the shards have to answer, in ns of local time"),
-        (
-            "harvest",
-            "partial: when a shard is late, answer with the results so far; full: then there is no answer",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["search consensus", "search paxos", "search the"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Search, String> {

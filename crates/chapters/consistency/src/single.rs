@@ -9,6 +9,7 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -19,7 +20,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// Who has the copy.
 const COPY: NodeId = NodeId::server(0);
@@ -30,17 +30,9 @@ pub struct Single {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether the other servers pass on what they are asked; else they refuse it.
-    pub forward: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { forward: true }
+params! {
+    pub struct Params {
+        pub forward: bool = true => "whether the other servers forward requests; otherwise they refuse them",
     }
 }
 
@@ -85,8 +77,7 @@ impl Protocol for Single {
     const TITLE: &'static str = "One copy";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "One server keeps the registers, and all others have to ask it";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("forward", "whether the other servers forward requests; otherwise they refuse them")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Single, String> {

@@ -13,6 +13,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -21,7 +22,6 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// The server that counts.
 const COUNTS: NodeId = NodeId::server(0);
@@ -34,17 +34,10 @@ pub struct Counter {
     params: Params,
 }
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether A looks whether it has handled a call before, and does not add again for a copy of a message.
-    pub remembers: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { remembers: true }
+params! {
+    pub struct Params {
+        pub remembers: bool = true
+            => "whether A ignores a call that it has already handled; otherwise a copy is added again",
     }
 }
 
@@ -150,10 +143,7 @@ impl Protocol for Counter {
     const NAME: &'static str = "counter";
     const TITLE: &'static str = "Counter";
     const SUMMARY: &'static str = "A server adds what clients ask it to add, one message at a time";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[(
-        "remembers",
-        "whether A ignores a call that it has already handled; otherwise a copy is added again",
-    )];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["add 3", "get"];
 
     fn new(params: Params, _: Nodes) -> Result<Counter, String> {

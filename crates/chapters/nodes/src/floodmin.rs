@@ -6,6 +6,7 @@
 //! All of this rests on rounds: on what is sent in one arriving before it ends. The processes take that for granted, and end
 //! each round by their own clocks.
 
+use lightcone_kit::params;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -15,7 +16,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Scenario, Timing};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// The protocol.
 #[derive(Debug)]
@@ -24,19 +24,11 @@ pub struct FloodMin {
     servers: u16,
 }
 
-/// What the processes have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// After how many rounds they decide: f + 1, to withstand f crashes.
-    pub rounds: u32,
-    /// How long a round is, on each one's own clock.
-    pub round: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { rounds: 2, round: Ns::ms(100) }
+params! {
+    /// What the processes have agreed on beforehand.
+    pub struct Params {
+        pub rounds: u32 = 2 => "after how many rounds they decide: f + 1 to withstand f crashes",
+        pub round: Ns = Ns::ms(100) => "how long a round is, in ns of local time",
     }
 }
 
@@ -89,10 +81,7 @@ impl Protocol for FloodMin {
     const TITLE: &'static str = "FloodMin";
     const SUMMARY: &'static str =
         "Agreement in rounds despite crashes: each node sends all others the smallest value it knows";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("rounds", "after how many rounds they decide: f + 1 to withstand f crashes"),
-        ("round", "how long a round is, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<FloodMin, String> {
         match params {

@@ -13,6 +13,7 @@
 use std::fmt;
 
 use itertools::Itertools;
+use lightcone_kit::params;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -30,21 +31,12 @@ pub struct Oral {
     params: Params,
 }
 
-/// What the generals have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many traitors it is to bear: how often what was heard is told on.
-    pub m: u8,
-    /// What the commander orders.
-    pub order: Order,
-    /// How long a step takes at most, on everybody's clock: telling and hearing.
-    pub step: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { m: 1, order: Order::Attack, step: Ns::ms(100) }
+params! {
+    /// What the generals have agreed on beforehand.
+    pub struct Params {
+        pub m: u8 = 1 => "how many traitors to tolerate: 0, 1 or 2",
+        pub order: Order = Order::Attack => "what the commander orders: attack or retreat",
+        pub step: Ns = Ns::ms(100) => "the longest time to send and receive a message, in ns of local time",
     }
 }
 
@@ -179,11 +171,7 @@ impl Protocol for Oral {
     const TITLE: &'static str = "Byzantine generals (oral messages)";
     const SUMMARY: &'static str =
         "Loyal generals agree on an order though some are traitors, if there are enough of them";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("m", "how many traitors to tolerate: 0, 1 or 2"),
-        ("order", "what the commander orders: attack or retreat"),
-        ("step", "the longest time to send and receive a message, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<Oral, String> {
         match (nodes.servers, params.m) {

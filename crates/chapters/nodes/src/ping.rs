@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
+use lightcone_kit::params;
 use lightcone_kit::tree::{TreeMap, TreeSet};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Latency, LinkSpec, Scenario};
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 /// The protocol.
 #[derive(Debug)]
@@ -19,23 +19,12 @@ pub struct Ping {
     is_alone: bool,
 }
 
-/// How A asks.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How often.
-    pub every: Ns,
-    /// How many pings it sends each node at once.
-    pub burst: u32,
-    /// How many times it asks; 0: without end.
-    pub times: u32,
-    /// How long a ping and its echo are, in bytes.
-    pub bytes: u32,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { every: Ns::ms(50), burst: 1, times: 0, bytes: 100 }
+params! {
+    pub struct Params {
+        pub every: Ns = Ns::ms(50) => "how often A asks, in ns of local time",
+        pub burst: u32 = 1 => "how many pings it sends each node at once",
+        pub times: u32 = 0 => "how many times it asks; 0: without end",
+        pub bytes: u32 = 100 => "how long a ping is, in bytes",
     }
 }
 
@@ -124,12 +113,7 @@ impl Protocol for Ping {
     const TITLE: &'static str = "Ping";
     const SUMMARY: &'static str =
         "A node asks the others again and again, and measures how long the echo takes";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("every", "how often A asks, in ns of local time"),
-        ("burst", "how many pings it sends each node at once"),
-        ("times", "how many times it asks; 0: without end"),
-        ("bytes", "how long a ping is, in bytes"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<Ping, String> {
         match params {

@@ -15,6 +15,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -38,20 +39,13 @@ pub struct Processes {
     programs: Vec<Vec<Instruction>>,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether a sender waits for its receiver.
-    pub send: Sending,
-    /// The programs of A, B and so on, separated by `;`.
-    pub programs: String,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        let programs = "send B ping, receive x; work 100ms, receive y, send A pong".to_owned();
-        Params { send: Sending::Mailbox, programs }
+params! {
+    pub struct Params {
+        pub send: Sending = Sending::Mailbox
+            => "mailbox: a sender continues at once; rendezvous: it waits until the receiver takes the value",
+        pub programs: String = "send B ping, receive x; work 100ms, receive y, send A pong".to_owned()
+            => "the programs of A, B and so on, separated by semicolons. Each is a list of `send B hello`, \
+                `receive x` and `work 50ms`",
     }
 }
 
@@ -186,16 +180,7 @@ impl Protocol for Processes {
     const TITLE: &'static str = "Actors and channels";
     const SUMMARY: &'static str =
         "Small programs send and receive: through mailboxes as actors do, or by rendezvous as in CSP";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "send",
-            "mailbox: a sender continues at once; rendezvous: it waits until the receiver takes the value",
-        ),
-        (
-            "programs",
-            "the programs of A, B and so on, separated by semicolons. Each is a list of `send B hello`, `receive x` and `work 50ms`",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, _: Nodes) -> Result<Processes, String> {
         if params.programs.len() > PROGRAMS_LENGTH_MAX {

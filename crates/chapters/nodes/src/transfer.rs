@@ -20,6 +20,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
+use lightcone_kit::params;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
@@ -36,19 +37,11 @@ pub struct Transfer {
     params: Params,
 }
 
-/// What client and bank have agreed on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What guards a message.
-    pub guard: Guard,
-    /// How long a client waits for an answer before it asks again.
-    pub patience: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { guard: Guard::Checksum, patience: Ns::ms(200) }
+params! {
+    pub struct Params {
+        pub guard: Guard = Guard::Checksum => "what guards a message: none, checksum or signature",
+        pub patience: Ns = Ns::ms(200)
+            => "how long a client waits before it sends an order again, in ns of local time",
     }
 }
 
@@ -281,10 +274,7 @@ impl Protocol for Transfer {
     const TITLE: &'static str = "Bank transfer";
     const SUMMARY: &'static str =
         "Orders cross a network that alters them; a checksum detects that, a signature prevents forging";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("guard", "what guards a message: none, checksum or signature"),
-        ("patience", "how long a client waits before it sends an order again, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["pay 100 to 7", "pay 20 to 3"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Transfer, String> {

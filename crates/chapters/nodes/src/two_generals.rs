@@ -13,6 +13,7 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_kit::params;
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
@@ -31,25 +32,16 @@ pub struct TwoGenerals {
     params: Params,
 }
 
-/// What the generals have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many messengers go to and fro in all, the first with the plan.
-    pub messengers: u32,
-    /// When each general decides, on its own clock.
-    pub dawn: Ns,
-    /// Whether A means to attack. If not, it sends nobody, and stays.
-    pub plan: bool,
-    /// When A attacks.
-    pub rule_a: Rule,
-    /// When B attacks.
-    pub rule_b: Rule,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { messengers: 3, dawn: Ns::s(1), plan: true, rule_a: Rule::All, rule_b: Rule::All }
+params! {
+    /// What the generals have agreed on beforehand.
+    pub struct Params {
+        pub messengers: u32 = 3 => "total number of messengers, in both directions",
+        pub dawn: Ns = Ns::s(1) => "when each general decides, in ns of local time",
+        pub plan: bool = true => "whether A means to attack; if not, it sends nobody",
+        pub rule_a: Rule = Rule::All
+            => "when A attacks: all (if every expected messenger arrived), never, or the numbers of \
+                messengers after which it attacks, such as 1, 2",
+        pub rule_b: Rule = Rule::All => "when B attacks",
     }
 }
 
@@ -173,16 +165,7 @@ impl Protocol for TwoGenerals {
     const TITLE: &'static str = "Two generals";
     const SUMMARY: &'static str =
         "Two generals must act together or not at all, over a link that may lose any message";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("messengers", "total number of messengers, in both directions"),
-        ("dawn", "when each general decides, in ns of local time"),
-        ("plan", "whether A means to attack; if not, it sends nobody"),
-        (
-            "rule_a",
-            "when A attacks: all (if every expected messenger arrived), never, or the numbers of messengers after which it attacks, such as 1, 2",
-        ),
-        ("rule_b", "when B attacks"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoGenerals, String> {
         match (nodes.servers, params.messengers) {

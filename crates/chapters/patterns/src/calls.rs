@@ -97,10 +97,6 @@ pub(crate) fn after<T, P: Protocol<Timer = Timer<T>>>(wait: Ns, timer: T, ctx: &
 /// The answer to a call that has timed out. It may still take effect.
 pub(crate) const NO_ANSWER: &str = "no answer";
 
-/// The entry of [`Protocol::PARAMS`] for the time after which a call gets [`NO_ANSWER`].
-pub(crate) const TIMEOUT: (&str, &str) =
-    ("timeout", "how long a client waits for an answer, in ns; 0: for ever");
-
 /// The calls whose requests a server has handled. It keeps them on its disk.
 pub(crate) type Handled = TreeSet<OpId>;
 

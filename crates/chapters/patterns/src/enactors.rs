@@ -5,6 +5,7 @@
 //! rejects an older plan at the moment of the write. In the variant, only the enactor checks, and only when it looks.
 
 use lightcone_kit::waits;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -13,9 +14,8 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
-use crate::calls::{Calls, Handled, NO_ANSWER, Op, State, TIMEOUT, Timer, Verb, after, is_duplicate};
+use crate::calls::{Calls, Handled, NO_ANSWER, Op, State, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, disk_of, message, role, within};
 
 /// The protocol.
@@ -24,27 +24,20 @@ pub struct Enactors {
     params: Params,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    every: Ns,
-    keep: u32,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { every: Ns::ms(200), keep: 2, timeout: Ns::ms(500), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        every: Ns = Ns::ms(200) => "the time between two looks of an enactor, in ns",
+        keep: u32 = 2 => "how many plans an enactor keeps, its own included",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct => "the rule that is left out: correct (none), check-once",
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    CheckOnce,
+variants! {
+    enum Variant {
+        Correct,
+        CheckOnce,
+    }
 }
 
 /// What clients ask for.
@@ -145,12 +138,7 @@ impl Protocol for Enactors {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Independent controllers apply plans to one DNS record, and delete old plans";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("every", "the time between two looks of an enactor, in ns"),
-        ("keep", "how many plans an enactor keeps, its own included"),
-        TIMEOUT,
-        ("variant", "the rule that is left out: correct (none), check-once"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["plan", "resolve"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Enactors, String> {
@@ -288,7 +276,7 @@ impl Modelled for Enactors {
         &[(&[("variant", 1)], RESOLVES)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Self>, String> {
-        let variant = parts::choice(set, "variant", &[Variant::Correct, Variant::CheckOnce])?;
+        let variant = parts::choice(set, "variant", &Variant::ALL)?;
         let params = Params { variant, keep: 1, timeout: Ns::ZERO, ..Params::default() };
         Ok(System { params, servers: 3, calls: parts::calls(&[&["plan", "plan"]]) })
     }

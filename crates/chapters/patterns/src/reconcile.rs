@@ -11,6 +11,7 @@
 
 use std::collections::VecDeque;
 
+use lightcone_kit::params;
 use lightcone_kit::waits;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -23,7 +24,7 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
-use crate::calls::{Calls, Handled, NO_ANSWER, Op, TIMEOUT, Timer, Verb, after, is_duplicate};
+use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, B, counted, disk_of, message, role, within};
 
 const WORKERS_MAX: i64 = 1_000_000;
@@ -34,23 +35,15 @@ pub struct Reconcile {
     params: Params,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    control: Control,
-    workers: u32,
-    every: Ns,
-    gain: u32,
-    lag: u32,
-    compare: bool,
-    timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        let (every, timeout) = (Ns::ms(200), Ns::ms(500));
-        Params { control: Control::Loop, workers: 2, every, gain: 100, lag: 0, compare: true, timeout }
+params! {
+    pub struct Params {
+        control: Control = Control::Loop => "how controllers work: plan, loop",
+        workers: u32 = 2 => "how many workers are wanted and run at the start",
+        every: Ns = Ns::ms(200) => "the time between two rounds of a loop, or two steps of a plan, in ns",
+        gain: u32 = 100 => "how much of the gap a round closes, in percent",
+        lag: u32 = 0 => "how many rounds old the state is on which a controller acts",
+        compare: bool = true => "whether the cluster rejects a change that rests on an old state",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
     }
 }
 
@@ -204,15 +197,7 @@ impl Protocol for Reconcile {
     const TITLE: &'static str = "Control loop";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Controllers compare what runs with what is wanted, and close the gap";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("control", "how controllers work: plan, loop"),
-        ("workers", "how many workers are wanted and run at the start"),
-        ("every", "the time between two rounds of a loop, or two steps of a plan, in ns"),
-        ("gain", "how much of the gap a round closes, in percent"),
-        ("lag", "how many rounds old the state is on which a controller acts"),
-        ("compare", "whether the cluster rejects a change that rests on an old state"),
-        TIMEOUT,
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["want 6", "stop 2", "start 1"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Reconcile, String> {

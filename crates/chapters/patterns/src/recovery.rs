@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 use itertools::Itertools;
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::JoinOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -21,9 +22,8 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
-use crate::calls::{Calls, NO_ANSWER, Op, State, TIMEOUT, Timer, Verb, after};
+use crate::calls::{Calls, NO_ANSWER, Op, State, Timer, Verb, after};
 use crate::parts::{self, A, B, RESEND, counted, disk_of, message, role};
 
 const STEPS: [&str; 3] = ["reserve", "charge", "ship"];
@@ -35,28 +35,22 @@ pub struct Recovery {
     params: Params,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    work: Ns,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { work: Ns::ms(30), timeout: Ns::s(1), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        work: Ns = Ns::ms(30) => "how long the worker works before each step, in ns",
+        timeout: Ns = Ns::s(1) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), separate-recovery, not-idempotent",
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    SeparateRecovery,
-    /// The service does a step as often as it is asked.
-    NotIdempotent,
+variants! {
+    enum Variant {
+        Correct,
+        SeparateRecovery,
+        /// The service does a step as often as it is asked.
+        NotIdempotent,
+    }
 }
 
 /// The one operation.
@@ -210,11 +204,7 @@ impl Protocol for Recovery {
     const TITLE: &'static str = "Recovery first";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "The worker of a job has one path for starting, going on and recovering";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("work", "how long the worker works before each step, in ns"),
-        TIMEOUT,
-        ("variant", "the rule that is left out: correct (none), separate-recovery, not-idempotent"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["order"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Recovery, String> {
@@ -350,9 +340,11 @@ impl Modelled for Recovery {
         &[(&[("variant", 1)], ALL_OR_NOTHING), (&[("variant", 2)], ALL_OR_NOTHING)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Self>, String> {
-        let variants = [Variant::Correct, Variant::SeparateRecovery, Variant::NotIdempotent];
-        let params =
-            Params { variant: parts::choice(set, "variant", &variants)?, work: Ns::ZERO, timeout: Ns::ZERO };
+        let params = Params {
+            variant: parts::choice(set, "variant", &Variant::ALL)?,
+            work: Ns::ZERO,
+            timeout: Ns::ZERO,
+        };
         Ok(System { params, servers: 2, calls: parts::calls(&[&["order"]]) })
     }
 }

@@ -14,6 +14,7 @@ use std::collections::VecDeque;
 
 use itertools::Itertools;
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -23,9 +24,8 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
-use crate::calls::{Calls, Handled, NO_ANSWER, Op, TIMEOUT, Timer, Verb, after, is_duplicate};
+use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, B, C, RESEND, counted, disk_of, message, role, within};
 
 const ACCOUNTS: usize = 3;
@@ -38,29 +38,22 @@ pub struct Restore {
     params: Params,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    period: Ns,
-    keep: u32,
-    failing: u32,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { period: Ns::s(1), keep: 3, failing: 0, timeout: Ns::ms(500), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        period: Ns = Ns::s(1) => "the time between two scheduled backups, in ns; 0: none are scheduled",
+        keep: u32 = 3 => "how many backups are kept",
+        failing: u32 = 0 => "how many scheduled backups fail unnoticed, in percent",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct => "the rule that is left out: correct (none), no-snapshot",
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    /// The copy reads each account as it is at that moment.
-    NoSnapshot,
+variants! {
+    enum Variant {
+        Correct,
+        /// The copy reads each account as it is at that moment.
+        NoSnapshot,
+    }
 }
 
 /// What clients ask for.
@@ -244,13 +237,7 @@ impl Protocol for Restore {
     const TITLE: &'static str = "Backup and restore";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "The replica follows every write, and backups keep earlier states";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("period", "the time between two scheduled backups, in ns; 0: none are scheduled"),
-        ("keep", "how many backups are kept"),
-        ("failing", "how many scheduled backups fail unnoticed, in percent"),
-        TIMEOUT,
-        ("variant", "the rule that is left out: correct (none), no-snapshot"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["pay 1 3", "delete-all", "backup", "restore 1"];
     const OPERATOR_OPS: &'static [&'static str] = &["delete-all", "backup", "restore"];
 
@@ -430,7 +417,7 @@ impl Modelled for Restore {
         &[(&[("variant", 1)], WHOLE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Self>, String> {
-        let variant = parts::choice(set, "variant", &[Variant::Correct, Variant::NoSnapshot])?;
+        let variant = parts::choice(set, "variant", &Variant::ALL)?;
         let params = Params { variant, period: Ns::ZERO, timeout: Ns::ZERO, ..Params::default() };
         Ok(System { params, servers: 3, calls: parts::calls(&[&["pay 1 3"], &["backup"]]) })
     }

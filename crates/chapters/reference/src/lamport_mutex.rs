@@ -6,6 +6,7 @@
 use itertools::Itertools;
 use lightcone_explore::Network;
 use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::params;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
@@ -16,7 +17,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Latency, Scenario};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::{AT_ONCE, Rules, SOON, bits, enable, names, quiet, set};
 
@@ -26,17 +26,9 @@ pub struct LamportMutex {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// In an exploration no clock goes beyond this; a run knows no bound.
-    pub max_clock: u64,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { max_clock: 6 }
+params! {
+    pub struct Params {
+        pub max_clock: u64 = 6 => "the largest clock value in a search; a run has no limit",
     }
 }
 
@@ -159,8 +151,7 @@ impl Protocol for LamportMutex {
     const TITLE: &'static str = "Mutual exclusion (LamportMutex)";
     const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str = "Processes enter the critical section one at a time, in logical clock order. Links must keep messages in order";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("max_clock", "the largest clock value in a search; a run has no limit")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<LamportMutex, String> {
         match nodes.servers {

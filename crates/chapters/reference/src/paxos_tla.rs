@@ -8,6 +8,7 @@ use itertools::Itertools;
 use lightcone_explore::Network;
 use lightcone_kit::hunted;
 use lightcone_kit::model::{Context, Model, Query, Searched};
+use lightcone_kit::params;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::explored::{Broken, Explored, Names, World};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
@@ -18,7 +19,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 use lightcone_sim::sorted::sort;
-use serde::{Deserialize, Serialize};
 
 use crate::{Rules, SOON, enable, insert, quiet, set};
 
@@ -29,21 +29,11 @@ pub struct PaxosTla {
     acceptors: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many ballots there are.
-    pub ballots: u16,
-    /// How many values there are to choose from.
-    pub values: u8,
-    /// How many acceptors are a quorum; 0: a majority.
-    pub quorum: u16,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { ballots: 2, values: 2, quorum: 0 }
+params! {
+    pub struct Params {
+        pub ballots: u16 = 2 => "how many ballots there are",
+        pub values: u8 = 2 => "how many values there are to choose from",
+        pub quorum: u16 = 0 => "how many acceptors are a quorum; 0: a majority",
     }
 }
 
@@ -185,11 +175,7 @@ impl Protocol for PaxosTla {
     const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str =
         "Ballots may begin at any moment, and still no two of them choose different values";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("ballots", "how many ballots there are"),
-        ("values", "how many values there are to choose from"),
-        ("quorum", "how many acceptors are a quorum; 0: a majority"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<PaxosTla, String> {
         let Some(acceptors) = nodes.servers.checked_sub(params.ballots).filter(|&acceptors| acceptors > 0)

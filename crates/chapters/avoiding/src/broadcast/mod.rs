@@ -9,6 +9,7 @@ mod explored;
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -16,7 +17,6 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::received::{self, Received};
 
@@ -26,12 +26,10 @@ pub struct Broadcast {
     params: Params,
 }
 
-/// What all servers have agreed on beforehand.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether each server tells all others what it hears for the first time.
-    pub relay: bool,
+params! {
+    pub struct Params {
+        pub relay: bool = false => "whether each server tells all others what it hears for the first time",
+    }
 }
 
 /// Protocol messages.
@@ -57,8 +55,7 @@ impl Protocol for Broadcast {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "One server sends to all others. If it crashes midway, some never get the message";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("relay", "whether each server tells all others what it hears for the first time")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["hello"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Broadcast, String> {

@@ -31,6 +31,7 @@ pub mod server;
 use std::fmt;
 
 use ecow::EcoString;
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -38,7 +39,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use self::client::Client;
 use self::program::{Fact, Op, Program};
@@ -52,21 +52,14 @@ pub struct Calm {
     clients: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What servers conclude.
-    pub program: Program,
-    /// Whether a program that is not monotone coordinates.
-    pub coordinate: bool,
-    /// After how long a node repeats what was not answered.
-    pub resend: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { program: Program::Reachable, coordinate: false, resend: Ns::ms(300) }
+params! {
+    pub struct Params {
+        pub program: Program = Program::Reachable
+            => "reachable, deadlock (both monotone), garbage or balance",
+        pub coordinate: bool = false
+            => "whether garbage waits for all seals, and one server decides on all withdrawals",
+        pub resend: Ns = Ns::ms(300)
+            => "how long a node waits before it repeats an unanswered message, in ns of local time",
     }
 }
 
@@ -140,11 +133,7 @@ impl Protocol for Calm {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Servers hear facts in different orders. Which conclusions are the same everywhere?";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("program", "reachable, deadlock (both monotone), garbage or balance"),
-        ("coordinate", "whether garbage waits for all seals, and one server decides on all withdrawals"),
-        ("resend", "how long a node waits before it repeats an unanswered message, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["link root a", "link a b", "add 100", "take 80", "seal", "read"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Calm, String> {

@@ -1,6 +1,7 @@
 //! Strong convergence, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
@@ -73,18 +74,8 @@ impl Modelled for Crdt {
     /// One client adds and removes, the other one adds.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Crdt>, String> {
         let kind = *TYPES.get(set("type") as usize).ok_or("there are types 0 to 12")?;
-        let form = match set("form") {
-            0 => Form::States,
-            1 => Form::Deltas,
-            2 => Form::Operations,
-            _ => return Err("there are forms 0 to 2".to_owned()),
-        };
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::AnyOrder,
-            2 => Variant::CountTwice,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let form = numbered("forms", set("form"), &[Form::States, Form::Deltas, Form::Operations])?;
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let calls: [&[&str]; 2] = match kind {
             Type::AddWins | Type::TwoPhase => [&["add x", "remove x"], &["add x"]],
             Type::MultiValue | Type::LastWriterWins | Type::LastArrival => {

@@ -243,17 +243,7 @@ impl Protocol for Crdt {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Every replica accepts updates at once, and replicas that have seen the same updates agree";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "type",
-            "add-wins, two-phase, multi-value, last-writer-wins, map or counter; a text: rga, logoot or fugue; wrong ones: sum, last-arrival, mean; a map in which the last write wins: last-writer-wins-map",
-        ),
-        ("form", "what replicas tell one another: states, deltas or operations"),
-        ("compare_every", "how often a replica says what it has seen, in ns"),
-        ("variant", "the rule that is left out: correct (none), any-order, count-twice"),
-        ("clock", "the clock that decides which write is last: logical, wall or hybrid"),
-        ("forget_after", "how long a last-writer-wins-map keeps a tombstone, in ns; 0: for ever"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["add milk", "remove milk", "read"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Crdt, String> {

@@ -1,39 +1,25 @@
 //! Parameters.
 
+use lightcone_kit::{params, variants};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use super::data::Type;
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The data type.
-    #[serde(rename = "type")]
-    pub kind: Type,
-    /// What replicas tell one another.
-    pub form: Form,
-    /// How often a replica says what it has seen.
-    pub compare_every: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-    /// Which clock says which write is the last one.
-    pub clock: Clock,
-    /// How long a tombstone is kept; 0: for ever.
-    pub forget_after: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            kind: Type::AddWins,
-            form: Form::States,
-            compare_every: Ns::ms(500),
-            variant: Variant::Correct,
-            clock: Clock::Logical,
-            forget_after: Ns::ZERO,
-        }
+params! {
+    pub struct Params {
+        pub kind as "type": Type = Type::AddWins
+            => "add-wins, two-phase, multi-value, last-writer-wins, map or counter; a text: rga, logoot or \
+                fugue; wrong ones: sum, last-arrival, mean; a map in which the last write wins: \
+                last-writer-wins-map",
+        pub form: Form = Form::States => "what replicas tell one another: states, deltas or operations",
+        pub compare_every: Ns = Ns::ms(500) => "how often a replica says what it has seen, in ns",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), any-order, count-twice",
+        pub clock: Clock = Clock::Logical
+            => "the clock that decides which write is last: logical, wall or hybrid",
+        pub forget_after: Ns = Ns::ZERO
+            => "how long a last-writer-wins-map keeps a tombstone, in ns; 0: for ever",
     }
 }
 
@@ -50,17 +36,16 @@ pub enum Form {
     Operations,
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the papers.
-    #[default]
-    Correct,
-    /// Operations are done as they come, and not after those that they depend on.
-    AnyOrder,
-    /// An operation that comes twice is done twice.
-    CountTwice,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the papers.
+        Correct,
+        /// Operations are done as they come, and not after those that they depend on.
+        AnyOrder,
+        /// An operation that comes twice is done twice.
+        CountTwice,
+    }
 }
 
 /// Which clock says which write is the last one, in the types that keep only that.

@@ -86,7 +86,7 @@ impl Searched for Epidemic {
 }
 
 fn ask(context: Context<'_>) -> Result<Query, String> {
-    let variant = context.variant(&[Variant::Correct, Variant::NoCertificates])?;
+    let variant = context.variant(&Variant::ALL)?;
     let anti_entropy = u64::from(context.number::<u64>("compare")? > 0);
     let params = Params { variant, anti_entropy, ..Params::default() };
     let calls = [vec!["write x 1".to_owned(), "delete x".to_owned()]];

@@ -18,10 +18,8 @@
 mod explored;
 mod site;
 
-use std::fmt;
-use std::str::FromStr;
-
 use ecow::EcoString;
+use lightcone_kit::{operations, params, variants};
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::numbers::Gauge;
@@ -44,37 +42,19 @@ pub struct Epidemic {
     params: Params,
 }
 
-/// What all sites have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Who tells whom.
-    pub direction: Direction,
-    /// Whether a site loses interest only in what others had heard already.
-    pub feedback: bool,
-    /// How it loses interest.
-    pub loses_interest: Interest,
-    /// After how many contacts, or with which chance.
-    pub k: u32,
-    /// How long a cycle takes.
-    pub cycle: Ns,
-    /// In which cycles sites compare all they have: in every so many; 0: never.
-    pub anti_entropy: u64,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            direction: Direction::Push,
-            feedback: true,
-            loses_interest: Interest::Counter,
-            k: 2,
-            cycle: Ns::ms(100),
-            anti_entropy: 0,
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub direction: Direction = Direction::Push
+            => "push: a site tells its rumours; pull: sites ask for them; push-pull: both",
+        pub feedback: bool = true
+            => "whether a site loses interest in a rumour only when its partner already knew it",
+        pub loses_interest: Interest = Interest::Counter
+            => "counter: after k such contacts; coin: with a chance of 1 in k after each",
+        pub k: u32 = 2 => "see loses_interest",
+        pub cycle: Ns = Ns::ms(100) => "how often a site talks to another one, in ns",
+        pub anti_entropy: u64 = 0 => "cycles between full comparisons of the sites' data; 0: never",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), no-certificates",
     }
 }
 
@@ -102,15 +82,14 @@ pub enum Interest {
     Coin,
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// A site forgets an item that is deleted.
-    NoCertificates,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// A site forgets an item that is deleted.
+        NoCertificates,
+    }
 }
 
 /// Items by key, as they travel.
@@ -147,27 +126,13 @@ pub enum Op {
     Delete(EcoString),
 }
 
-impl FromStr for Op {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Op, &'static str> {
-        let words: Vec<&str> = text.split_whitespace().collect();
-        match words[..] {
-            _ if text.len() > 80 => Err("it must be shorter than that"),
-            ["write", key, value] => Ok(Op::Write(key.into(), value.into())),
-            ["delete", key] => Ok(Op::Delete(key.into())),
-            _ => Err("it must be `write KEY VALUE` or `delete KEY`"),
-        }
+operations! {
+    Op {
+        "write" => Op::Write(key, value),
+        "delete" => Op::Delete(key),
     }
-}
-
-impl fmt::Display for Op {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Op::Write(key, value) => write!(f, "write {key} {value}"),
-            Op::Delete(key) => write!(f, "delete {key}"),
-        }
-    }
+    usage: "it must be `write KEY VALUE` or `delete KEY`",
+    max_bytes: 80 => "it must be shorter than that",
 }
 
 impl Protocol for Epidemic {
@@ -184,15 +149,7 @@ impl Protocol for Epidemic {
     const TITLE: &'static str = "Epidemic updates";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Sites pass news to random others, and stop when most seem to know it";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("direction", "push: a site tells its rumours; pull: sites ask for them; push-pull: both"),
-        ("feedback", "whether a site loses interest in a rumour only when its partner already knew it"),
-        ("loses_interest", "counter: after k such contacts; coin: with a chance of 1 in k after each"),
-        ("k", "see loses_interest"),
-        ("cycle", "how often a site talks to another one, in ns"),
-        ("anti_entropy", "cycles between full comparisons of the sites' data; 0: never"),
-        ("variant", "the rule that is left out: correct (none), no-certificates"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["write x 1", "delete x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Epidemic, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all of them are searched: two messages among three servers.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -43,13 +44,7 @@ impl Modelled for Plumtree {
         &[(&[("variant", 2)], "never stuck"), (&[("variant", 3), ("messages", 1)], ONCE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Plumtree>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoPrune,
-            2 => Variant::NoAnnouncements,
-            3 => Variant::Forget,
-            _ => return Err("there are variants 0 to 3".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let calls = (1..=set("messages")).map(|number| format!("message {number}")).collect_vec();
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: vec![calls] })

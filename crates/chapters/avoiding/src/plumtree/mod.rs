@@ -19,6 +19,7 @@ mod overlay;
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
@@ -27,7 +28,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::names;
 use crate::received::{self, Received};
@@ -40,47 +40,31 @@ pub struct Plumtree {
     neighbours: Vec<Set<NodeId>>,
 }
 
-/// What all servers have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many neighbours each server has.
-    pub links: u16,
-    /// How long a server waits for a message that was announced, before it asks for it.
-    pub wait: Ns,
-    /// After how long without an answer it asks the next one that has announced the message.
-    pub wait_again: Ns,
-    /// By how many links a way must be shorter before a server changes to it; 0: it never does.
-    pub threshold: u32,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            links: 3,
-            wait: Ns::ms(100),
-            wait_again: Ns::ms(50),
-            threshold: 0,
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub links: u16 = 3 => "how many neighbours each server has",
+        pub wait: Ns = Ns::ms(100) => "how long a server waits for a message that was announced, in ns",
+        pub wait_again: Ns = Ns::ms(50)
+            => "how long it waits for an answer before it asks the next neighbour, in ns",
+        pub threshold: u32 = 0
+            => "how many links shorter a path must be before a server switches to it; 0: it never does",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), no-prune, no-announcements, forget",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// All links stay eager: every message floods the network.
-    NoPrune,
-    /// Lazy links carry nothing.
-    NoAnnouncements,
-    /// A server that crashes forgets which messages it had.
-    Forget,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// All links stay eager: every message floods the network.
+        NoPrune,
+        /// Lazy links carry nothing.
+        NoAnnouncements,
+        /// A server that crashes forgets which messages it had.
+        Forget,
+    }
 }
 
 /// Protocol messages.
@@ -256,16 +240,7 @@ impl Protocol for Plumtree {
     const TITLE: &'static str = "Plumtree";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Messages follow a tree and reach each server once. The other links only announce them and repair the tree";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("links", "how many neighbours each server has"),
-        ("wait", "how long a server waits for a message that was announced, in ns"),
-        ("wait_again", "how long it waits for an answer before it asks the next neighbour, in ns"),
-        (
-            "threshold",
-            "how many links shorter a path must be before a server switches to it; 0: it never does",
-        ),
-        ("variant", "the rule that is left out: correct (none), no-prune, no-announcements, forget"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["hello"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Plumtree, String> {

@@ -22,6 +22,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_sim::ids::{EventId, NodeId, Nodes};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::pictures::{Item, Picture};
@@ -41,21 +42,13 @@ pub struct PushSum {
     servers: u16,
 }
 
-/// What all nodes have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What they want to know.
-    pub wanted: Wanted,
-    /// How long a round takes.
-    pub round: Ns,
-    /// Whether messages say how much was given in all.
-    pub running_sums: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { wanted: Wanted::Average, round: Ns::ms(100), running_sums: false }
+params! {
+    pub struct Params {
+        pub wanted: Wanted = Wanted::Average
+            => "average, sum (only A begins with a weight), minimum or maximum",
+        pub round: Ns = Ns::ms(100) => "how long a round takes, in ns",
+        pub running_sums: bool = false
+            => "whether messages carry running totals, so that the next one makes up for a lost one",
     }
 }
 
@@ -171,14 +164,7 @@ impl Protocol for PushSum {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Each node keeps sending half of its sum to another, until all know the average";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("wanted", "average, sum (only A begins with a weight), minimum or maximum"),
-        ("round", "how long a round takes, in ns"),
-        (
-            "running_sums",
-            "whether messages carry running totals, so that the next one makes up for a lost one",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["add 50", "add -50"];
 
     fn new(params: Params, nodes: Nodes) -> Result<PushSum, String> {

@@ -1,5 +1,6 @@
 //! Atomic reads, and a small system in which all schedules are searched.
 
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_kit::txn::items::Key;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
@@ -78,18 +79,8 @@ impl Modelled for Ramp {
 
     /// Two clients write x and y, and a third one reads both.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Ramp>, String> {
-        let algorithm = match set("algorithm") {
-            0 => Algorithm::Fast,
-            1 => Algorithm::Small,
-            _ => return Err("there are algorithms 0 and 1".to_owned()),
-        };
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::OneRound,
-            2 => Variant::CommitAtOnce,
-            3 => Variant::LateAnswerCounts,
-            _ => return Err("there are variants 0 to 3".to_owned()),
-        };
+        let algorithm = numbered("algorithms", set("algorithm"), &[Algorithm::Fast, Algorithm::Small])?;
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let reads = match set("reads") {
             reads @ 1..=9 => vec!["txn r x, r y".to_owned(); reads as usize],
             _ => return Err("`reads` must be from 1 to 9".to_owned()),

@@ -38,6 +38,7 @@ use ecow::EcoString;
 use lightcone_kit::txn::items::{Items, Key};
 use lightcone_kit::txn::whole as language;
 use lightcone_kit::txn::whole::{Ret, Step};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -56,21 +57,13 @@ pub struct Ramp {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How readers notice what they miss.
-    pub algorithm: Algorithm,
-    /// After how long a client asks again.
-    pub resend: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { algorithm: Algorithm::Fast, resend: Ns::ms(200), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        pub algorithm: Algorithm = Algorithm::Fast
+            => "fast (a version names the other items of its transaction) or small (only a time stamp)",
+        pub resend: Ns = Ns::ms(200) => "how long a client waits before it asks again, in ns of local time",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), one-round, commit-at-once, late-answer-counts",
     }
 }
 
@@ -85,19 +78,18 @@ pub enum Algorithm {
     Small,
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// A reader takes what it finds, without a second round.
-    OneRound,
-    /// A server shows a version as soon as it has it, without a second round of the writer.
-    CommitAtOnce,
-    /// A late answer to an earlier transaction closes the open request that has the same number.
-    LateAnswerCounts,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// A reader takes what it finds, without a second round.
+        OneRound,
+        /// A server shows a version as soon as it has it, without a second round of the writer.
+        CommitAtOnce,
+        /// A late answer to an earlier transaction closes the open request that has the same number.
+        LateAnswerCounts,
+    }
 }
 
 /// A transaction's time stamp: later than what its client has seen, and no other transaction's.
@@ -247,17 +239,7 @@ impl Protocol for Ramp {
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str =
         "Readers see all writes of a transaction or none, and nobody waits for another";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "algorithm",
-            "fast (a version names the other items of its transaction) or small (only a time stamp)",
-        ),
-        ("resend", "how long a client waits before it asks again, in ns of local time"),
-        (
-            "variant",
-            "the rule that is left out: correct (none), one-round, commit-at-once, late-answer-counts",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["txn w x 1, w y 1", "txn r x, r y", "txn r x, w x 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Ramp, String> {

@@ -3,6 +3,7 @@
 //! SWIM finds every crash. It avoids declaring a live member dead only where messages arrive in time: its small system is
 //! synchronous.
 
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -57,12 +58,7 @@ impl Modelled for Swim {
         &[(&[("variant", 2)], ACCURACY), (&[("synchronous", 0), ("suspicion", 0)], ACCURACY)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Swim>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::SameIncarnation,
-            2 => Variant::SameLife,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let usual = Params::default();
         let suspicion = if set("suspicion") == 0 { lightcone_sim::time::Ns::ZERO } else { usual.suspicion };
         let params = Params { variant, suspicion, helpers: 1, ..usual };

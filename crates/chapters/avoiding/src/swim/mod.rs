@@ -22,6 +22,7 @@ use std::fmt;
 
 use itertools::Itertools;
 use lightcone_kit::hunted;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -30,7 +31,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use self::members::{Health, Members, News, Standing};
 use crate::names;
@@ -52,48 +52,30 @@ pub struct Swim {
     params: Params,
 }
 
-/// What all members have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// T′: each member pings one other in each of these periods.
-    pub period: Ns,
-    /// How long a member waits for the answer to its own ping, before it asks others.
-    pub answer_within: Ns,
-    /// k: how many others it asks.
-    pub helpers: u64,
-    /// How long a suspect has for its refutation; 0: it is declared dead at once.
-    pub suspicion: Ns,
-    /// Whether members are pinged in turn, in a random order, and not drawn anew each time.
-    pub round_robin: bool,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            period: Ns::s(1),
-            answer_within: Ns::ms(200),
-            helpers: 2,
-            suspicion: suspicion(MEMBERS),
-            round_robin: true,
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub period: Ns = Ns::s(1) => "T′: how often a member pings another, in ns",
+        pub answer_within: Ns = Ns::ms(200)
+            => "how long it waits for an answer before it asks others to try, in ns",
+        pub helpers: u64 = 2 => "k: how many others it asks",
+        pub suspicion: Ns = suspicion(MEMBERS)
+            => "how long a suspect has to refute, in ns; 0: it is dead at once",
+        pub round_robin: bool = true => "whether members are pinged in turn, instead of at random",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), same-incarnation, same-life",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// A suspect that refutes keeps its incarnation number: its sign of life looks older than the suspicion.
-    SameIncarnation,
-    /// A member that comes back goes on with its old life: for the others, it stays dead.
-    SameLife,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// A suspect that refutes keeps its incarnation number: its sign of life looks older than the suspicion.
+        SameIncarnation,
+        /// A member that comes back goes on with its old life: for the others, it stays dead.
+        SameLife,
+    }
 }
 
 /// What members send one another. News travels along.
@@ -361,14 +343,7 @@ impl Protocol for Swim {
     const TITLE: &'static str = "SWIM membership";
     const CHAPTER: &'static str = "Avoiding consensus";
     const SUMMARY: &'static str = "Members ping one another and pass on news of failures. Each member's load stays the same as the group grows";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("period", "T′: how often a member pings another, in ns"),
-        ("answer_within", "how long it waits for an answer before it asks others to try, in ns"),
-        ("helpers", "k: how many others it asks"),
-        ("suspicion", "how long a suspect has to refute, in ns; 0: it is dead at once"),
-        ("round_robin", "whether members are pinged in turn, instead of at random"),
-        ("variant", "the rule that is left out: correct (none), same-incarnation, same-life"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<Swim, String> {
         match () {

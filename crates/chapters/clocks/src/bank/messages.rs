@@ -1,9 +1,9 @@
 //! Payments, snapshots, and their messages.
 
 use std::fmt;
-use std::str::FromStr;
 
 use lightcone_kit::fifo::Again;
+use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Map;
 
@@ -101,22 +101,9 @@ impl From<Again> for Timer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Take;
 
-impl fmt::Display for Take {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("snapshot")
-    }
-}
-
-impl FromStr for Take {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Take, &'static str> {
-        if text.trim() == "snapshot" {
-            Ok(Take)
-        } else {
-            Err("write `snapshot`: accounts pay by themselves, and there is nothing else to ask for")
-        }
-    }
+operations! {
+    Take { "snapshot" => Take }
+    usage: "write `snapshot`: accounts pay by themselves, and there is nothing else to ask for",
 }
 
 /// What a snapshot came to.

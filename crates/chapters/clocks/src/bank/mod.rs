@@ -25,6 +25,7 @@
 //! a snapshot of Chandy and Lamport's that is finished is consistent, and counts all the money that was issued.
 
 use lightcone_kit::fifo::{Channels, Packet};
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -49,24 +50,16 @@ pub struct Bank {
     servers: u16,
 }
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How snapshots are taken.
-    pub snapshot: Method,
-    /// What every account has in the beginning.
-    pub initial: u64,
-    /// How long an account waits between two payments, in local time: at least this, and at most twice this; 0: no
-    /// payments.
-    pub pause: Ns,
-    /// After how long what was not acknowledged is repeated, in local time; 0: never.
-    pub resend: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { snapshot: Method::ChandyLamport, initial: 100, pause: Ns::ms(150), resend: Ns::ZERO }
+params! {
+    pub struct Params {
+        pub snapshot: Method = Method::ChandyLamport
+            => "chandy-lamport, or naive: each writes down its balance when it is told to",
+        pub initial: u64 = 100 => "what every account has in the beginning",
+        pub pause: Ns = Ns::ms(150)
+            => "how long an account waits between payments, in ns of local time: between this and twice \
+                this; 0: no payments",
+        pub resend: Ns = Ns::ZERO
+            => "time until an unacknowledged message is sent again, in ns of local time; 0: never",
     }
 }
 
@@ -137,15 +130,7 @@ impl Protocol for Bank {
     const TITLE: &'static str = "Snapshots of a bank";
     const SUMMARY: &'static str =
         "Accounts pay one another, and a snapshot counts the money, including payments in transit";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("snapshot", "chandy-lamport, or naive: each writes down its balance when it is told to"),
-        ("initial", "what every account has in the beginning"),
-        (
-            "pause",
-            "how long an account waits between payments, in ns of local time: between this and twice this; 0: no payments",
-        ),
-        ("resend", "time until an unacknowledged message is sent again, in ns of local time; 0: never"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["snapshot"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Bank, String> {

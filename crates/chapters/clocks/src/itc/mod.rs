@@ -16,6 +16,7 @@
 //! - [`monitors`]: stamps are ordered as what is known, and each point of the line has one owner.
 
 use itertools::Itertools;
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
@@ -24,7 +25,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 
@@ -32,17 +32,9 @@ pub mod messages;
 pub mod monitors;
 mod process;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether a node remembers which gifts it has taken, so that one that comes twice is taken once.
-    pub remember: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { remember: true }
+params! {
+    pub struct Params {
+        pub remember: bool = true => "whether a duplicate gift (from a fork or a retirement) is ignored",
     }
 }
 
@@ -98,8 +90,7 @@ impl Protocol for Itc {
     const TITLE: &'static str = "Interval tree clocks";
     const SUMMARY: &'static str =
         "Processes come and go. Their stamps track causality without a list of names";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("remember", "whether a duplicate gift (from a fork or a retirement) is ignored")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["work", "tell", "fork", "retire", "tell A", "fork B", "fork C", "retire A"];
 

@@ -9,10 +9,10 @@
 //! which takes a while; then it sends it.
 
 use std::fmt;
-use std::str::FromStr;
 
 use lightcone_kit::client::Calls;
 use lightcone_kit::readings::ms;
+use lightcone_kit::{operations, params};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Deadline, Form, Item, Picture};
@@ -20,7 +20,6 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp};
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 use self::monitor::OneHolder;
 use crate::stopwatch::Measure;
@@ -39,31 +38,15 @@ pub struct Lease {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// For how long a lease is granted.
-    pub lease: Ns,
-    /// By which clock a holder judges whether it still holds it. (The lock service judges by its monotonic clock.)
-    pub clock: Measure,
-    /// Whether the storage refuses a token that is less than one it has seen.
-    pub fencing: bool,
-    /// How many writes a holder makes.
-    pub writes: u32,
-    /// How long a write is prepared, after the look at the clock.
-    pub prepare: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            lease: Ns::ms(600),
-            clock: Measure::Monotonic,
-            fencing: false,
-            writes: 3,
-            prepare: Ns::ms(80),
-        }
+params! {
+    pub struct Params {
+        pub lease: Ns = Ns::ms(600) => "for how long a lease is granted, in ns",
+        /// The lock service always uses its monotonic clock.
+        pub clock: Measure = Measure::Monotonic
+            => "the clock that a holder uses for its lease: wall, monotonic",
+        pub fencing: bool = false => "whether the storage refuses a token that is less than one it has seen",
+        pub writes: u32 = 3 => "how many writes a holder makes",
+        pub prepare: Ns = Ns::ms(80) => "time between checking the clock and writing, in ns",
     }
 }
 
@@ -71,18 +54,9 @@ impl Default for Params {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write;
 
-impl FromStr for Write {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Write, &'static str> {
-        if text.trim() == "write" { Ok(Write) } else { Err("the one operation is `write`") }
-    }
-}
-
-impl fmt::Display for Write {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("write")
-    }
+operations! {
+    Write { "write" => Write }
+    usage: "the one operation is `write`",
 }
 
 /// What nodes say. A token is the number of a grant.
@@ -177,13 +151,7 @@ impl Protocol for Lease {
     const NAME: &'static str = "lease";
     const TITLE: &'static str = "Leases";
     const SUMMARY: &'static str = "A lock that ends by itself, and a holder who does not notice";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("lease", "for how long a lease is granted, in ns"),
-        ("clock", "the clock that a holder uses for its lease: wall, monotonic"),
-        ("fencing", "whether the storage refuses a token that is less than one it has seen"),
-        ("writes", "how many writes a holder makes"),
-        ("prepare", "time between checking the clock and writing, in ns"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["write"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Lease, String> {

@@ -1,9 +1,9 @@
 //! Requests and their messages.
 
 use std::fmt;
-use std::str::FromStr;
 
 use lightcone_kit::fifo::Again;
+use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 
 /// *Tm:Pi requests resource*. In the total order ⇒ of the paper: by time, and at the same time by process.
@@ -65,22 +65,9 @@ impl From<Again> for Timer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Enter;
 
-impl fmt::Display for Enter {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("enter")
-    }
-}
-
-impl FromStr for Enter {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Enter, &'static str> {
-        if text.trim() == "enter" {
-            Ok(Enter)
-        } else {
-            Err("write `enter`: there is nothing else to ask for")
-        }
-    }
+operations! {
+    Enter { "enter" => Enter }
+    usage: "write `enter`: there is nothing else to ask for",
 }
 
 /// The response to a client: the request with which it was served.

@@ -28,6 +28,7 @@
 //! III holds if in addition messages are repeated, nobody crashes, and every cut heals.
 
 use lightcone_kit::fifo::{Channels, Packet};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{MsgId, NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -35,7 +36,6 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use messages::{Body, Enter, Request, Served, Timer};
 use process::Process;
@@ -52,35 +52,25 @@ pub struct Mutex {
     servers: u16,
 }
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The algorithm, or one of two that lack something.
-    pub variant: Variant,
-    /// How long a process stays inside, in local time.
-    pub hold: Ns,
-    /// After how long what was not acknowledged is repeated, in local time; 0: never.
-    pub resend: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, hold: Ns::ms(80), resend: Ns::ZERO }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct => "correct, or broken: no-acknowledgement, no-fifo",
+        pub hold: Ns = Ns::ms(80) => "how long a process stays inside, in ns of local time",
+        pub resend: Ns = Ns::ZERO
+            => "time until an unacknowledged message is sent again, in ns of local time; 0: never",
     }
 }
 
-/// The algorithm, or one that lacks something.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// A process enters as soon as its own request is the first in its own queue (rule 5 without its second half).
-    NoAcknowledgement,
-    /// Messages are handled as they come, and not in the order in which they were sent.
-    NoFifo,
+variants! {
+    /// The algorithm, or one that lacks something.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// A process enters as soon as its own request is the first in its own queue (rule 5 without its second half).
+        NoAcknowledgement,
+        /// Messages are handled as they come, and not in the order in which they were sent.
+        NoFifo,
+    }
 }
 
 /// What a node keeps in memory.
@@ -137,11 +127,7 @@ impl Protocol for Mutex {
     const TITLE: &'static str = "Mutual exclusion by logical clocks";
     const SUMMARY: &'static str =
         "Requests are ordered by Lamport clocks, and each process enters when all have answered";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "correct, or broken: no-acknowledgement, no-fifo"),
-        ("hold", "how long a process stays inside, in ns of local time"),
-        ("resend", "time until an unacknowledged message is sent again, in ns of local time; 0: never"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["enter"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Mutex, String> {

@@ -22,6 +22,7 @@
 //! - [`monitors`]: no lost update, no false conflict, held against causal histories.
 
 use ecow::EcoString;
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -30,7 +31,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use client::Client;
 use messages::{Msg, Op, Ret, Timer, Written};
@@ -44,23 +44,14 @@ pub mod monitors;
 pub mod object;
 mod server;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// By which clocks servers tell what was overwritten.
-    pub clock: Rule,
-    /// How many entries a version vector keeps; 0: all.
-    pub prune: u32,
-    /// How often at least a server tells another one all that it has; 0: never.
-    pub exchange: Ns,
-    /// How long a client waits for an answer.
-    pub patience: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { clock: Rule::Dvv, prune: 0, exchange: Ns::s(1), patience: Ns::ms(500) }
+params! {
+    pub struct Params {
+        pub clock: Rule = Rule::Dvv
+            => "dvv, client-vv, server-vv (one version vector per value), or vnode-vv (one for all values of a key)",
+        pub prune: u32 = 0 => "how many entries a version vector keeps, the oldest being dropped; 0: all",
+        pub exchange: Ns = Ns::s(1)
+            => "longest time until a server sends all its data to another, in ns of local time; 0: never",
+        pub patience: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns of local time",
     }
 }
 
@@ -105,18 +96,7 @@ impl Protocol for Versions {
     const TITLE: &'static str = "Versions and siblings";
     const SUMMARY: &'static str =
         "A store that keeps concurrent writes side by side, with clocks to tell which are concurrent";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "clock",
-            "dvv, client-vv, server-vv (one version vector per value), or vnode-vv (one for all values of a key)",
-        ),
-        ("prune", "how many entries a version vector keeps, the oldest being dropped; 0: all"),
-        (
-            "exchange",
-            "longest time until a server sends all its data to another, in ns of local time; 0: never",
-        ),
-        ("patience", "how long a client waits for an answer, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["get x", "put x a", "update x b", "blind x c", "update y d"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Versions, String> {

@@ -4,6 +4,7 @@
 //! while T passes (`synchronous=0`), two coordinators are found (Theorem 2).
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -66,12 +67,7 @@ impl Modelled for Bully {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Bully>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::FollowAnybody,
-            2 => Variant::NoHalt,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: Vec::new() })
     }

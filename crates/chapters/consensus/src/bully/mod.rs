@@ -20,11 +20,11 @@ mod election;
 mod explored;
 
 use std::fmt;
-use std::str::FromStr;
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_kit::{operations, params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
@@ -33,7 +33,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use self::election::Waits;
 
@@ -44,42 +43,27 @@ pub struct Bully {
     servers: u16,
 }
 
-/// What all nodes have agreed on beforehand.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// T: a node that has not answered a call by then is down.
-    pub answer_within: Ns,
-    /// How often the coordinator checks the others.
-    pub check_every: Ns,
-    /// After how long without a word from the coordinator a node calls it.
-    pub silence: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            answer_within: Ns::ms(40),
-            check_every: Ns::ms(200),
-            silence: Ns::ms(400),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub answer_within: Ns = Ns::ms(40) => "T: a node that has not answered by then is down, in ns",
+        pub check_every: Ns = Ns::ms(200) => "how often the coordinator checks the others, in ns",
+        pub silence: Ns = Ns::ms(400)
+            => "how long a node waits for a silent coordinator before it calls it, in ns",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), follow-anybody, no-halt",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// A node follows any node that calls itself coordinator, even if another node has halted it since.
-    FollowAnybody,
-    /// A new coordinator does not halt the nodes below it first.
-    NoHalt,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// A node follows any node that calls itself coordinator, even if another node has halted it since.
+        FollowAnybody,
+        /// A new coordinator does not halt the nodes below it first.
+        NoHalt,
+    }
 }
 
 /// What a node is about (`s` in the paper).
@@ -172,22 +156,9 @@ pub enum Timer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Who;
 
-impl fmt::Display for Who {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("who")
-    }
-}
-
-impl FromStr for Who {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Who, &'static str> {
-        if text.trim() == "who" {
-            Ok(Who)
-        } else {
-            Err("the one operation is `who`: who is the coordinator?")
-        }
-    }
+operations! {
+    Who { "who" => Who }
+    usage: "the one operation is `who`: who is the coordinator?",
 }
 
 /// The response to a client: the coordinator of the node that it asked.
@@ -248,12 +219,7 @@ impl Protocol for Bully {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "The highest node that is up becomes the coordinator; safe only where messages arrive in time";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("answer_within", "T: a node that has not answered by then is down, in ns"),
-        ("check_every", "how often the coordinator checks the others, in ns"),
-        ("silence", "how long a node waits for a silent coordinator before it calls it, in ns"),
-        ("variant", "the rule that is left out: correct (none), follow-anybody, no-halt"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["who"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Bully, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
@@ -85,11 +86,7 @@ impl Modelled for Chain {
         &[(&[("variant", 1), ("nodes", 4), ("writes", 2)], PROPAGATION)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Chain>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoResend,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &[Variant::Correct, Variant::NoResend])?;
         // Where clocks stand still, a lease would never end.
         let params = Params { variant, lease: Ns::ZERO, ..Params::default() };
         let calls = vec![(1..=set("writes")).map(|number| format!("put x {number}")).collect_vec()];

@@ -58,6 +58,7 @@ mod server;
 use itertools::Itertools;
 use lightcone_kit::hunted;
 use lightcone_kit::register::{Answer, Client, NoStaleRead, Op, Registers, Ret};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -77,28 +78,17 @@ const BEAT: Ns = Ns::ms(100);
 /// After how long without an acknowledgement a server sends again.
 const RESEND: Ns = Ns::ms(200);
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Chain replication, or chain replication without one of its rules.
-    pub variant: Variant,
-    /// Who answers reads.
-    pub reads: Reads,
-    /// For how long a server may answer reads after it has asked the master to confirm the chain; 0: for ever.
-    pub lease: Ns,
-    /// After how long the master takes a silent server to be down.
-    pub fail_after: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            reads: Reads::Tail,
-            lease: Ns::ms(250),
-            fail_after: Ns::ms(1_100),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, no-resend, tail-before-copy or dirty-reads",
+        pub reads: Reads = Reads::Tail => "who answers reads: tail (chain replication), any (CRAQ)",
+        pub lease: Ns = Ns::ms(250)
+            => "how long a server answers reads after it has asked the master to confirm the chain, in ns \
+                of local time; 0: for ever, which is safe only if silent servers are down",
+        pub fail_after: Ns = Ns::ms(1_100)
+            => "how long a server is silent before the master removes it, in ns of local time",
     }
 }
 
@@ -113,19 +103,18 @@ pub enum Reads {
     Any,
 }
 
-/// Chain replication, or chain replication without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// When a middle server is gone, its predecessor sends only new updates to the next one.
-    NoResend,
-    /// A new tail answers reads before it has copied its predecessor's history.
-    TailBeforeCopy,
-    /// CRAQ without its question to the tail: a server answers with the last version that it has, clean or dirty.
-    DirtyReads,
+variants! {
+    /// Chain replication, or chain replication without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// When a middle server is gone, its predecessor sends only new updates to the next one.
+        NoResend,
+        /// A new tail answers reads before it has copied its predecessor's history.
+        TailBeforeCopy,
+        /// CRAQ without its question to the tail: a server answers with the last version that it has, clean or dirty.
+        DirtyReads,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -306,16 +295,7 @@ impl Protocol for Chain {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Writes go down a chain of servers. Reads come from its tail, or with CRAQ from every server";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, no-resend, tail-before-copy or dirty-reads"),
-        ("reads", "who answers reads: tail (chain replication), any (CRAQ)"),
-        (
-            "lease",
-            "how long a server answers reads after it has asked the master to confirm the chain, in ns of local time; \
-             0: for ever, which is safe only if silent servers are down",
-        ),
-        ("fail_after", "how long a server is silent before the master removes it, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Chain, String> {

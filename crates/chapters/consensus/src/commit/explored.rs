@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::commit::{Decision, Vote};
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -88,13 +89,7 @@ impl Modelled for Commit {
         &[(&[("variant", 1), ("timeouts", 2)], ATOMICITY), (&[("variant", 3), ("timeouts", 2)], ATOMICITY)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Commit>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::IgnoreAccepted,
-            2 => Variant::AcceptOldBallot,
-            3 => Variant::QuorumTooSmall,
-            _ => return Err("there are variants 0 to 3".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let count = |name: &str| u16::try_from(set(name)).map_err(|_| format!("`{name}` is too large"));
         let params =
             Params { variant, managers: count("managers")?, faults: count("faults")?, ..Params::default() };

@@ -49,6 +49,7 @@ use lightcone_kit::commit::{Decision, Op, Vote};
 use lightcone_kit::hunted;
 use lightcone_kit::synod::Acceptor;
 use lightcone_kit::tree::TreeMap;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -57,59 +58,44 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::Client;
 pub use leader::Ballots;
 pub use messages::{Ballot, Msg, Ret, Timer, Txn, Votes};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Paxos Commit, or Paxos Commit without one of its rules.
-    pub variant: Variant,
-    /// How many acceptors may fail (F): there are 2F + 1.
-    pub faults: u16,
-    /// How many servers manage resources (N), the first ones; 0: all, or all that have no other part.
-    pub managers: u16,
-    /// Whether acceptors and leaders have machines of their own: 2F + 1 and F + 1 of them, after the managers.
-    pub apart: bool,
-    /// Whether acceptors tell all managers what they have accepted, and not just the leader.
-    pub faster: bool,
-    /// How long a leader or a manager waits for the end of a transaction before it does something about it, at least.
-    pub timeout: Ns,
-    /// How long a client waits before it asks another manager.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            faults: 1,
-            managers: 0,
-            apart: false,
-            faster: false,
-            timeout: Ns::ms(200),
-            client_timeout: Ns::s(1),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, ignore-accepted, accept-old-ballot or quorum-too-small",
+        pub faults: u16 = 1 => "how many acceptors may fail (F): there are 2F + 1. 0: two-phase commit",
+        /// The paper's N.
+        pub managers: u16 = 0
+            => "how many servers manage resources, the first ones; 0: all that have no other part",
+        /// There are then 2F + 1 acceptors and F + 1 leaders.
+        pub apart: bool = false
+            => "whether acceptors and leaders have machines of their own, after the managers",
+        pub faster: bool = false => "whether acceptors tell all managers, and not just the leader",
+        /// The shortest wait.
+        pub timeout: Ns = Ns::ms(200)
+            => "how long servers wait before they ask or take over, in ns of local time",
+        pub client_timeout: Ns = Ns::s(1)
+            => "how long a client waits before it asks another manager, in ns of local time",
     }
 }
 
-/// Paxos Commit, or Paxos Commit without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A leader that takes over proposes *abort*, whatever acceptors tell it.
-    IgnoreAccepted,
-    /// An acceptor accepts what a manager says in ballot 0, although it has promised a higher one.
-    AcceptOldBallot,
-    /// F acceptors are taken for a quorum.
-    QuorumTooSmall,
+variants! {
+    /// Paxos Commit, or Paxos Commit without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A leader that takes over proposes *abort*, whatever acceptors tell it.
+        IgnoreAccepted,
+        /// An acceptor accepts what a manager says in ballot 0, although it has promised a higher one.
+        AcceptOldBallot,
+        /// F acceptors are taken for a quorum.
+        QuorumTooSmall,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -281,18 +267,7 @@ impl Protocol for Commit {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Acceptors remember who is prepared to commit, so a transaction ends although leaders fail";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "the rule that is left out: correct, ignore-accepted, accept-old-ballot or quorum-too-small",
-        ),
-        ("faults", "how many acceptors may fail (F): there are 2F + 1. 0: two-phase commit"),
-        ("managers", "how many servers manage resources, the first ones; 0: all that have no other part"),
-        ("apart", "whether acceptors and leaders have machines of their own, after the managers"),
-        ("faster", "whether acceptors tell all managers, and not just the leader"),
-        ("timeout", "how long servers wait before they ask or take over, in ns of local time"),
-        ("client_timeout", "how long a client waits before it asks another manager, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["run", "run no=B"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Commit, String> {

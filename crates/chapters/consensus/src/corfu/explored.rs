@@ -1,6 +1,7 @@
 //! State invariants for the explorer.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::replicated::{Index, command_text as text, store};
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
@@ -52,11 +53,7 @@ impl Modelled for Corfu {
         &[(&[("variant", 1)], ONE_COMMAND)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Corfu>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::Overwrite,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &[Variant::Correct, Variant::Overwrite])?;
         let params = Params { variant, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })

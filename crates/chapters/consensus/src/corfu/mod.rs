@@ -46,6 +46,7 @@ use itertools::Itertools;
 use lightcone_kit::one_log::OneCommandASlot;
 use lightcone_kit::replicated::{Index, Op, Ret};
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -59,28 +60,17 @@ pub use client::{Client, Phase};
 pub use messages::{Msg, Projection, Timer};
 pub use server::{Server, Stable};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// CORFU, or CORFU without one of its rules.
-    pub variant: Variant,
-    /// How clients read.
-    pub reads: Reads,
-    /// How long a client waits for an answer before it makes a new projection.
-    pub timeout: Ns,
-    /// How long a client waits for an entry before it fills the hole.
-    pub hole_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            reads: Reads::Log,
-            timeout: Ns::ms(200),
-            hole_timeout: Ns::ms(100),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, overwrite or ignore-seal",
+        pub reads: Reads = Reads::Log
+            => "how clients read: log (a read is an entry), sequencer (quick; an old sequencer may answer)",
+        pub timeout: Ns = Ns::ms(200)
+            => "how long a client waits for an answer before it makes a new projection, in ns of local time",
+        pub hole_timeout: Ns = Ns::ms(100)
+            => "how long a client waits for an entry before it fills the hole, in ns of local time",
     }
 }
 
@@ -95,17 +85,16 @@ pub enum Reads {
     Sequencer,
 }
 
-/// CORFU, or CORFU without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A position can be written again.
-    Overwrite,
-    /// Servers answer a seal, but keep serving earlier epochs.
-    IgnoreSeal,
+variants! {
+    /// CORFU, or CORFU without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A position can be written again.
+        Overwrite,
+        /// Servers answer a seal, but keep serving earlier epochs.
+        IgnoreSeal,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -154,21 +143,7 @@ impl Protocol for Corfu {
     const TITLE: &'static str = "CORFU, a shared log";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "A sequencer hands out positions of a log, and clients write there themselves. Each position is written once.";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, overwrite or ignore-seal"),
-        (
-            "reads",
-            "how clients read: log (a read is an entry), sequencer (quick; an old sequencer may answer)",
-        ),
-        (
-            "timeout",
-            "how long a client waits for an answer before it makes a new projection, in ns of local time",
-        ),
-        (
-            "hole_timeout",
-            "how long a client waits for an entry before it fills the hole, in ns of local time",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Corfu, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
@@ -100,13 +101,7 @@ impl Modelled for Fast {
         &[(&[("variant", 1), ("clients", 2)], AGREEMENT), (&[("variant", 3), ("clients", 2)], ONE_VOTE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Fast>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::QuorumTooSmall,
-            2 => Variant::ClassicRule,
-            3 => Variant::VoteTwice,
-            _ => return Err("there are variants 0 to 3".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let recovery =
             if set("uncoordinated") == 0 { Recovery::Coordinated } else { Recovery::Uncoordinated };
         let calls = (1..=set("clients")).map(|client| vec![format!("propose v{client}")]).collect_vec();

@@ -43,6 +43,7 @@ mod server;
 use itertools::Itertools;
 use lightcone_kit::hunted;
 use lightcone_kit::quorum::{fast_quorum, majority};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -60,53 +61,37 @@ pub use coordinator::Coordinator;
 pub use messages::{Msg, Timer, Vote, Votes};
 pub use server::{Server, Stable};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Fast Paxos, or Fast Paxos without one of its rules.
-    pub variant: Variant,
-    /// Whether the first round is fast. Otherwise it is Paxos with a stable leader.
-    pub fast: bool,
-    /// Who sees to it that a collision is recovered from.
-    pub recovery: Recovery,
-    /// How many acceptors are a quorum of a classic round; 0: a majority.
-    pub classic_quorum: u16,
-    /// How many acceptors are a quorum of a fast round; 0: the fewest that will do.
-    pub fast_quorum: u16,
-    /// How long a server waits for a value to be chosen before it begins a round, at least.
-    pub timeout: Ns,
-    /// How long a client waits before it proposes again.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            fast: true,
-            recovery: Recovery::Coordinated,
-            classic_quorum: 0,
-            fast_quorum: 0,
-            timeout: Ns::ms(200),
-            client_timeout: Ns::s(1),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, quorum-too-small, classic-rule or vote-twice",
+        pub fast: bool = true => "whether the first round is fast; false: Paxos with a stable leader",
+        pub recovery: Recovery = Recovery::Coordinated
+            => "who recovers from a collision: coordinated or uncoordinated",
+        pub classic_quorum: u16 = 0 => "how many acceptors are a quorum of a classic round; 0: a majority",
+        pub fast_quorum: u16 = 0
+            => "how many acceptors are a quorum of a fast round; 0: the fewest that will do",
+        /// The shortest wait.
+        pub timeout: Ns = Ns::ms(200)
+            => "how long a server waits for a choice before it begins a round, in ns of local time",
+        pub client_timeout: Ns = Ns::s(1)
+            => "how long a client waits before it proposes again, in ns of local time",
     }
 }
 
-/// Fast Paxos, or Fast Paxos without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A quorum of a fast round is one acceptor too small.
-    QuorumTooSmall,
-    /// A coordinator picks values as in Paxos: that of the highest vote, though others may have voted otherwise in that round.
-    ClassicRule,
-    /// An acceptor votes for each proposal that it hears in a fast round.
-    VoteTwice,
+variants! {
+    /// Fast Paxos, or Fast Paxos without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A quorum of a fast round is one acceptor too small.
+        QuorumTooSmall,
+        /// A coordinator picks values as in Paxos: that of the highest vote, though others may have voted otherwise in that round.
+        ClassicRule,
+        /// An acceptor votes for each proposal that it hears in a fast round.
+        VoteTwice,
+    }
 }
 
 /// Who sees to it that a collision is recovered from (§3.2).
@@ -178,15 +163,7 @@ impl Protocol for Fast {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Clients send proposals to all acceptors and learn the choice two delays later, unless two collide";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, quorum-too-small, classic-rule or vote-twice"),
-        ("fast", "whether the first round is fast; false: Paxos with a stable leader"),
-        ("recovery", "who recovers from a collision: coordinated or uncoordinated"),
-        ("classic_quorum", "how many acceptors are a quorum of a classic round; 0: a majority"),
-        ("fast_quorum", "how many acceptors are a quorum of a fast round; 0: the fewest that will do"),
-        ("timeout", "how long a server waits for a choice before it begins a round, in ns of local time"),
-        ("client_timeout", "how long a client waits before it proposes again, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Fast, String> {

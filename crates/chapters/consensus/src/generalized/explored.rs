@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_kit::replicated::store;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
@@ -53,12 +54,7 @@ impl Modelled for Generalized {
         &[(&[("variant", 1), ("clients", 2)], CONSISTENCY)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Generalized>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::QuorumTooSmall,
-            2 => Variant::AnyHistory,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let keys = set("keys").max(1);
         let calls =
             (0..set("clients")).map(|client| vec![format!("put k{} v{client}", client % keys)]).collect_vec();

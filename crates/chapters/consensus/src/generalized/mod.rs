@@ -37,6 +37,7 @@ use lightcone_kit::hunted;
 use lightcone_kit::quorum::{fast_quorum, majority};
 use lightcone_kit::replicated::{Op, Ret};
 use lightcone_kit::synod::Ballot;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -44,7 +45,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use choosing::Quorums;
 pub use client::Client;
@@ -52,35 +52,28 @@ pub use history::{History, Key, Sequence};
 pub use messages::{Accepted, Msg, Timer};
 pub use server::{Leader, Server, Stable};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Generalized Paxos, or Generalized Paxos without one of its rules.
-    pub variant: Variant,
-    /// Whether commands that touch different keys commute. Otherwise all commands have one order.
-    pub commute: bool,
-    /// How long a client waits for an answer before it asks for a new leader.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, commute: true, client_timeout: Ns::ms(300) }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, quorum-too-small or any-history",
+        pub commute: bool = true
+            => "whether commands that touch different keys commute; false: all have one order",
+        pub client_timeout: Ns = Ns::ms(300)
+            => "how long a client waits before it asks for a new leader, in ns of local time",
     }
 }
 
-/// Generalized Paxos, or Generalized Paxos without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// The quorum that chooses is one acceptor too small.
-    QuorumTooSmall,
-    /// A new ballot begins with the history of one acceptor, whatever others have accepted.
-    AnyHistory,
+variants! {
+    /// Generalized Paxos, or Generalized Paxos without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// The quorum that chooses is one acceptor too small.
+        QuorumTooSmall,
+        /// A new ballot begins with the history of one acceptor, whatever others have accepted.
+        AnyHistory,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -130,11 +123,7 @@ impl Protocol for Generalized {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Clients send commands to all acceptors, and only those that do not commute can collide";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, quorum-too-small or any-history"),
-        ("commute", "whether commands that touch different keys commute; false: all have one order"),
-        ("client_timeout", "how long a client waits before it asks for a new leader, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "append x 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Generalized, String> {

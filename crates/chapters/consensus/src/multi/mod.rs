@@ -62,6 +62,7 @@ use lightcone_kit::one_log::OneCommandASlot;
 use lightcone_kit::quorum::{Quorum, majority};
 use lightcone_kit::replicated::{Command, Op, Record, Ret};
 use lightcone_kit::synod::Ballot;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -70,7 +71,6 @@ use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, Vi
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::Client;
 pub use describe::log as log_view;
@@ -79,66 +79,49 @@ pub use lease::Lease;
 pub use messages::{Answer, Msg, Promise, Proposal, Reply, Timer};
 pub use server::{Server, Stable};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Multi-Paxos, or Multi-Paxos without one of its rules.
-    pub variant: Variant,
-    /// The shortest that a server waits for a leader before it tries to lead.
-    pub leader_timeout_min: Ns,
-    /// The longest.
-    pub leader_timeout_max: Ns,
-    /// How often a leader shows that it is there.
-    pub heartbeat_interval: Ns,
-    /// How long a client waits for an answer before it asks another server.
-    pub client_timeout: Ns,
-    /// How many promises make a leader (phase 1); 0: a majority.
-    pub prepare_quorum: u16,
-    /// How many acceptors choose a command (phase 2); 0: a majority.
-    pub accept_quorum: u16,
-    /// How many servers stand in a row of a grid: then a row makes a leader, and a column chooses a command. 0: there is no grid.
-    pub grid: u16,
-    /// How long acceptors keep to a leader that they have heard, so that it can answer reads by itself. 0: they do not.
-    pub lease: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            leader_timeout_min: Ns::ms(150),
-            leader_timeout_max: Ns::ms(300),
-            heartbeat_interval: Ns::ms(50),
-            client_timeout: Ns::ms(500),
-            prepare_quorum: 0,
-            accept_quorum: 0,
-            grid: 0,
-            lease: Ns::ZERO,
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, ignore-accepted, skip-gaps, accept-old-ballot, \
+                quorums-too-small, read-at-once or overruled-leader-stays",
+        pub leader_timeout_min: Ns = Ns::ms(150)
+            => "shortest wait for a leader before a server tries to lead, in ns of local time",
+        pub leader_timeout_max: Ns = Ns::ms(300)
+            => "longest wait for a leader before a server tries to lead, in ns of local time",
+        pub heartbeat_interval: Ns = Ns::ms(50)
+            => "from one heartbeat of a leader to the next, in ns of local time",
+        pub client_timeout: Ns = Ns::ms(500)
+            => "how long a client waits before it asks another server, in ns of local time",
+        pub prepare_quorum: u16 = 0 => "how many promises make a leader (phase 1); 0: a majority",
+        pub accept_quorum: u16 = 0 => "how many acceptors choose a command (phase 2); 0: a majority",
+        pub grid: u16 = 0
+            => "servers in each row of a grid: a row makes a leader, a column chooses; 0: no grid",
+        pub lease: Ns = Ns::ZERO
+            => "how long servers stay loyal after hearing a leader, so that it can answer reads alone, in \
+                ns of local time; 0: they do not",
     }
 }
 
-/// Multi-Paxos, or Multi-Paxos without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A new leader does not look at what the promises tell of, and begins with commands of its own.
-    IgnoreAccepted,
-    /// A leader executes a command as soon as it is chosen, although slots before it are still open.
-    SkipGaps,
-    /// An acceptor accepts what comes from a lower ballot than it has promised.
-    AcceptOldBallot,
-    /// Quorums of phase 1 and phase 2 may be so small that they do not meet.
-    QuorumsTooSmall,
-    /// A leader answers reads from its own state, without asking whether it still leads.
-    ReadAtOnce,
-    /// A leader goes on leading after it has learned that a higher ballot chose another command than it proposed. Its followers
-    /// then take its own proposal for chosen.
-    OverruledLeaderStays,
+variants! {
+    /// Multi-Paxos, or Multi-Paxos without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A new leader does not look at what the promises tell of, and begins with commands of its own.
+        IgnoreAccepted,
+        /// A leader executes a command as soon as it is chosen, although slots before it are still open.
+        SkipGaps,
+        /// An acceptor accepts what comes from a lower ballot than it has promised.
+        AcceptOldBallot,
+        /// Quorums of phase 1 and phase 2 may be so small that they do not meet.
+        QuorumsTooSmall,
+        /// A leader answers reads from its own state, without asking whether it still leads.
+        ReadAtOnce,
+        /// A leader goes on leading after it has learned that a higher ballot chose another command than it proposed. Its followers
+        /// then take its own proposal for chosen.
+        OverruledLeaderStays,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -314,30 +297,7 @@ impl Protocol for Multi {
     const TITLE: &'static str = "Multi-Paxos";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "A leader prepares once for all slots of a log. Then a quorum chooses each command in one round trip.";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "the rule that is left out: correct, ignore-accepted, skip-gaps, accept-old-ballot, quorums-too-small, read-at-once \
-             or overruled-leader-stays",
-        ),
-        (
-            "leader_timeout_min",
-            "shortest wait for a leader before a server tries to lead, in ns of local time",
-        ),
-        (
-            "leader_timeout_max",
-            "longest wait for a leader before a server tries to lead, in ns of local time",
-        ),
-        ("heartbeat_interval", "from one heartbeat of a leader to the next, in ns of local time"),
-        ("client_timeout", "how long a client waits before it asks another server, in ns of local time"),
-        ("prepare_quorum", "how many promises make a leader (phase 1); 0: a majority"),
-        ("accept_quorum", "how many acceptors choose a command (phase 2); 0: a majority"),
-        ("grid", "servers in each row of a grid: a row makes a leader, a column chooses; 0: no grid"),
-        (
-            "lease",
-            "how long servers stay loyal after hearing a leader, so that it can answer reads alone, in ns of local time; 0: they do not",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Multi, String> {

@@ -4,17 +4,6 @@ use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
 
 use super::{Multi, Params, Variant};
 
-/// The variants of Multi-Paxos, by number.
-const VARIANTS: [Variant; 7] = [
-    Variant::Correct,
-    Variant::IgnoreAccepted,
-    Variant::SkipGaps,
-    Variant::AcceptOldBallot,
-    Variant::QuorumsTooSmall,
-    Variant::ReadAtOnce,
-    Variant::OverruledLeaderStays,
-];
-
 impl Searched for Multi {
     const MODEL: Model = Model {
         settings: &[
@@ -38,7 +27,7 @@ impl Searched for Multi {
 
 /// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
-    let variant = context.variant(&VARIANTS)?;
+    let variant = context.variant(&Variant::ALL)?;
     let (prepare_quorum, accept_quorum) = (context.number("prepare")?, context.number("accept")?);
     let params = Params { variant, prepare_quorum, accept_quorum, ..Params::default() };
     let (clients, ops): (u16, u16) = (context.number("clients")?, context.number("ops")?);

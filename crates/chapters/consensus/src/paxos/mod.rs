@@ -41,6 +41,7 @@ use std::ops::Range;
 use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::synod::Ballot;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -48,7 +49,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use acceptor::Acceptor;
 use client::Client;
@@ -67,58 +67,36 @@ pub mod monitors;
 pub mod proposer;
 mod scenarios;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Correct Paxos, or one of its well-known mistakes.
-    pub variant: Variant,
-    /// How many servers propose: the first ones. 0: all.
-    pub proposers: u16,
-    /// How many servers accept: those after the proposers, as far as there are enough. 0: all.
-    pub acceptors: u16,
-    /// How many servers learn: the last ones. 0: all.
-    pub learners: u16,
-    /// How long a proposer waits for a phase to succeed before it tries a higher ballot.
-    pub timeout: Ns,
-    /// How long a proposer that was turned down waits at least; the k-th time in a row, up to k + 1 times as long.
-    pub back_off: Ns,
-    /// How often a learner that knows nothing asks.
-    pub ask_every: Ns,
-    /// How long a client waits before it asks another server.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            proposers: 0,
-            acceptors: 0,
-            learners: 0,
-            timeout: Ns::ms(200),
-            back_off: Ns::ms(50),
-            ask_every: Ns::s(1),
-            client_timeout: Ns::s(1),
-        }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "correct, or broken: promise-not-persisted, ignore-accepted, quorum-too-small, invent-value",
+        pub proposers: u16 = 0 => "how many servers propose (the first ones); 0: all",
+        pub acceptors: u16 = 0 => "how many servers accept (those after the proposers); 0: all",
+        pub learners: u16 = 0 => "how many servers learn (the last ones); 0: all",
+        pub timeout: Ns = Ns::ms(200)
+            => "how long a proposer gives a phase before it tries a higher ballot, in ns",
+        /// After k rejections in a row, the proposer waits up to k + 1 times as long.
+        pub back_off: Ns = Ns::ms(50) => "how long a proposer waits at least after it was turned down, in ns",
+        pub ask_every: Ns = Ns::s(1) => "how often a learner that knows nothing asks, in ns",
+        pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks another server, in ns",
     }
 }
 
-/// Correct Paxos, or one of its well-known mistakes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the paper.
-    #[default]
-    Correct,
-    /// Acceptors keep promises in memory only, so that a crash makes them break their word.
-    PromiseNotPersisted,
-    /// Proposers propose their own value whatever phase 1 told them.
-    IgnoreAccepted,
-    /// One acceptor less than a majority is taken for a quorum.
-    QuorumTooSmall,
-    /// A proposer that is free to choose proposes a value that nobody asked for.
-    InventValue,
+variants! {
+    /// Correct Paxos, or one of its well-known mistakes.
+    pub enum Variant {
+        /// As in the paper.
+        Correct,
+        /// Acceptors keep promises in memory only, so that a crash makes them break their word.
+        PromiseNotPersisted,
+        /// Proposers propose their own value whatever phase 1 told them.
+        IgnoreAccepted,
+        /// One acceptor less than a majority is taken for a quorum.
+        QuorumTooSmall,
+        /// A proposer that is free to choose proposes a value that nobody asked for.
+        InventValue,
+    }
 }
 
 /// Single-decree Paxos for one set of parameters and servers.
@@ -259,19 +237,7 @@ impl Protocol for Paxos {
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str =
         "Proposers, acceptors and learners choose one value, and never two, whatever gets lost";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "correct, or broken: promise-not-persisted, ignore-accepted, quorum-too-small, invent-value",
-        ),
-        ("proposers", "how many servers propose (the first ones); 0: all"),
-        ("acceptors", "how many servers accept (those after the proposers); 0: all"),
-        ("learners", "how many servers learn (the last ones); 0: all"),
-        ("timeout", "how long a proposer gives a phase before it tries a higher ballot, in ns"),
-        ("back_off", "how long a proposer waits at least after it was turned down, in ns"),
-        ("ask_every", "how often a learner that knows nothing asks, in ns"),
-        ("client_timeout", "how long a client waits before it asks another server, in ns"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Paxos, String> {

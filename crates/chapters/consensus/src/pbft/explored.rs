@@ -1,6 +1,7 @@
 //! State invariants for the explorer.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::replicated::{Index, command_text as text, store};
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Object, Setting, System};
 use lightcone_sim::ids::NodeId;
@@ -46,12 +47,11 @@ impl Modelled for Pbft {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Pbft>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoCommit,
-            2 => Variant::TrustNewPrimary,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered(
+            "variants",
+            set("variant"),
+            &[Variant::Correct, Variant::NoCommit, Variant::TrustNewPrimary],
+        )?;
         let faulty = u16::try_from(set("faulty")).map_err(|_| "so many replicas cannot lie".to_owned())?;
         let params = Params { variant, faulty, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();

@@ -56,6 +56,7 @@ use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::one_log::OneCommandASlot;
 use lightcone_kit::replicated::{Op, Ret};
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -63,7 +64,6 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::Client;
 pub use messages::{Msg, NewView, Prepared, Proposal, Timer, ViewChange};
@@ -74,39 +74,33 @@ const CHECKPOINT: u64 = 10;
 /// So many numbers are in use at a time: a primary that lies cannot use up all numbers (§4.2).
 const WINDOW: u64 = 4 * CHECKPOINT;
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// PBFT, or PBFT without one of its rules.
-    pub variant: Variant,
-    /// How many replicas may lie (f); 0: as many as can be borne.
-    pub faulty: u16,
-    /// How long a backup waits for a request to be executed before it wants another primary.
-    pub patience: Ns,
-    /// How long a client waits before it asks all replicas.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, faulty: 0, patience: Ns::ms(300), client_timeout: Ns::ms(400) }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, no-commit, trust-new-primary or first-reply",
+        pub faulty: u16 = 0
+            => "how many replicas may lie (f): safe if there are 3f + 1 replicas; 0: as many as the protocol tolerates",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a backup waits for a request to be executed before it wants another primary, in ns \
+                of local time",
+        pub client_timeout: Ns = Ns::ms(400)
+            => "how long a client waits before it asks all replicas, in ns of local time",
     }
 }
 
-/// PBFT, or PBFT without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// There is no third phase: a replica executes what is prepared.
-    NoCommit,
-    /// A backup takes over whatever a new primary says, and does not work it out for itself.
-    TrustNewPrimary,
-    /// A client believes the first reply.
-    FirstReply,
+variants! {
+    /// PBFT, or PBFT without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// There is no third phase: a replica executes what is prepared.
+        NoCommit,
+        /// A backup takes over whatever a new primary says, and does not work it out for itself.
+        TrustNewPrimary,
+        /// A client believes the first reply.
+        FirstReply,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -166,18 +160,7 @@ impl Protocol for Pbft {
     const TITLE: &'static str = "PBFT";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "3f + 1 replicas agree on the order of requests, though f of them lie. A primary that lies is replaced.";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, no-commit, trust-new-primary or first-reply"),
-        (
-            "faulty",
-            "how many replicas may lie (f): safe if there are 3f + 1 replicas; 0: as many as the protocol tolerates",
-        ),
-        (
-            "patience",
-            "how long a backup waits for a request to be executed before it wants another primary, in ns of local time",
-        ),
-        ("client_timeout", "how long a client waits before it asks all replicas, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Pbft, String> {

@@ -9,27 +9,6 @@ use lightcone_sim::time::Ns;
 
 use super::{Params, Raft, Variant, narrowed};
 
-/// The variants of Raft, by number.
-const VARIANTS: [Variant; 17] = [
-    Variant::Correct,
-    Variant::VoteNotPersisted,
-    Variant::VoteWithoutLogCheck,
-    Variant::NoConsistencyCheck,
-    Variant::CommitOlderTerm,
-    Variant::LeaderTruncates,
-    Variant::ApplyUncommitted,
-    Variant::PreVoteBeginsTerm,
-    Variant::NoSessions,
-    Variant::ReadUnconfirmed,
-    Variant::ReadTooEarly,
-    Variant::ServeWhileTransferring,
-    Variant::SnapshotWithoutSessions,
-    Variant::ChangeBeforeCommit,
-    Variant::SeveralChangesAtOnce,
-    Variant::RemovedLeaderCounts,
-    Variant::CountOldHeartbeats,
-];
-
 impl Searched for Raft {
     const MODEL: Model = Model {
         settings: &[
@@ -82,7 +61,7 @@ impl Searched for Raft {
 
 /// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
-    let variant = context.variant(&VARIANTS)?;
+    let variant = context.variant(&Variant::ALL)?;
     let noop = context.number::<u64>("noop")? != 0;
     let max_entries = context.number("max_entries")?;
     let read_index = context.number::<u64>("read_index")? != 0;

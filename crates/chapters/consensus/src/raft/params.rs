@@ -1,5 +1,6 @@
 //! What a person can set, and what a person can break.
 
+use lightcone_kit::variants;
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
@@ -114,54 +115,54 @@ pub(super) const DESCRIPTIONS: &[(&str, &str)] = &[
     ),
 ];
 
-/// Raft, or Raft without one of its rules: what goes wrong shows what the rule is for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// votedFor is not on disk. A server that restarts votes a second time in one term: two leaders.
-    VoteNotPersisted,
-    /// A vote is granted without comparing logs (§5.4.1). A leader may lack what is committed.
-    VoteWithoutLogCheck,
-    /// Entries are stored without looking at what stands before them (§5.3). Logs differ before equal entries.
-    NoConsistencyCheck,
-    /// A leader counts replicas of entries of earlier terms (§5.4.2, Figure 8). What was committed is overwritten.
-    /// Seen best with `noop` off: the entry that does nothing is itself a protection.
-    CommitOlderTerm,
-    /// A new leader deletes what it does not know to be committed. It was, perhaps.
-    LeaderTruncates,
-    /// Entries are executed when they are stored, not when they are committed. State machines part ways.
-    ApplyUncommitted,
-    /// A server that is asked for a PreVote enters the term that is asked about, as it does for a vote. So does the leader, and
-    /// steps down: PreVote is of no use.
-    PreVoteBeginsTerm,
-    /// Nobody looks at the numbers of clients' requests (§8). A request that is sent again is executed again.
-    NoSessions,
-    /// With `read_index`: a leader answers reads at once, without asking whether it still leads (dissertation, §6.4, step 3). One
-    /// that was deposed answers from the past.
-    ReadUnconfirmed,
-    /// With `read_index`: a new leader answers reads before it knows what is committed (dissertation, §6.4, step 1).
-    ReadTooEarly,
-    /// With `transfer_after` and `lease`: a leader that hands over goes on answering (dissertation, §6.4.1). Its successor may be
-    /// elected before its lease ends, and it answers reads from the past.
-    ServeWhileTransferring,
-    /// With `snapshot_after`: a snapshot holds keys and values, but not whose requests were executed (dissertation, §5.1). A server
-    /// that begins with it executes a repeated request again, and the others do not.
-    SnapshotWithoutSessions,
-    /// A new leader changes the cluster's members before it has committed an entry of its term (the bug that Ongaro reported in
-    /// 2015). Two leaders in a row can each make a change that the other does not know, and then majorities need not meet.
-    /// Seen best with `noop` off, so that there is such a moment.
-    ChangeBeforeCommit,
-    /// A leader changes the cluster's members while an earlier change is not committed (dissertation, §4.1). After two changes,
-    /// majorities need not meet those of before.
-    SeveralChangesAtOnce,
-    /// A leader that is being removed counts itself as one of the majority (dissertation, §4.2.2).
-    RemovedLeaderCounts,
-    /// With `read_index` or `lease`: a follower's refusal of an earlier term's heartbeat counts as a confirmation in the current
-    /// term. A server that leads for the second time answers reads from the past.
-    CountOldHeartbeats,
+variants! {
+    /// Raft, or Raft without one of its rules: what goes wrong shows what the rule is for.
+    #[derive(Hash)]
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// votedFor is not on disk. A server that restarts votes a second time in one term: two leaders.
+        VoteNotPersisted,
+        /// A vote is granted without comparing logs (§5.4.1). A leader may lack what is committed.
+        VoteWithoutLogCheck,
+        /// Entries are stored without looking at what stands before them (§5.3). Logs differ before equal entries.
+        NoConsistencyCheck,
+        /// A leader counts replicas of entries of earlier terms (§5.4.2, Figure 8). What was committed is overwritten.
+        /// Seen best with `noop` off: the entry that does nothing is itself a protection.
+        CommitOlderTerm,
+        /// A new leader deletes what it does not know to be committed. It was, perhaps.
+        LeaderTruncates,
+        /// Entries are executed when they are stored, not when they are committed. State machines part ways.
+        ApplyUncommitted,
+        /// A server that is asked for a PreVote enters the term that is asked about, as it does for a vote. So does the leader, and
+        /// steps down: PreVote is of no use.
+        PreVoteBeginsTerm,
+        /// Nobody looks at the numbers of clients' requests (§8). A request that is sent again is executed again.
+        NoSessions,
+        /// With `read_index`: a leader answers reads at once, without asking whether it still leads (dissertation, §6.4, step 3). One
+        /// that was deposed answers from the past.
+        ReadUnconfirmed,
+        /// With `read_index`: a new leader answers reads before it knows what is committed (dissertation, §6.4, step 1).
+        ReadTooEarly,
+        /// With `transfer_after` and `lease`: a leader that hands over goes on answering (dissertation, §6.4.1). Its successor may be
+        /// elected before its lease ends, and it answers reads from the past.
+        ServeWhileTransferring,
+        /// With `snapshot_after`: a snapshot holds keys and values, but not whose requests were executed (dissertation, §5.1). A server
+        /// that begins with it executes a repeated request again, and the others do not.
+        SnapshotWithoutSessions,
+        /// A new leader changes the cluster's members before it has committed an entry of its term (the bug that Ongaro reported in
+        /// 2015). Two leaders in a row can each make a change that the other does not know, and then majorities need not meet.
+        /// Seen best with `noop` off, so that there is such a moment.
+        ChangeBeforeCommit,
+        /// A leader changes the cluster's members while an earlier change is not committed (dissertation, §4.1). After two changes,
+        /// majorities need not meet those of before.
+        SeveralChangesAtOnce,
+        /// A leader that is being removed counts itself as one of the majority (dissertation, §4.2.2).
+        RemovedLeaderCounts,
+        /// With `read_index` or `lease`: a follower's refusal of an earlier term's heartbeat counts as a confirmation in the current
+        /// term. A server that leads for the second time answers reads from the past.
+        CountOldHeartbeats,
+    }
 }
 
 impl Params {

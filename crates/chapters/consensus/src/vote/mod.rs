@@ -19,6 +19,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use lightcone_kit::words::JoinOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture, Standing};
@@ -27,7 +28,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// The protocol.
 #[derive(Clone, Debug)]
@@ -36,33 +36,29 @@ pub struct Vote {
     nodes: Nodes,
 }
 
-/// What has been agreed on beforehand.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What acceptors vote for.
-    pub variant: Variant,
-    /// How many votes choose a value. 0: a majority of the acceptors.
-    pub quorum: u16,
-    /// How many acceptors, the last ones, vote for every value that is proposed. (M)
-    pub liars: u16,
-    /// How many clients, the first ones, hear the votes. 0: all.
-    pub learners: u16,
-    /// Whether a client may be called to recover a vote that ended in nothing.
-    pub recovery: bool,
-    /// How many silent acceptors a recovery does without. (F)
-    pub silent: u16,
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::FirstHeard
+            => "what acceptors vote for: first-heard, or foregone (water, whatever was proposed)",
+        pub quorum: u16 = 0 => "how many votes choose a value; 0: a majority",
+        /// Written M.
+        pub liars: u16 = 0 => "how many acceptors (the last ones) vote for every proposal",
+        pub learners: u16 = 0 => "how many clients (the first ones) hear the votes; 0: all",
+        pub recovery: bool = false
+            => "whether a client may be asked to recover a value that may have been chosen",
+        /// Written F.
+        pub silent: u16 = 0 => "how many silent acceptors a recovery does not wait for",
+    }
 }
 
-/// What acceptors vote for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// The first proposal that they hear.
-    #[default]
-    FirstHeard,
-    /// Water, whatever was proposed: that was settled before anybody was asked.
-    Foregone,
+variants! {
+    /// What acceptors vote for.
+    pub enum Variant {
+        /// The first proposal that they hear.
+        FirstHeard,
+        /// Water, whatever was proposed: that was settled before anybody was asked.
+        Foregone,
+    }
 }
 
 /// What can be proposed.
@@ -218,14 +214,7 @@ impl Protocol for Vote {
     const TITLE: &'static str = "One vote";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Each acceptor votes for the first proposal it hears. A value needs enough votes, and a split vote chooses none";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "what acceptors vote for: first-heard, or foregone (water, whatever was proposed)"),
-        ("quorum", "how many votes choose a value; 0: a majority"),
-        ("liars", "how many acceptors (the last ones) vote for every proposal"),
-        ("learners", "how many clients (the first ones) hear the votes; 0: all"),
-        ("recovery", "whether a client may be asked to recover a value that may have been chosen"),
-        ("silent", "how many silent acceptors a recovery does not wait for"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["propose tea", "propose coffee", "propose milk"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Vote, String> {

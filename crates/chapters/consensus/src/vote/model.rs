@@ -25,7 +25,7 @@ impl Searched for Vote {
 fn ask(context: Context<'_>) -> Result<Query, String> {
     let recovery = context.number::<u64>("recovery")? != 0;
     let params = Params {
-        variant: context.variant(&[Variant::FirstHeard, Variant::Foregone])?,
+        variant: context.variant(&Variant::ALL)?,
         quorum: context.number("quorum")?,
         liars: context.number("liars")?,
         learners: context.number("learners")?,

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::one_log::{self, NOTHING_LOST, ONE_ORDER};
 use lightcone_kit::replicated::{Index, store};
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Object, Setting, System, World};
@@ -50,9 +51,7 @@ impl Modelled for Vr {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Vr>, String> {
-        let variant = usize::try_from(set("variant")).ok().and_then(|number| Variant::ALL.get(number));
-        let variant =
-            *variant.ok_or_else(|| format!("there are variants 0 to {}", Variant::ALL.len() - 1))?;
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let calls = (1..=set("clients")).map(|client| vec![format!("put x {client}")]).collect_vec();
         Ok(System { params: Params { variant, ..Params::default() }, servers: set("nodes"), calls })
     }

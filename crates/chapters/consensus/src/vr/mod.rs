@@ -53,6 +53,7 @@ use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::{Op, Ret, Serial};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -60,71 +61,46 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::Client;
 pub use messages::{Body, Held, Msg, Nonce, Restarts, Timer};
 pub use recovery::Recovering;
 pub use replica::{Replica, Status};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The protocol, or the protocol without one of its rules.
-    pub variant: Variant,
-    /// The shortest that a replica waits for its primary, or for a new view.
-    pub primary_timeout_min: Ns,
-    /// The longest.
-    pub primary_timeout_max: Ns,
-    /// How often a primary tells what is committed.
-    pub commit_interval: Ns,
-    /// How long a client waits for an answer before it asks all replicas.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            primary_timeout_min: Ns::ms(150),
-            primary_timeout_max: Ns::ms(300),
-            commit_interval: Ns::ms(50),
-            client_timeout: Ns::ms(300),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, longest-log, recovering-votes, no-nonce, \
+                count-old-messages or truncate-first",
+        pub primary_timeout_min: Ns = Ns::ms(150)
+            => "shortest wait for the primary before a replica wants the next view, in ns of local time",
+        pub primary_timeout_max: Ns = Ns::ms(300)
+            => "longest wait for the primary before a replica wants the next view, in ns of local time",
+        pub commit_interval: Ns = Ns::ms(50)
+            => "how often a primary tells what is committed, in ns of local time",
+        pub client_timeout: Ns = Ns::ms(300)
+            => "how long a client waits before it asks all replicas, in ns of local time",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A new primary takes the longest log, whenever its owner last served.
-    LongestLog,
-    /// A recovering replica takes part in view changes, with what little it knows.
-    RecoveringVotes,
-    /// A recovering replica believes answers to questions that it asked before its last crash.
-    NoNonce,
-    /// Messages that a replica sent before losing its memory still count. This is the published rule.
-    CountOldMessages,
-    /// A replica that has missed the beginning of a view discards what is not committed before it has the rest. This is the
-    /// published rule.
-    TruncateFirst,
-}
-
-impl Variant {
-    /// All of them, in the order of their numbers for the explorer.
-    pub const ALL: [Variant; 6] = [
-        Variant::Correct,
-        Variant::LongestLog,
-        Variant::RecoveringVotes,
-        Variant::NoNonce,
-        Variant::CountOldMessages,
-        Variant::TruncateFirst,
-    ];
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A new primary takes the longest log, whenever its owner last served.
+        LongestLog,
+        /// A recovering replica takes part in view changes, with what little it knows.
+        RecoveringVotes,
+        /// A recovering replica believes answers to questions that it asked before its last crash.
+        NoNonce,
+        /// Messages that a replica sent before losing its memory still count. This is the published rule.
+        CountOldMessages,
+        /// A replica that has missed the beginning of a view discards what is not committed before it has the rest. This is the
+        /// published rule.
+        TruncateFirst,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -209,22 +185,7 @@ impl Protocol for Vr {
     const TITLE: &'static str = "Viewstamped Replication";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "Replicas keep the same service without disks. They take turns as primary, and hold the state for one another.";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "the rule that is left out: correct, longest-log, recovering-votes, no-nonce, count-old-messages or truncate-first",
-        ),
-        (
-            "primary_timeout_min",
-            "shortest wait for the primary before a replica wants the next view, in ns of local time",
-        ),
-        (
-            "primary_timeout_max",
-            "longest wait for the primary before a replica wants the next view, in ns of local time",
-        ),
-        ("commit_interval", "how often a primary tells what is committed, in ns of local time"),
-        ("client_timeout", "how long a client waits before it asks all replicas, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "append x 2", "cas x 1 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Vr, String> {

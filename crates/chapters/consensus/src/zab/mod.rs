@@ -52,6 +52,7 @@ use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
 use lightcone_kit::one_log::{self, OneLog, Shown};
 use lightcone_kit::replicated::Ret;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -59,7 +60,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::Client;
 pub use leader::{Leading, Phase};
@@ -67,72 +67,43 @@ pub use messages::{Answer, Ask, Held, Msg, Syncing, Timer};
 pub use op::Op;
 pub use server::{Role, Server, Stable};
 
-/// What a person can set. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The protocol, or the protocol without one of its rules.
-    pub variant: Variant,
-    /// Whether clients say `sync` before each read.
-    pub sync_reads: bool,
-    /// The shortest that a server waits for a leader before it tries to lead.
-    pub leader_timeout_min: Ns,
-    /// The longest.
-    pub leader_timeout_max: Ns,
-    /// How often a leader shows that it is there.
-    pub ping_interval: Ns,
-    /// How long a client waits for an answer before it connects to another server.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            sync_reads: false,
-            leader_timeout_min: Ns::ms(150),
-            leader_timeout_max: Ns::ms(300),
-            ping_interval: Ns::ms(50),
-            client_timeout: Ns::ms(500),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, own-history, longest-history, ignore-promise, \
+                keep-tail, broadcast-early, sync-unconfirmed or go-back",
+        pub sync_reads: bool = false => "whether clients say `sync` before each read",
+        pub leader_timeout_min: Ns = Ns::ms(150)
+            => "shortest wait for a leader before a server tries to lead, in ns of local time",
+        pub leader_timeout_max: Ns = Ns::ms(300)
+            => "longest wait for a leader before a server tries to lead, in ns of local time",
+        pub ping_interval: Ns = Ns::ms(50) => "from one ping of a leader to the next, in ns of local time",
+        pub client_timeout: Ns = Ns::ms(500)
+            => "how long a client waits before it connects to another server, in ns of local time",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// A new leader begins with its own history, whatever others have (phase 1).
-    OwnHistory,
-    /// A new leader takes the longest history, whenever it was accepted (phase 1).
-    LongestHistory,
-    /// A follower that has promised a new epoch still accepts proposals of the old one (phase 1).
-    IgnorePromise,
-    /// A follower keeps what it has beyond the new leader's history (phase 2).
-    KeepTail,
-    /// A new leader takes requests before a quorum has its history (phase 2).
-    BroadcastEarly,
-    /// A leader answers `sync` without asking whether it still leads.
-    SyncUnconfirmed,
-    /// A server answers clients that have seen more than it has.
-    GoBack,
-}
-
-impl Variant {
-    /// All of them, in the order of their numbers for the explorer.
-    pub const ALL: [Variant; 8] = [
-        Variant::Correct,
-        Variant::OwnHistory,
-        Variant::LongestHistory,
-        Variant::IgnorePromise,
-        Variant::KeepTail,
-        Variant::BroadcastEarly,
-        Variant::SyncUnconfirmed,
-        Variant::GoBack,
-    ];
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A new leader begins with its own history, whatever others have (phase 1).
+        OwnHistory,
+        /// A new leader takes the longest history, whenever it was accepted (phase 1).
+        LongestHistory,
+        /// A follower that has promised a new epoch still accepts proposals of the old one (phase 1).
+        IgnorePromise,
+        /// A follower keeps what it has beyond the new leader's history (phase 2).
+        KeepTail,
+        /// A new leader takes requests before a quorum has its history (phase 2).
+        BroadcastEarly,
+        /// A leader answers `sync` without asking whether it still leads.
+        SyncUnconfirmed,
+        /// A server answers clients that have seen more than it has.
+        GoBack,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -234,27 +205,7 @@ impl Protocol for Zab {
     const TITLE: &'static str = "Zab";
     const CHAPTER: &'static str = "Consensus";
     const SUMMARY: &'static str = "The broadcast of ZooKeeper. Writes go through a leader. Every server answers reads, which may be old.";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "the rule that is left out: correct, own-history, longest-history, ignore-promise, keep-tail, broadcast-early, \
-             sync-unconfirmed or go-back",
-        ),
-        ("sync_reads", "whether clients say `sync` before each read"),
-        (
-            "leader_timeout_min",
-            "shortest wait for a leader before a server tries to lead, in ns of local time",
-        ),
-        (
-            "leader_timeout_max",
-            "longest wait for a leader before a server tries to lead, in ns of local time",
-        ),
-        ("ping_interval", "from one ping of a leader to the next, in ns of local time"),
-        (
-            "client_timeout",
-            "how long a client waits before it connects to another server, in ns of local time",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "get x", "sync", "append x 2", "cas x 1 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Zab, String> {

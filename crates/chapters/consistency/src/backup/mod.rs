@@ -20,6 +20,7 @@
 
 use lightcone_kit::hunted;
 use lightcone_kit::list::List;
+use lightcone_kit::params;
 use lightcone_kit::register::{self, Answer, Client, NoStaleRead, Op, Registers, Ret};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -53,21 +54,15 @@ pub struct Backup {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// When a write is acknowledged.
-    pub replication: Replication,
-    /// Who answers reads.
-    pub reads: Reads,
-    /// After how long without a word from the primary the next in line takes over; 0: when somebody fires its timer.
-    pub failover: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { replication: Replication::Async, reads: Reads::Primary, failover: Ns::s(1) }
+params! {
+    pub struct Params {
+        pub replication: Replication = Replication::Async
+            => "when a write is acknowledged: async (the primary has it), sync (all have it)",
+        pub reads: Reads = Reads::Primary
+            => "who answers reads: any (the server asked, from its own copy), primary",
+        pub failover: Ns = Ns::s(1)
+            => "how long the next backup waits for a silent primary before it takes over, in ns; 0: when \
+                its timer is fired by hand",
     }
 }
 
@@ -141,15 +136,7 @@ impl Protocol for Backup {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "A primary takes all writes and copies them to backups, at once or a little later";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replication", "when a write is acknowledged: async (the primary has it), sync (all have it)"),
-        ("reads", "who answers reads: any (the server asked, from its own copy), primary"),
-        (
-            "failover",
-            "how long the next backup waits for a silent primary before it takes over, in ns; 0: when its \
-             timer is fired by hand",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put x 2", "get x"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Backup, String> {

@@ -28,6 +28,7 @@ use std::fmt;
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::register::{Op, Ret};
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -67,23 +68,15 @@ pub enum Conflict {
     Arrival,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether a write waits for what it depends on.
-    pub dependencies: bool,
-    /// Whether a client that goes to another replica takes its context along.
-    pub context: bool,
-    /// Which of two concurrent writes stays.
-    pub conflict: Conflict,
-    /// How long a replica waits before resending to peers that have not acknowledged.
-    pub resend: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { dependencies: true, context: true, conflict: Conflict::Latest, resend: Ns::ms(300) }
+params! {
+    pub struct Params {
+        pub dependencies: bool = true
+            => "whether a replica holds a write back until its dependencies have arrived",
+        pub context: bool = true => "whether a client carries its dependencies along to another replica",
+        pub conflict: Conflict = Conflict::Latest
+            => "which of two concurrent writes stays: latest (by Lamport time, everywhere the same) or arrival",
+        pub resend: Ns = Ns::ms(300)
+            => "how long a replica waits before it resends to those that may have missed a write, in ns of local time",
     }
 }
 
@@ -207,18 +200,7 @@ impl Protocol for Causal {
     const TITLE: &'static str = "Causal store";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "Replicas answer at once, and show nothing before what it depends on";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("dependencies", "whether a replica holds a write back until its dependencies have arrived"),
-        ("context", "whether a client carries its dependencies along to another replica"),
-        (
-            "conflict",
-            "which of two concurrent writes stays: latest (by Lamport time, everywhere the same) or arrival",
-        ),
-        (
-            "resend",
-            "how long a replica waits before it resends to those that may have missed a write, in ns of local time",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["put question lunch?", "get question", "put reply yes", "get reply"];
 

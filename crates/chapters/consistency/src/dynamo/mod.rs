@@ -28,6 +28,7 @@
 use ecow::EcoString;
 use lightcone_kit::digest::Digest;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::register::{Answer, Client, NoStaleRead, Op, Registers, Ret, usual_scenario};
 use lightcone_kit::tree::TreeSet;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
@@ -38,7 +39,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::{LocalNs, Ns};
-use serde::{Deserialize, Serialize};
 
 use coordinator::Coordinator;
 use merkle::Place;
@@ -56,43 +56,21 @@ pub struct Dynamo {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers keep a key.
-    pub n: u16,
-    /// How many of them must answer a read.
-    pub r: u16,
-    /// How many of them must have stored a write.
-    pub w: u16,
-    /// Whether others stand in for those who do not answer.
-    pub sloppy: bool,
-    /// Whether a coordinator tells those who were behind.
-    pub read_repair: bool,
-    /// How long a coordinator waits for a server before it does without it.
-    pub timeout: Ns,
-    /// After how long a server that did not answer is tried again, also by those who keep something for it.
-    pub retry: Ns,
-    /// How often a server tells another one what it has; 0: never.
-    pub exchange: Ns,
-    /// Whether it compares Merkle trees instead of sending all.
-    pub merkle: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            n: 3,
-            r: 2,
-            w: 2,
-            sloppy: true,
-            read_repair: true,
-            timeout: Ns::ms(100),
-            retry: Ns::ms(400),
-            exchange: Ns::ZERO,
-            merkle: false,
-        }
+params! {
+    pub struct Params {
+        pub n: u16 = 3 => "how many servers keep a key",
+        pub r: u16 = 2 => "how many of them must answer a read",
+        pub w: u16 = 2 => "how many of them must have stored a write",
+        pub sloppy: bool = true
+            => "whether other servers stand in for those that do not answer, and hand over later",
+        pub read_repair: bool = true => "whether a coordinator updates the replicas that were behind",
+        pub timeout: Ns = Ns::ms(100) => "how long a coordinator waits for a server, in ns of local time",
+        pub retry: Ns = Ns::ms(400)
+            => "time until a server that did not answer is tried again, in ns of local time",
+        pub exchange: Ns = Ns::ZERO
+            => "how often a server tells another one what it has (anti-entropy), in ns of local time; 0: never",
+        pub merkle: bool = false
+            => "whether it compares Merkle trees, and sends only the keys in which the two differ",
     }
 }
 
@@ -222,20 +200,7 @@ impl Protocol for Dynamo {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Reads and writes wait for R and W of N servers, and other servers stand in for unreachable ones";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("n", "how many servers keep a key"),
-        ("r", "how many of them must answer a read"),
-        ("w", "how many of them must have stored a write"),
-        ("sloppy", "whether other servers stand in for those that do not answer, and hand over later"),
-        ("read_repair", "whether a coordinator updates the replicas that were behind"),
-        ("timeout", "how long a coordinator waits for a server, in ns of local time"),
-        ("retry", "time until a server that did not answer is tried again, in ns of local time"),
-        (
-            "exchange",
-            "how often a server tells another one what it has (anti-entropy), in ns of local time; 0: never",
-        ),
-        ("merkle", "whether it compares Merkle trees, and sends only the keys in which the two differ"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["get x", "put x 1", "put x 2", "get y", "put y 1"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Dynamo, String> {

@@ -25,6 +25,7 @@ use std::fmt;
 
 use ecow::EcoString;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::txn::items::{Items, Key};
 use lightcone_kit::txn::whole::Op;
 use lightcone_kit::words::JoinOr;
@@ -67,19 +68,13 @@ pub enum Guarantee {
     MonotonicReads,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What is promised.
-    pub guarantee: Guarantee,
-    /// After how long a server tells those again that have not heard.
-    pub resend: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { guarantee: Guarantee::default(), resend: Ns::ms(200) }
+params! {
+    pub struct Params {
+        pub guarantee: Guarantee = Guarantee::default()
+            => "read-uncommitted, read-committed, monotonic-atomic-view, item-cut-isolation, \
+                predicate-cut-isolation, writes-follow-reads, monotonic-writes or monotonic-reads",
+        pub resend: Ns = Ns::ms(200)
+            => "how long a server waits before it resends to those that missed a write, in ns of local time",
     }
 }
 
@@ -156,17 +151,7 @@ impl Protocol for Hat {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Any server answers transactions, even in a partition. Which guarantees are still possible?";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "guarantee",
-            "read-uncommitted, read-committed, monotonic-atomic-view, item-cut-isolation, predicate-cut-isolation, \
-             writes-follow-reads, monotonic-writes or monotonic-reads",
-        ),
-        (
-            "resend",
-            "how long a server waits before it resends to those that missed a write, in ns of local time",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["txn r x, r y", "txn w x 1, w y 1", "get x", "put x 1"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Hat, String> {

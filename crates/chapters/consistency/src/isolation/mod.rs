@@ -22,6 +22,7 @@
 //! readers can keep a writer waiting for a long time. Other servers, if there are any, pass on what they are asked.
 
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::txn::items::Constraint;
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::Ret;
@@ -32,7 +33,6 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use client::Client;
 use disk::Disk;
@@ -64,32 +64,19 @@ pub struct TxnStore {
     constraint: Option<Constraint>,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The isolation level of all transactions.
-    pub level: Level,
-    /// What the application wants to be so of all that is committed; empty: nothing.
-    pub constraint: String,
-    /// How many commits a transaction that writes nothing looks back from where it begins; it then locks nothing. 0: it is as
-    /// any other.
-    pub behind: u32,
-    /// After how long a client that hears nothing asks again; 0: never.
-    pub patience: Ns,
-    /// After how long the store gives up a transaction of which it hears nothing; 0: never.
-    pub idle: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            level: Level::default(),
-            constraint: String::new(),
-            behind: 0,
-            patience: Ns::ms(300),
-            idle: Ns::s(5),
-        }
+params! {
+    pub struct Params {
+        pub level: Level = Level::default()
+            => "degree-0, read-uncommitted, read-committed, cursor-stability, repeatable-read, \
+                snapshot-isolation, serializable",
+        pub constraint: String = String::new()
+            => "a constraint on the committed data, such as `x + y >= 0`; empty: nothing",
+        pub behind: u32 = 0
+            => "how many commits back a read-only transaction reads, without locks; 0: it runs like any other",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a client waits before it asks again, in ns of local time; 0: never",
+        pub idle: Ns = Ns::s(5)
+            => "how long the store waits before it aborts a silent client's transaction, in ns of local time; 0: never",
     }
 }
 
@@ -128,22 +115,7 @@ impl Protocol for TxnStore {
     const TITLE: &'static str = "Transactions and isolation";
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str = "Transactions on one store, at an isolation level of your choice";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "level",
-            "degree-0, read-uncommitted, read-committed, cursor-stability, repeatable-read, snapshot-isolation, serializable",
-        ),
-        ("constraint", "a constraint on the committed data, such as `x + y >= 0`; empty: nothing"),
-        (
-            "behind",
-            "how many commits back a read-only transaction reads, without locks; 0: it runs like any other",
-        ),
-        ("patience", "how long a client waits before it asks again, in ns of local time; 0: never"),
-        (
-            "idle",
-            "how long the store waits before it aborts a silent client's transaction, in ns of local time; 0: never",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 

@@ -21,6 +21,7 @@
 //! - [`monitors`]: the four guarantees, watched whether or not somebody makes sure of them.
 
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_kit::register::{self, Op, Ret};
 use lightcone_sim::ids::{Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -29,7 +30,6 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use client::Client;
 use database::{Database, Vector, Wid, in_words};
@@ -44,34 +44,16 @@ pub struct Session {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether clients stay with their server; else each operation goes to any.
-    pub stick: bool,
-    /// A read sees what its session has written.
-    pub read_your_writes: bool,
-    /// A read sees what its session has read before.
-    pub monotonic_reads: bool,
-    /// A write comes after what its session has read.
-    pub writes_follow_reads: bool,
-    /// A write comes after what its session has written before.
-    pub monotonic_writes: bool,
-    /// How often a server tells another one all that it has.
-    pub exchange: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            stick: false,
-            read_your_writes: false,
-            monotonic_reads: false,
-            writes_follow_reads: false,
-            monotonic_writes: false,
-            exchange: Ns::ms(500),
-        }
+params! {
+    pub struct Params {
+        pub stick: bool = false => "whether clients stay with their server; else each operation goes to any",
+        pub read_your_writes: bool = false => "whether a read sees what its session has written",
+        pub monotonic_reads: bool = false => "whether a read sees what its session has read before",
+        pub writes_follow_reads: bool = false => "whether a write comes after what its session has read",
+        pub monotonic_writes: bool = false
+            => "whether a write comes after what its session has written before",
+        pub exchange: Ns = Ns::ms(500)
+            => "how often a server sends all its data to another, in ns of local time",
     }
 }
 
@@ -124,14 +106,7 @@ impl Protocol for Session {
     const CHAPTER: &'static str = "Availability and consistency";
     const SUMMARY: &'static str =
         "Servers lag behind one another, and clients make sure that what they see fits together";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("stick", "whether clients stay with their server; else each operation goes to any"),
-        ("read_your_writes", "whether a read sees what its session has written"),
-        ("monotonic_reads", "whether a read sees what its session has read before"),
-        ("writes_follow_reads", "whether a write comes after what its session has read"),
-        ("monotonic_writes", "whether a write comes after what its session has written before"),
-        ("exchange", "how often a server sends all its data to another, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put y 1", "get x", "get y"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Session, String> {

@@ -14,6 +14,7 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_kit::connection::Connected;
 use lightcone_kit::list::List;
+use lightcone_kit::params;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -23,7 +24,6 @@ use lightcone_sim::protocol::{Ctx, Event, LogItem, LogView, MsgView, Protocol, S
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// Deposits, over connections or datagrams.
 pub type Stream = Connected<Deposits>;
@@ -34,17 +34,10 @@ pub struct Deposits {
     params: Params,
 }
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether the server looks at the numbers that clients give their deposits. They are there in any case.
-    pub numbers: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { numbers: true }
+params! {
+    pub struct Params {
+        /// Clients send the numbers either way.
+        pub numbers: bool = true => "whether the server checks the sequence numbers of the clients' deposits",
     }
 }
 
@@ -165,8 +158,7 @@ impl Protocol for Deposits {
     const TITLE: &'static str = "Deposits over a connection";
     const SUMMARY: &'static str =
         "Within a connection, messages arrive once and in order. After a reconnect, they may arrive again";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("numbers", "whether the server checks the sequence numbers of the clients' deposits")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["deposit 10", "deposit 25"];
 
     fn new(params: Params, _: Nodes) -> Result<Deposits, String> {

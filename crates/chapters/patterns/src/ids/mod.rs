@@ -13,6 +13,7 @@ use itertools::Itertools;
 use lightcone_kit::digest::{Digest, digest};
 use lightcone_kit::tree::TreeSet;
 use lightcone_kit::words::TextOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -26,7 +27,7 @@ use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
 use self::generator::{Scheme, WORKERS_MAX};
-use crate::calls::{Calls, NO_ANSWER, Op, TIMEOUT, Timer, Verb};
+use crate::calls::{Calls, NO_ANSWER, Op, Timer, Verb};
 use crate::parts::{self, A, counted, message, role, within};
 
 /// The protocol.
@@ -36,22 +37,15 @@ pub struct Ids {
     shards: u16,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    scheme: Scheme,
-    block: u32,
-    bits: u32,
-    placement: Placement,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        let (scheme, placement, variant) = (Scheme::Flake, Placement::Hash, Variant::Correct);
-        Params { scheme, block: 1, bits: 32, placement, timeout: Ns::ms(500), variant }
+params! {
+    pub struct Params {
+        scheme: Scheme = Scheme::Flake => "where ids come from: sequential, random, flake",
+        block: u32 = 1 => "how many sequential ids a client takes at a time",
+        bits: u32 = 32 => "the length of a random id, in bits",
+        placement: Placement = Placement::Hash => "which shard gets a row: hash, range, user, named",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), no-guard, guard-in-memory, counter-in-memory",
     }
 }
 
@@ -69,16 +63,16 @@ enum Placement {
     Named,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    /// Flake ids are made although the clock has stepped back.
-    NoGuard,
-    /// A client forgets its last id in a crash. Only the invariant reads it from the disk.
-    GuardInMemory,
-    /// The counter is not on disk.
-    CounterInMemory,
+variants! {
+    enum Variant {
+        Correct,
+        /// Flake ids are made although the clock has stepped back.
+        NoGuard,
+        /// A client forgets its last id in a crash. Only the invariant reads it from the disk.
+        GuardInMemory,
+        /// The counter is not on disk.
+        CounterInMemory,
+    }
 }
 
 /// What clients ask for.
@@ -251,17 +245,7 @@ impl Protocol for Ids {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Clients make ids for rows from a counter, from chance or from their clocks";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("scheme", "where ids come from: sequential, random, flake"),
-        ("block", "how many sequential ids a client takes at a time"),
-        ("bits", "the length of a random id, in bits"),
-        ("placement", "which shard gets a row: hash, range, user, named"),
-        TIMEOUT,
-        (
-            "variant",
-            "the rule that is left out: correct (none), no-guard, guard-in-memory, counter-in-memory",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["new 1", "find"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Ids, String> {

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::{JoinOr, TextOr};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -25,10 +26,9 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use self::client::Client;
-use crate::calls::{Op, TIMEOUT, Timer, Verb, after};
+use crate::calls::{Op, Timer, Verb, after};
 use crate::parts::{self, A, counted, message, role, within};
 
 /// The protocol.
@@ -39,39 +39,26 @@ pub struct Immutable {
     depth: u32,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    keys: u32,
-    fanout: u32,
-    cache: bool,
-    grace: Ns,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            keys: 4,
-            fanout: 2,
-            cache: true,
-            grace: Ns::ZERO,
-            timeout: Ns::ms(500),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        keys: u32 = 4 => "how many keys there are; they are numbered from 1",
+        fanout: u32 = 2 => "how many children or values a block has",
+        cache: bool = true => "whether clients keep the blocks that they have read or written",
+        grace: Ns = Ns::ZERO => "how long a replaced block stays, in ns; 0: for ever",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), swap-first, overwrite",
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    /// A writer swaps the pointer without waiting for a store.
-    SwapFirst,
-    /// A block is named after its place in the tree, so a write replaces it.
-    Overwrite,
+variants! {
+    enum Variant {
+        Correct,
+        /// A writer swaps the pointer without waiting for a store.
+        SwapFirst,
+        /// A block is named after its place in the tree, so a write replaces it.
+        Overwrite,
+    }
 }
 
 /// What clients ask for.
@@ -246,14 +233,7 @@ impl Protocol for Immutable {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "One strongly consistent pointer names a tree of immutable blocks in weak storage";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("keys", "how many keys there are; they are numbered from 1"),
-        ("fanout", "how many children or values a block has"),
-        ("cache", "whether clients keep the blocks that they have read or written"),
-        ("grace", "how long a replaced block stays, in ns; 0: for ever"),
-        TIMEOUT,
-        ("variant", "the rule that is left out: correct (none), swap-first, overwrite"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put 1 5", "get 1"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Immutable, String> {

@@ -67,7 +67,6 @@ impl Modelled for Migration {
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Self>, String> {
         let strategies = [Strategy::Saga, Strategy::DualWrite, Strategy::CompareAndSet, Strategy::HardCut];
-        let variants = [Variant::Correct, Variant::BlindCopy, Variant::QueueInMemory, Variant::CopyWhileOpen];
         let strategy = parts::choice(set, "strategy", &strategies)?;
         // A dual write that gives up early would hide the race between two writers.
         let waits_for_ever = strategy == Strategy::DualWrite && set("drops") == 0;
@@ -78,7 +77,7 @@ impl Modelled for Migration {
             rows: 1,
             patience: if waits_for_ever { Ns::ZERO } else { RESEND },
             timeout: Ns::ZERO,
-            variant: parts::choice(set, "variant", &variants)?,
+            variant: parts::choice(set, "variant", &Variant::ALL)?,
             ..Params::default()
         };
         let second = if set("migrate") > 0 { "migrate" } else { "put k1 2" };

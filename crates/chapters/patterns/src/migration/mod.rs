@@ -13,6 +13,7 @@ mod writer;
 use itertools::Itertools;
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::JoinOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -26,7 +27,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::store::{Guard, Row};
 use self::writer::Write;
-use crate::calls::{Calls, Handled, NO_ANSWER, Op, TIMEOUT, Timer, Verb, after, is_duplicate};
+use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, B, C, RESEND, counted, message, role, within};
 
 /// The protocol.
@@ -35,34 +36,21 @@ pub struct Migration {
     params: Params,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    strategy: Strategy,
-    wrapper: bool,
-    opposite: bool,
-    rows: u32,
-    batch: u32,
-    reconcile: Ns,
-    patience: Ns,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            strategy: Strategy::Saga,
-            wrapper: false,
-            opposite: false,
-            rows: 4,
-            batch: 2,
-            reconcile: Ns::ZERO,
-            patience: Ns::ms(150),
-            timeout: Ns::s(1),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        strategy: Strategy = Strategy::Saga
+            => "what happens to writes: hard-cut, dual-write, compare-and-set, saga",
+        wrapper: bool = false => "whether all calls go through C; with hard-cut and saga they always do",
+        opposite: bool = false
+            => "whether every second client writes to the new store first, with dual-write",
+        rows: u32 = 4 => "rows in the old store at the start: k1, k2 and so on",
+        batch: u32 = 2 => "rows that are copied at a time",
+        reconcile: Ns = Ns::ZERO
+            => "the pause between two copies of all rows, in ns; 0: only `migrate` copies",
+        patience: Ns = Ns::ms(150) => "how long a writer waits for a store, in ns; 0: for ever",
+        timeout: Ns = Ns::s(1) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), blind-copy, queue-in-memory, copy-while-open",
     }
 }
 
@@ -80,16 +68,16 @@ pub enum Strategy {
     Saga,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    /// A copied row replaces a newer one.
-    BlindCopy,
-    /// The saga's queue is not on disk.
-    QueueInMemory,
-    /// The old store takes writes during a hard cut.
-    CopyWhileOpen,
+variants! {
+    enum Variant {
+        Correct,
+        /// A copied row replaces a newer one.
+        BlindCopy,
+        /// The saga's queue is not on disk.
+        QueueInMemory,
+        /// The old store takes writes during a hard cut.
+        CopyWhileOpen,
+    }
 }
 
 /// What clients ask for.
@@ -259,20 +247,7 @@ impl Protocol for Migration {
     const TITLE: &'static str = "Migration";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Data moves from an old store to a new one, while clients go on writing";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("strategy", "what happens to writes: hard-cut, dual-write, compare-and-set, saga"),
-        ("wrapper", "whether all calls go through C; with hard-cut and saga they always do"),
-        ("opposite", "whether every second client writes to the new store first, with dual-write"),
-        ("rows", "rows in the old store at the start: k1, k2 and so on"),
-        ("batch", "rows that are copied at a time"),
-        ("reconcile", "the pause between two copies of all rows, in ns; 0: only `migrate` copies"),
-        ("patience", "how long a writer waits for a store, in ns; 0: for ever"),
-        TIMEOUT,
-        (
-            "variant",
-            "the rule that is left out: correct (none), blind-copy, queue-in-memory, copy-while-open",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put k1 7", "get k1", "migrate"];
     const OPERATOR_OPS: &'static [&'static str] = &["migrate"];
 

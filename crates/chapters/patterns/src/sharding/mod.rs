@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use lightcone_kit::words::JoinOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World, monitors};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -24,12 +25,11 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{self, Scenario};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::placement::Placement;
 pub use self::store::Shard;
 use self::store::{Queue, Shards};
-use crate::calls::{Calls, Handled, NO_ANSWER, Op, TIMEOUT, Timer, Verb, after, is_duplicate};
+use crate::calls::{Calls, Handled, NO_ANSWER, Op, Timer, Verb, after, is_duplicate};
 use crate::parts::{self, A, RESEND, counted, message, role, within};
 
 /// The protocol.
@@ -39,51 +39,33 @@ pub struct Sharding {
     first_map: Map,
 }
 
-/// Its parameters; [`Protocol::PARAMS`] explains each.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    placement: Placement,
-    keys: u32,
-    points: u32,
-    members: u16,
-    work: Ns,
-    memory: u32,
-    slowdown: u32,
-    evict: bool,
-    key_limit: u32,
-    fragments: bool,
-    timeout: Ns,
-    variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            placement: Placement::Ring,
-            keys: 12,
-            points: 100,
-            members: 3,
-            work: Ns::ZERO,
-            memory: 0,
-            slowdown: 20,
-            evict: false,
-            key_limit: 0,
-            fragments: false,
-            timeout: Ns::ms(500),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        placement: Placement = Placement::Ring => "which store gets a key: modulo, ring, rendezvous, ranges",
+        keys: u32 = 12 => "how many keys there are; they are numbered from 1",
+        points: u32 = 100 => "points of each store on the ring (virtual nodes)",
+        members: u16 = 3 => "how many stores have keys at the start; the others wait",
+        work: Ns = Ns::ZERO => "how long a store works on a request, in ns",
+        memory: u32 = 0
+            => "the sum of sizes that fits into a store's memory; 0: any. The value of a key is its size",
+        slowdown: u32 = 20 => "how many times longer a store works while it is out of memory",
+        evict: bool = false => "whether the router removes a store that is out of memory",
+        key_limit: u32 = 0 => "the largest size of a key; 0: any",
+        fragments: bool = false => "whether a key that has left takes up memory until `compact`",
+        timeout: Ns = Ns::ms(500) => "how long a client waits for an answer, in ns; 0: for ever",
+        variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), serve-while-moving, take-old-handover",
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Variant {
-    Correct,
-    /// A store serves a key until the next owner has confirmed it.
-    ServeWhileMoving,
-    /// A store takes a handover that it has taken before.
-    TakeOldHandover,
+variants! {
+    enum Variant {
+        Correct,
+        /// A store serves a key until the next owner has confirmed it.
+        ServeWhileMoving,
+        /// A store takes a handover that it has taken before.
+        TakeOldHandover,
+    }
 }
 
 /// What clients ask for.
@@ -278,23 +260,7 @@ impl Protocol for Sharding {
     const TITLE: &'static str = "Sharding";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Keys are spread over stores, and move when a store joins or leaves";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("placement", "which store gets a key: modulo, ring, rendezvous, ranges"),
-        ("keys", "how many keys there are; they are numbered from 1"),
-        ("points", "points of each store on the ring (virtual nodes)"),
-        ("members", "how many stores have keys at the start; the others wait"),
-        ("work", "how long a store works on a request, in ns"),
-        (
-            "memory",
-            "the sum of sizes that fits into a store's memory; 0: any. The value of a key is its size",
-        ),
-        ("slowdown", "how many times longer a store works while it is out of memory"),
-        ("evict", "whether the router removes a store that is out of memory"),
-        ("key_limit", "the largest size of a key; 0: any"),
-        ("fragments", "whether a key that has left takes up memory until `compact`"),
-        TIMEOUT,
-        ("variant", "the rule that is left out: correct (none), serve-while-moving, take-old-handover"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["get 1", "put 1 5", "grow 1 10", "add-server E", "remove-server B", "compact B"];
     const OPERATOR_OPS: &'static [&'static str] = &["add-server", "remove-server", "compact"];

@@ -6,13 +6,13 @@
 
 use itertools::Itertools;
 use lightcone_kit::hunted;
+use lightcone_kit::params;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
-use serde::{Deserialize, Serialize};
 
 use crate::{Consistent, LATER, Managed, RmState, Rules, SOON, enable, insert, quiet, set};
 
@@ -25,19 +25,10 @@ pub struct PaxosCommit {
     acceptors: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many resource managers there are.
-    pub rms: u16,
-    /// How many ballots each instance has; ballot 0 is the resource manager's own.
-    pub ballots: u16,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { rms: 2, ballots: 2 }
+params! {
+    pub struct Params {
+        pub rms: u16 = 2 => "how many resource managers there are",
+        pub ballots: u16 = 2 => "how many ballots each instance has",
     }
 }
 
@@ -313,8 +304,7 @@ impl Protocol for PaxosCommit {
     const TITLE: &'static str = "Paxos Commit (PaxosCommit)";
     const CHAPTER: &'static str = super::CHAPTER;
     const SUMMARY: &'static str = "Acceptors agree on whether each resource manager is prepared, so no single machine can block a commit";
-    const PARAMS: &'static [(&'static str, &'static str)] =
-        &[("rms", "how many resource managers there are"), ("ballots", "how many ballots each instance has")];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
 
     fn new(params: Params, nodes: Nodes) -> Result<PaxosCommit, String> {
         let acceptors = nodes.servers.checked_sub(params.rms.saturating_add(1)).filter(|&count| count > 0);

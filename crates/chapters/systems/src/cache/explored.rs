@@ -1,5 +1,6 @@
 //! The cache's invariant, and a small system in which all schedules are searched.
 
+use lightcone_kit::declare::numbered;
 use lightcone_kit::register::Op;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
@@ -77,12 +78,11 @@ impl Modelled for Cache {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Cache>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::DeleteFirst,
-            2 => Variant::SetOnWrite,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered(
+            "variants",
+            set("variant"),
+            &[Variant::Correct, Variant::DeleteFirst, Variant::SetOnWrite],
+        )?;
         if set("readers").max(set("writers")) > 4 {
             return Err("there can be at most 4 readers and 4 writers".to_owned());
         }

@@ -27,6 +27,7 @@ use lightcone_kit::digest::Digest;
 use lightcone_kit::register::{self, Op, Ret};
 use lightcone_kit::tree::{TreeMap, TreeSet};
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -36,56 +37,35 @@ use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::client::Client;
 pub use self::servers::{Database, Memcache};
 use crate::captions::role;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The mistake that clients make.
-    pub variant: Variant,
-    /// Whether a set needs a lease.
-    pub leases: bool,
-    /// How long a cached value lives; 0: for ever.
-    pub ttl: Ns,
-    /// How long the database works on a query.
-    pub query: Ns,
-    /// How many queries the database holds before it refuses more.
-    pub backlog: u16,
-    /// How many queries the database works on at once.
-    pub workers: u16,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            leases: true,
-            ttl: Ns::ZERO,
-            query: Ns::ZERO,
-            backlog: 100,
-            workers: 1,
-        }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the clients' mistake: correct, delete-first, set-on-write or delete-on-error",
+        pub leases: bool = true => "whether a reader needs a lease to fill the cache",
+        pub ttl: Ns = Ns::ZERO => "how long a cached value lives, in ns of local time; 0: for ever",
+        pub query: Ns = Ns::ZERO => "how long the database works on a query, in ns of local time",
+        pub backlog: u16 = 100 => "how many queries the database holds before it refuses more",
+        pub workers: u16 = 1 => "how many queries the database works on at once",
     }
 }
 
-/// The mistake that clients make.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// A writer deletes the key before it updates the database.
-    DeleteFirst,
-    /// A writer sets the cache to its value instead of deleting the key.
-    SetOnWrite,
-    /// A reader deletes the key when the database refuses its query.
-    DeleteOnError,
+variants! {
+    /// The mistake that clients make.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// A writer deletes the key before it updates the database.
+        DeleteFirst,
+        /// A writer sets the cache to its value instead of deleting the key.
+        SetOnWrite,
+        /// A reader deletes the key when the database refuses its query.
+        DeleteOnError,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -203,14 +183,7 @@ impl Protocol for Cache {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Readers fill a cache from a database, and writers delete from it. Leases keep old values out";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the clients' mistake: correct, delete-first, set-on-write or delete-on-error"),
-        ("leases", "whether a reader needs a lease to fill the cache"),
-        ("ttl", "how long a cached value lives, in ns of local time; 0: for ever"),
-        ("query", "how long the database works on a query, in ns of local time"),
-        ("backlog", "how many queries the database holds before it refuses more"),
-        ("workers", "how many queries the database works on at once"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["get x", "put x 1", "put x 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Cache, String> {

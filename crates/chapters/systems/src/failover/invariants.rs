@@ -1,5 +1,6 @@
 //! What clients expect of a primary, and a small system to explore.
 
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::time::Ns;
 
@@ -57,12 +58,7 @@ impl Modelled for Failover {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Failover>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::PromoteAny,
-            2 => Variant::NoFencing,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let wait_for @ 0..=2 = set("wait_for") else { return Err("`wait_for` must be 0, 1 or 2".to_owned()) };
         let wait_max = Ns::ms(set("wait_max").min(1) * 200);
         let params = Params { variant, wait_for: wait_for as u16, wait_max, ..Params::default() };

@@ -20,6 +20,7 @@ use lightcone_kit::register::{self, Answer};
 use lightcone_kit::tree::TreeSet;
 use lightcone_kit::words::TextOr;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -30,7 +31,6 @@ use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, Vi
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::client::Client;
 pub use self::primary::Primary;
@@ -52,56 +52,38 @@ pub struct Failover {
     servers: u16,
 }
 
-/// Parameters. [`Failover::PARAMS`] says more.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The rule that is left out.
-    pub variant: Variant,
-    /// How many replicas must confirm a write.
-    pub wait_for: u16,
-    /// Whether they confirm only what they have applied.
-    pub wait_applied: bool,
-    /// After how long the primary stops waiting for them; 0: never.
-    pub wait_max: Ns,
-    /// How many replicas must have answered within `max_lag` for the primary to take a write.
-    pub min_replicas: u16,
-    /// See `min_replicas`.
-    pub max_lag: Ns,
-    /// How long a replica takes to apply one write.
-    pub apply: Ns,
-    /// After how much silence a replica misses the primary.
-    pub down_after: Ns,
-    /// Whether a server discards the writes that a new primary lacks.
-    pub discard: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            wait_for: 0,
-            wait_applied: false,
-            wait_max: Ns::ZERO,
-            min_replicas: 0,
-            max_lag: Ns::ms(300),
-            apply: Ns::ZERO,
-            down_after: Ns::ms(500),
-            discard: true,
-        }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, promote-any or no-fencing",
+        pub wait_for: u16 = 0
+            => "how many replicas must confirm a write, or all if there are fewer; 0: asynchronous",
+        pub wait_applied: bool = false
+            => "whether a replica confirms a write once it is applied; otherwise once it is received",
+        pub wait_max: Ns = Ns::ZERO
+            => "after how long the primary goes on asynchronously, in ns of local time; 0: never",
+        pub min_replicas: u16 = 0
+            => "the primary refuses writes unless so many replicas have answered lately",
+        pub max_lag: Ns = Ns::ms(300)
+            => "for how long a replica's answer counts as recent, in ns of local time",
+        pub apply: Ns = Ns::ZERO => "how long a replica takes to apply one write, in ns of local time",
+        pub down_after: Ns = Ns::ms(500)
+            => "after how much silence a replica misses the primary, in ns of local time",
+        pub discard: bool = true
+            => "whether a server discards writes that a new primary lacks; otherwise it refuses to follow",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    Correct,
-    /// A replica also votes for one that has fewer writes.
-    PromoteAny,
-    /// A replica that has voted goes on confirming the old primary's writes.
-    NoFencing,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A replica also votes for one that has fewer writes.
+        PromoteAny,
+        /// A replica that has voted goes on confirming the old primary's writes.
+        NoFencing,
+    }
 }
 
 /// What clients call.
@@ -237,23 +219,7 @@ impl Protocol for Failover {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Replicas lag behind a primary, and a majority replaces it when it falls silent";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, promote-any or no-fencing"),
-        ("wait_for", "how many replicas must confirm a write, or all if there are fewer; 0: asynchronous"),
-        (
-            "wait_applied",
-            "whether a replica confirms a write once it is applied; otherwise once it is received",
-        ),
-        ("wait_max", "after how long the primary goes on asynchronously, in ns of local time; 0: never"),
-        ("min_replicas", "the primary refuses writes unless so many replicas have answered lately"),
-        ("max_lag", "for how long a replica's answer counts as recent, in ns of local time"),
-        ("apply", "how long a replica takes to apply one write, in ns of local time"),
-        ("down_after", "after how much silence a replica misses the primary, in ns of local time"),
-        (
-            "discard",
-            "whether a server discards writes that a new primary lacks; otherwise it refuses to follow",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["put x 1", "put y 2", "get x", "tally"];
 
     fn new(mut params: Params, nodes: Nodes) -> Result<Failover, String> {

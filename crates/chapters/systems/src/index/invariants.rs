@@ -1,6 +1,7 @@
 //! What a reader of pages expects, and a small system to explore.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::protocol::Protocol;
 
@@ -75,11 +76,7 @@ impl Modelled for Index {
         &[(&[("tiebreak", 0)], RANK_ALIKE), (&[("writes", 0), ("variant", 1)], TRUE_PAGE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Index>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::OwnPage,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let (copies, calls): (u16, &[&str]) =
             if set("writes") == 0 { (1, &["search 2 2"]) } else { (2, &["index m95", "index o95"]) };
         let params = Params { variant, copies, tiebreak: set("tiebreak") != 0, ..Params::default() };

@@ -20,6 +20,7 @@ use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::list::List;
 use lightcone_kit::waits;
 use lightcone_kit::words::JoinOr;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -29,7 +30,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::coordinator::Coordinator;
 
@@ -51,41 +51,29 @@ pub struct Index {
     shards: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The rule that is left out.
-    pub variant: Variant,
-    /// How many servers keep each shard, at least.
-    pub copies: u16,
-    /// How many documents there are at first.
-    pub documents: u16,
-    /// From a copy's first new document to its refresh.
-    pub refresh: Ns,
-    /// How long the shards have to answer.
-    pub deadline: Ns,
-    /// Whether a client always reads the same copies.
-    pub sticky: bool,
-    /// Whether the id orders documents of equal score.
-    pub tiebreak: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        let (variant, refresh, deadline) = (Variant::Correct, Ns::s(1), Ns::ms(200));
-        Params { variant, copies: 2, documents: 8, refresh, deadline, sticky: false, tiebreak: false }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct => "the rule that is left out: correct or own-page",
+        pub copies: u16 = 2 => "how many servers keep each shard, at least",
+        pub documents: u16 = 8 => "how many documents there are at first",
+        pub refresh: Ns = Ns::s(1)
+            => "from a copy's first new document until searches find it, in ns of local time",
+        pub deadline: Ns = Ns::ms(200) => "how long the shards have to answer, in ns of local time",
+        pub sticky: bool = false
+            => "whether a client always reads the same copies; otherwise the copies take turns",
+        pub tiebreak: bool = false
+            => "whether the id orders documents of equal score; otherwise their arrival at a copy does",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    Correct,
-    /// Each shard skips `from` hits of its own, and sends only `size`.
-    OwnPage,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// Each shard skips `from` hits of its own, and sends only `size`.
+        OwnPage,
+    }
 }
 
 /// A document: a letter, and its score.
@@ -308,18 +296,7 @@ impl Protocol for Index {
     const TITLE: &'static str = "Search index";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "An index lags behind its documents, and merges pages from its shards";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct or own-page"),
-        ("copies", "how many servers keep each shard, at least"),
-        ("documents", "how many documents there are at first"),
-        ("refresh", "from a copy's first new document until searches find it, in ns of local time"),
-        ("deadline", "how long the shards have to answer, in ns of local time"),
-        ("sticky", "whether a client always reads the same copies; otherwise the copies take turns"),
-        (
-            "tiebreak",
-            "whether the id orders documents of equal score; otherwise their arrival at a copy does",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["index m95", "find m95", "search 0 2", "search 2 2"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Index, String> {

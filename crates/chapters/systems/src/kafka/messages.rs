@@ -1,10 +1,8 @@
 //! Operations, messages and timers.
 
-use std::fmt;
-use std::str::FromStr;
-
 use ecow::EcoString;
 use lightcone_kit::list::List;
+use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::LocalNs;
@@ -18,26 +16,13 @@ pub enum Op {
     Count,
 }
 
-impl FromStr for Op {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Op, &'static str> {
-        match text.split_whitespace().collect::<Vec<_>>()[..] {
-            _ if text.len() > 80 => Err("it must be at most 80 characters long"),
-            ["send", value] => Ok(Op::Send(value.into())),
-            ["count"] => Ok(Op::Count),
-            _ => Err("it must be `send VALUE` or `count`"),
-        }
+operations! {
+    Op {
+        "send" => Op::Send(value),
+        "count" => Op::Count,
     }
-}
-
-impl fmt::Display for Op {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Op::Send(value) => write!(f, "send {value}"),
-            Op::Count => f.write_str("count"),
-        }
-    }
+    usage: "it must be `send VALUE` or `count`",
+    max_bytes: 80 => "it must be at most 80 characters long",
 }
 
 /// One entry of a log.

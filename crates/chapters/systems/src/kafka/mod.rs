@@ -30,6 +30,7 @@ mod producer;
 
 use lightcone_kit::list::List;
 use lightcone_kit::register::DESCRIBE_PATIENCE;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -55,23 +56,16 @@ const SESSION: Ns = Ns::ms(500);
 /// How long a follower may fail to catch up before it leaves the ISR: Kafka's `replica.lag.time.max.ms`.
 const MAX_LAG: Ns = Ns::ms(300);
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The protocol, or the protocol with a mistake.
-    pub variant: Variant,
-    /// Who must have a record before it is acknowledged: Kafka's `acks`.
-    pub acks: Acks,
-    /// The smallest ISR with which `acks=all` succeeds: `min.insync.replicas`.
-    pub min_insync: u16,
-    /// Whether a broker outside the ISR may become leader: `unclean.leader.election.enable`.
-    pub unclean: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, acks: Acks::All, min_insync: 1, unclean: false }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "how followers cut their logs: correct (by leader epoch) or truncate-to-watermark",
+        pub acks: Acks = Acks::All
+            => "who must have a record before it is acknowledged: all (in-sync replicas) or leader",
+        /// Kafka's `min.insync.replicas`.
+        pub min_insync: u16 = 1 => "the fewest in-sync replicas with which acks=all succeeds",
+        /// Kafka's `unclean.leader.election.enable`.
+        pub unclean: bool = false => "whether a broker that is not in sync may become leader",
     }
 }
 
@@ -85,14 +79,14 @@ pub enum Acks {
     Leader,
 }
 
-/// The protocol, or the protocol with a mistake.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    Correct,
-    /// A broker that begins to follow, or restarts, cuts its log at its own high watermark. It ignores epochs.
-    TruncateToWatermark,
+variants! {
+    /// The protocol, or the protocol with a mistake.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// A broker that begins to follow, or restarts, cuts its log at its own high watermark. It ignores epochs.
+        TruncateToWatermark,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -154,12 +148,7 @@ impl Protocol for Kafka {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Followers fetch a leader's log. A record is committed when all in-sync replicas have it";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "how followers cut their logs: correct (by leader epoch) or truncate-to-watermark"),
-        ("acks", "who must have a record before it is acknowledged: all (in-sync replicas) or leader"),
-        ("min_insync", "the fewest in-sync replicas with which acks=all succeeds"),
-        ("unclean", "whether a broker that is not in sync may become leader"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["send m1", "send m2", "count"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Kafka, String> {

@@ -1,5 +1,6 @@
 //! The lock's invariants, and a small system in which all schedules are searched.
 
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -55,11 +56,7 @@ impl Modelled for Locks {
         &[(&[("variant", 1)], IN_LOCK_ORDER)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Locks>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoFencing,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &[Variant::Correct, Variant::NoFencing])?;
         let calls = ["a", "b"].map(|value| vec!["lock".to_owned(), format!("write {value}")]).to_vec();
         Ok(System { params: Params { variant, ..Params::default() }, servers: set("nodes"), calls })
     }

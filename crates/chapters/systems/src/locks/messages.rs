@@ -1,11 +1,10 @@
 //! Operations, messages and timers.
 
-use std::fmt;
-use std::str::FromStr;
 use std::sync::Arc;
 
 use ecow::EcoString;
 use lightcone_consensus::zab;
+use lightcone_kit::operations;
 use lightcone_kit::replicated::Request;
 
 /// A znode's sequence number, from 1. It also names the session, and is the fencing token.
@@ -22,28 +21,14 @@ pub enum Op {
     Unlock,
 }
 
-impl FromStr for Op {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Op, &'static str> {
-        match text.split_whitespace().collect::<Vec<_>>()[..] {
-            _ if text.len() > 80 => Err("it must be at most 80 characters long"),
-            ["lock"] => Ok(Op::Lock),
-            ["write", value] => Ok(Op::Write(value.into())),
-            ["unlock"] => Ok(Op::Unlock),
-            _ => Err("it must be `lock`, `write VALUE` or `unlock`"),
-        }
+operations! {
+    Op {
+        "lock" => Op::Lock,
+        "write" => Op::Write(value),
+        "unlock" => Op::Unlock,
     }
-}
-
-impl fmt::Display for Op {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Op::Lock => f.write_str("lock"),
-            Op::Write(value) => write!(f, "write {value}"),
-            Op::Unlock => f.write_str("unlock"),
-        }
-    }
+    usage: "it must be `lock`, `write VALUE` or `unlock`",
+    max_bytes: 80 => "it must be at most 80 characters long",
 }
 
 /// Commands stand in Zab's log as `create=c1`, `delete=7` and `expire=7`. These are their keys.

@@ -21,6 +21,7 @@ mod server;
 mod storage;
 
 use lightcone_consensus::zab::{self, Zab};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -29,7 +30,6 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::client::Client;
 pub use self::messages::{Msg, Op, Timer, Token};
@@ -37,32 +37,23 @@ pub use self::server::Server;
 pub use self::storage::Storage;
 use crate::captions::role;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The protocol, or the protocol with a mistake.
-    pub variant: Variant,
-    /// How long a session outlives its last ping.
-    pub session: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, session: Ns::ms(600) }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct => "the mistake: correct, no-fencing or herd",
+        pub session: Ns = Ns::ms(600) => "how long a session outlives its last ping, in ns of local time",
     }
 }
 
-/// The protocol, or the protocol with a mistake.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    Correct,
-    /// The storage ignores tokens.
-    NoFencing,
-    /// Every waiting client watches the holder's znode. That is safe, but wakes them all.
-    Herd,
+variants! {
+    /// The protocol, or the protocol with a mistake.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// The storage ignores tokens.
+        NoFencing,
+        /// Every waiting client watches the holder's znode. That is safe, but wakes them all.
+        Herd,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -115,10 +106,7 @@ impl Protocol for Locks {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "A lock in ZooKeeper ends with its holder's session. Fencing tokens stop a holder that does not know";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the mistake: correct, no-fencing or herd"),
-        ("session", "how long a session outlives its last ping, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["lock", "write 1", "unlock"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Locks, String> {

@@ -1,6 +1,7 @@
 //! The invariants of coherent caches, and a small system to explore.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 
 use super::{Mesi, Mode, Params, State, Variant, words};
@@ -62,12 +63,7 @@ impl Modelled for Mesi {
         &[(&[("variant", 1)], NO_LOST_UPDATE), (&[("variant", 2)], SINGLE_WRITER)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Mesi>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::PlainStore,
-            2 => Variant::GrantEarly,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let cores @ 1..=8 = set("cores") else { return Err("`cores` must be from 1 to 8".to_owned()) };
         let calls = vec![vec!["inc x".to_owned(), "load x".to_owned()]; cores as usize];
         Ok(System { params: Params { variant, ..Params::default() }, servers: 1, calls })

@@ -12,6 +12,7 @@ use std::str::FromStr;
 
 use itertools::Itertools;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored;
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -22,7 +23,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::cache::Core;
 pub use self::directory::Directory;
@@ -41,36 +41,28 @@ pub struct Mesi {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The rule that is left out.
-    pub variant: Variant,
-    /// Whether each variable has a line of its own.
-    pub padding: bool,
-    /// Whether the only reader gets a line as exclusive. Without that state, the protocol is MSI.
-    pub exclusive: bool,
-    /// How long an increment computes between its load and its compare-and-swap.
-    pub work: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { variant: Variant::Correct, padding: false, exclusive: true, work: Ns::ms(25) }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct, plain-store or grant-early",
+        pub padding: bool = false
+            => "whether each variable has its own cache line; otherwise x to x7 share one",
+        pub exclusive: bool = true
+            => "whether the only reader gets a line as exclusive; otherwise the protocol is MSI",
+        pub work: Ns = Ns::ms(25) => "from an increment's load to its compare-and-swap, in ns of local time",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    Correct,
-    /// An increment stores its result without comparing.
-    PlainStore,
-    /// The directory grants a line before the other caches have given it up.
-    GrantEarly,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// An increment stores its result without comparing.
+        PlainStore,
+        /// The directory grants a line before the other caches have given it up.
+        GrantEarly,
+    }
 }
 
 /// A variable: `x`, or the element `x3` of an array. A line has the name of its first variable.
@@ -213,12 +205,7 @@ impl Protocol for Mesi {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Cores pass cache lines around, so that only one can write a line at a time";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "the rule that is left out: correct, plain-store or grant-early"),
-        ("padding", "whether each variable has its own cache line; otherwise x to x7 share one"),
-        ("exclusive", "whether the only reader gets a line as exclusive; otherwise the protocol is MSI"),
-        ("work", "from an increment's load to its compare-and-swap, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["inc x", "load x", "store x 1", "inc y"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Mesi, String> {

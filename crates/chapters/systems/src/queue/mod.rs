@@ -25,6 +25,7 @@ mod explored;
 mod messages;
 mod producer;
 
+use lightcone_kit::params;
 use lightcone_kit::waits;
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -47,40 +48,21 @@ use crate::captions::role;
 /// How many messages a queue or a consumer holds. A full one ignores more, and their senders try again.
 const CAPACITY: usize = 64;
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// When consumers acknowledge.
-    pub ack: Ack,
-    /// Where the ids of applied messages are kept.
-    pub dedupe: Dedupe,
-    /// Which consumer gets a message.
-    pub routing: Routing,
-    /// Whether the database restores each key's order from sequence numbers.
-    pub resequence: bool,
-    /// How many queues there are: 1 or 2.
-    pub queues: u16,
-    /// How long a consumer works on a message that names no time of its own.
-    pub work: Ns,
-    /// Whether that time is exponentially distributed.
-    pub work_varies: bool,
-    /// How long a queue waits for an acknowledgement.
-    pub redeliver: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            ack: Ack::After,
-            dedupe: Dedupe::WithEffect,
-            routing: Routing::ByKey,
-            resequence: false,
-            queues: 1,
-            work: Ns::ms(40),
-            work_varies: false,
-            redeliver: Ns::ms(300),
-        }
+params! {
+    pub struct Params {
+        pub ack: Ack = Ack::After => "when consumers acknowledge: after (the work), before, never",
+        pub dedupe: Dedupe = Dedupe::WithEffect
+            => "where the ids of applied messages are kept: with-effect, none, in-memory or after-effect",
+        pub routing: Routing = Routing::ByKey => "which consumer gets a message: by-key or any",
+        pub resequence: bool = false
+            => "whether the database restores each key's order from sequence numbers",
+        pub queues: u16 = 1
+            => "how many queues there are, 1 or 2; the second has no consumers until `attach B`",
+        /// A message can override this time.
+        pub work: Ns = Ns::ms(40) => "how long a consumer works on a message, in ns of local time",
+        pub work_varies: bool = false => "whether the time of the work is exponentially distributed",
+        pub redeliver: Ns = Ns::ms(300)
+            => "how long a queue waits for an acknowledgement, in ns of local time",
     }
 }
 
@@ -180,19 +162,7 @@ impl Protocol for Queue {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "Consumers take messages from a queue and apply them to a database: how often, and in which order?";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("ack", "when consumers acknowledge: after (the work), before, never"),
-        (
-            "dedupe",
-            "where the ids of applied messages are kept: with-effect, none, in-memory or after-effect",
-        ),
-        ("routing", "which consumer gets a message: by-key or any"),
-        ("resequence", "whether the database restores each key's order from sequence numbers"),
-        ("queues", "how many queues there are, 1 or 2; the second has no consumers until `attach B`"),
-        ("work", "how long a consumer works on a message, in ns of local time"),
-        ("work_varies", "whether the time of the work is exponentially distributed"),
-        ("redeliver", "how long a queue waits for an acknowledgement, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["send x 1", "send y 1", "send x 2 200ms"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Queue, String> {

@@ -16,6 +16,7 @@ use std::str::FromStr;
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::list::List;
+use lightcone_kit::params;
 use lightcone_kit::words::JoinOr;
 use lightcone_kit::{hunted, waits};
 use lightcone_sim::explored;
@@ -28,7 +29,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Action, Latency, Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub mod litmus;
 
@@ -43,21 +43,13 @@ pub struct Tso {
     nodes: Nodes,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether a core goes on before memory has its store.
-    pub buffers: bool,
-    /// How long a store stays at the head of a buffer.
-    pub drain: Ns,
-    /// An outcome to report, as [`litmus`] writes it; empty: none.
-    pub outcome: String,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { buffers: true, drain: Ns::ms(40), outcome: String::new() }
+params! {
+    pub struct Params {
+        pub buffers: bool = true => "whether a core goes on before memory has its store",
+        pub drain: Ns = Ns::ms(40) => "how long a store stays at the head of a buffer, in ns of local time",
+        /// Uses the notation of `litmus`.
+        pub outcome: String = String::new()
+            => "an outcome to report, such as Wx1 Ry0 | Wy1 Rx0 | x=1 y=1; empty: none",
     }
 }
 
@@ -264,11 +256,7 @@ impl Protocol for Tso {
     const TITLE: &'static str = "Store buffers (x86-TSO)";
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str = "Cores buffer their stores, so a later load can overtake them";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("buffers", "whether a core goes on before memory has its store"),
-        ("drain", "how long a store stays at the head of a buffer, in ns of local time"),
-        ("outcome", "an outcome to report, such as Wx1 Ry0 | Wy1 Rx0 | x=1 y=1; empty: none"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["store x 1", "load y", "fence"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Tso, String> {

@@ -1,5 +1,6 @@
 //! The worker's invariant, and a small system in which all schedules are searched.
 
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -51,12 +52,7 @@ impl Modelled for Windows {
         &[(&[("variant", 1)], COUNTED_ONCE), (&[("variant", 2)], COUNTED_ONCE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Windows>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoCheckpoint,
-            2 => Variant::OffsetOnly,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let calls = vec![["event 5 0:26", "watermark 2:00"].map(str::to_owned).to_vec()];
         Ok(System { params: Params { variant, ..Params::default() }, servers: 3, calls })
     }

@@ -23,6 +23,7 @@ use lightcone_kit::client::Calls;
 use lightcone_kit::list::List;
 use lightcone_kit::tree::TreeSet;
 use lightcone_kit::waits;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::monitors;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
@@ -33,7 +34,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weigh
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use self::job::Job;
 pub use self::messages::{Msg, Op, Pane, Time, Timer, Timing, Window};
@@ -44,47 +44,31 @@ const SOURCE: NodeId = NodeId::server(0);
 const WORKER: NodeId = NodeId::server(1);
 const SINK: NodeId = NodeId::server(2);
 
-/// What a person can set. Event time is in seconds, and has nothing to do with the nodes' clocks.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// What the worker saves.
-    pub variant: Variant,
-    /// The length of a fixed window, or the gap that ends a session.
-    pub window: u32,
-    /// Whether windows are sessions, which merge when they overlap.
-    pub sessions: bool,
-    /// How long after its first new event a window has an early pane; 0: never.
-    pub early: Ns,
-    /// How far the watermark may pass a window's end before the window is forgotten.
-    pub lateness: u32,
-    /// Whether a pane holds only what is new since the last one.
-    pub discarding: bool,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            window: 120,
-            sessions: false,
-            early: Ns::ZERO,
-            lateness: 0,
-            discarding: false,
-        }
+params! {
+    /// Event time is in seconds, and has nothing to do with the nodes' clocks.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "what the worker saves: correct (sums and offset together), no-checkpoint or offset-only",
+        pub window: u32 = 120
+            => "the length of a window, or the gap that ends a session, in seconds of event time",
+        pub sessions: bool = false => "whether windows are sessions, which merge when they overlap",
+        pub early: Ns = Ns::ZERO
+            => "how long after a new event its window has an early result, in ns of local time; 0: never",
+        pub lateness: u32 = 0 => "how late an event may be and still count, in seconds of event time",
+        pub discarding: bool = false => "whether a result holds only what is new since the last one",
     }
 }
 
-/// What the worker saves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// Its sums and its offset, together.
-    Correct,
-    /// Its sums after every event, and its offset every second.
-    NoCheckpoint,
-    /// Its offset, but not its sums.
-    OffsetOnly,
+variants! {
+    /// What the worker saves.
+    pub enum Variant {
+        /// Its sums and its offset, together.
+        Correct,
+        /// Its sums after every event, and its offset every second.
+        NoCheckpoint,
+        /// Its offset, but not its sums.
+        OffsetOnly,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -137,17 +121,7 @@ impl Protocol for Windows {
     const CHAPTER: &'static str = crate::CHAPTER;
     const SUMMARY: &'static str =
         "A worker sums events by when they happened, although they arrive late and out of order";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "what the worker saves: correct (sums and offset together), no-checkpoint or offset-only",
-        ),
-        ("window", "the length of a window, or the gap that ends a session, in seconds of event time"),
-        ("sessions", "whether windows are sessions, which merge when they overlap"),
-        ("early", "how long after a new event its window has an early result, in ns of local time; 0: never"),
-        ("lateness", "how late an event may be and still count, in seconds of event time"),
-        ("discarding", "whether a result holds only what is new since the last one"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["event 5 0:26", "event 7 2:24", "watermark 2:00"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Windows, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
@@ -56,11 +57,7 @@ impl Modelled for Calvin {
         &[(&[("variant", 1)], ONE_ORDER)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Calvin>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::AsTheyCome,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, replicas: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 2 {
             1 => vec![format!("txn r x, append x {client}, append y {client}")],

@@ -26,12 +26,12 @@
 use lightcone_consensus::multi;
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::groups::asking::GroupMsg;
 use crate::groups::{self, Groups, Logged, scaffold};
@@ -53,43 +53,26 @@ pub struct Calvin {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// In how many places each item stands.
-    pub replicas: u16,
-    /// For how long a sequencer collects transactions.
-    pub epoch: Ns,
-    /// How often a group's leader shows that it is there.
-    pub heartbeat: Ns,
-    /// After how long somebody who hears nothing asks again.
-    pub patience: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            replicas: 3,
-            epoch: Ns::ms(10),
-            heartbeat: Ns::ms(50),
-            patience: Ns::ms(300),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub replicas: u16 = 3 => "how many servers keep each item",
+        pub epoch: Ns = Ns::ms(10)
+            => "for how long transactions are collected before they are put in order, in ns of local time",
+        pub heartbeat: Ns = Ns::ms(50) => "how often a group's leader sends a heartbeat, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a node waits for an answer before it asks again, in ns of local time",
+        pub variant: Variant = Variant::Correct => "the rule that is left out: correct (none), as-they-come",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// Servers do not wait until all groups have closed an epoch, and run each batch when it comes.
-    AsTheyCome,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// Servers do not wait until all groups have closed an epoch, and run each batch when it comes.
+        AsTheyCome,
+    }
 }
 
 /// A node's disk.
@@ -157,16 +140,7 @@ impl Protocol for Calvin {
     const NAME: &'static str = "calvin";
     const TITLE: &'static str = "Calvin";
     const SUMMARY: &'static str = "Servers first agree on the order of transactions, then run them in that order. No commit protocol is needed";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "how many servers keep each item"),
-        (
-            "epoch",
-            "for how long transactions are collected before they are put in order, in ns of local time",
-        ),
-        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
-        ("variant", "the rule that is left out: correct (none), as-they-come"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = groups::OPS;
 
     fn new(params: Params, nodes: Nodes) -> Result<Calvin, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -79,12 +80,7 @@ impl Modelled for Cerberus {
         &[(&[("variant", 1)], CAUSES), (&[("variant", 2), ("posts", 0)], READERS)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Cerberus>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::Unchecked,
-            2 => Variant::ForgetReaders,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, restarts: 1, ..Params::default() };
         let posts = set("posts") > 0;
         let calls = (1..=set("clients")).map(|client| match (client, posts) {

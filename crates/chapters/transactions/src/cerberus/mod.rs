@@ -23,12 +23,12 @@
 
 use lightcone_consensus::multi;
 use lightcone_kit::waits;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::groups::{Disk, Groups, scaffold};
 use crate::runner;
@@ -48,35 +48,26 @@ pub struct Cerberus {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// After how long a client that hears nothing asks again.
-    pub patience: Ns,
-    /// How often a transaction is retried before failure is reported to its caller.
-    pub restarts: u32,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { patience: Ns::ms(300), restarts: 20, variant: Variant::Correct }
+params! {
+    pub struct Params {
+        pub patience: Ns = Ns::ms(300)
+            => "how long a client waits for an answer before it asks again, in ns of local time",
+        pub restarts: u32 = 20 => "how many times a transaction restarts before it fails",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), unchecked, forget-readers",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// Stores do not compare vectors.
-    Unchecked,
-    /// A store remembers only what writers have known, and not what readers have.
-    ForgetReaders,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// Stores do not compare vectors.
+        Unchecked,
+        /// A store remembers only what writers have known, and not what readers have.
+        ForgetReaders,
+    }
 }
 
 /// How often a server writes that it is there. Nobody else has to hear it.
@@ -102,11 +93,7 @@ impl Protocol for Cerberus {
     const NAME: &'static str = "cerberus";
     const TITLE: &'static str = "Cerberus";
     const SUMMARY: &'static str = "An entity has parts in several stores. A reader that sees an effect in one store sees its cause in the others";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
-        ("restarts", "how many times a transaction restarts before it fails"),
-        ("variant", "the rule that is left out: correct (none), unchecked, forget-readers"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["txn r ann1, r ann2", "txn w ann1 1", "txn r ann1, append ann2 7", "txn r ann*"];
 

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_kit::txn::items::{Items, Key, Seen};
 use lightcone_kit::txn::outcome::shown;
@@ -119,13 +120,11 @@ impl Modelled for Cockroach {
         &[(&[("variant", 2)], SERIAL), (&[("variant", 3)], SERIAL)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Cockroach>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoUncertainty,
-            2 => Variant::NoTimestampCache,
-            3 => Variant::NoRefresh,
-            _ => return Err("there are variants 0 to 3".to_owned()),
-        };
+        let variant = numbered(
+            "variants",
+            set("variant"),
+            &[Variant::Correct, Variant::NoUncertainty, Variant::NoTimestampCache, Variant::NoRefresh],
+        )?;
         let params = Params { variant, replicas: 1, restarts: 1, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {
             let (read, write) = if client % 2 == 1 { ('x', 'y') } else { ('y', 'x') };

@@ -30,12 +30,12 @@
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::groups::{self, Disk, Groups, scaffold};
 use crate::runner;
@@ -59,55 +59,36 @@ pub struct Cockroach {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers keep each range.
-    pub replicas: u16,
-    /// By how much two clocks can differ, as is believed.
-    pub max_offset: Ns,
-    /// How often a range's leader shows that it is there.
-    pub heartbeat: Ns,
-    /// After how long somebody who hears nothing asks again.
-    pub patience: Ns,
-    /// After how long a transaction is given up for which others wait.
-    pub idle: Ns,
-    /// How often a transaction is retried before failure is reported to its caller.
-    pub restarts: u32,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            replicas: 3,
-            max_offset: Ns::ms(50),
-            heartbeat: Ns::ms(50),
-            patience: Ns::ms(300),
-            idle: Ns::s(1),
-            restarts: 20,
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub replicas: u16 = 3 => "how many servers keep each range",
+        pub max_offset: Ns = Ns::ms(50) => "the assumed maximum difference between two clocks, in ns",
+        pub heartbeat: Ns = Ns::ms(50) => "how often a range's leader sends a heartbeat, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a node waits for an answer before it asks again, in ns of local time",
+        pub idle: Ns = Ns::s(1)
+            => "time until a transaction that blocks others is aborted, in ns of local time",
+        pub restarts: u32 = 20 => "how many times a transaction restarts before it fails",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), no-uncertainty, no-timestamp-cache, no-refresh, \
+                leases-overlap",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// Reads do not look at what was written just above their timestamps.
-    NoUncertainty,
-    /// Nobody remembers what was read. So others write below that.
-    NoTimestampCache,
-    /// A transaction that commits later than it has read does not look whether that has changed.
-    NoRefresh,
-    /// A new lease starts by its holder's own clock, and not where the last one ends.
-    LeasesOverlap,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// Reads do not look at what was written just above their timestamps.
+        NoUncertainty,
+        /// Nobody remembers what was read. So others write below that.
+        NoTimestampCache,
+        /// A transaction that commits later than it has read does not look whether that has changed.
+        NoRefresh,
+        /// A new lease starts by its holder's own clock, and not where the last one ends.
+        LeasesOverlap,
+    }
 }
 
 /// What timers are for.
@@ -132,18 +113,7 @@ impl Protocol for Cockroach {
     const NAME: &'static str = "cockroach";
     const TITLE: &'static str = "CockroachDB's transactions";
     const SUMMARY: &'static str = "Serializable transactions over replicated ranges, with skewed clocks. A transaction restarts if it may have missed a write";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "how many servers keep each range"),
-        ("max_offset", "the assumed maximum difference between two clocks, in ns"),
-        ("heartbeat", "how often a range's leader sends a heartbeat, in ns of local time"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
-        ("idle", "time until a transaction that blocks others is aborted, in ns of local time"),
-        ("restarts", "how many times a transaction restarts before it fails"),
-        (
-            "variant",
-            "the rule that is left out: correct (none), no-uncertainty, no-timestamp-cache, no-refresh, leases-overlap",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = groups::OPS;
 
     fn new(params: Params, nodes: Nodes) -> Result<Cockroach, String> {

@@ -25,6 +25,7 @@ use lightcone_consensus::multi;
 use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::waits;
+use lightcone_kit::{params, variants};
 use lightcone_sim::explored::{Explored, Milestone};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
@@ -32,7 +33,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::calvin::schedule::footprint;
 use crate::groups::asking::GroupMsg;
@@ -52,35 +52,24 @@ pub struct GlobalGroup {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers each group has.
-    pub replicas: u16,
-    /// How often a leader sends a heartbeat.
-    pub heartbeat: Ns,
-    /// How long a node waits for an answer before it asks again.
-    pub patience: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { replicas: 3, heartbeat: Ns::ms(50), patience: Ns::ms(300), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        pub replicas: u16 = 3 => "how many servers each group has. The last group is the global one",
+        pub heartbeat: Ns = Ns::ms(50) => "how often a group's leader sends a heartbeat, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a node waits for an answer before it asks again, in ns of local time",
+        pub variant: Variant = Variant::Correct => "the rule that is left out: correct (none), no-hold",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// A shard keeps running its own transactions between `Hold` and `Apply`.
-    NoHold,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// A shard keeps running its own transactions between `Hold` and `Apply`.
+        NoHold,
+    }
 }
 
 /// Protocol messages.
@@ -126,12 +115,7 @@ impl Protocol for GlobalGroup {
     const TITLE: &'static str = "Shards with a global group";
     const SUMMARY: &'static str =
         "Each shard runs its own transactions. One more group runs those that cross shards, one at a time";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "how many servers each group has. The last group is the global one"),
-        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
-        ("variant", "the rule that is left out: correct (none), no-hold"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = groups::OPS;
 
     fn new(params: Params, nodes: Nodes) -> Result<GlobalGroup, String> {

@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::outcome::shown;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
@@ -116,15 +117,7 @@ impl Modelled for Percolator {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Percolator>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::IgnorePrimary,
-            2 => Variant::NoRollbackRecord,
-            3 => Variant::ReadPastLocks,
-            4 => Variant::EarlyCommitTimestamp,
-            5 => Variant::ForgetfulOracle,
-            _ => return Err("there are variants 0 to 5".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, lock_ttl: Ns::ZERO, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| {
             let read = if client % 2 == 1 { 'x' } else { 'y' };

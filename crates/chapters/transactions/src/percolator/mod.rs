@@ -47,6 +47,7 @@ use lightcone_kit::txn::items::Key;
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -54,7 +55,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use client::{Client, Phase, Running};
 pub use messages::{Answer, Body, Fate, Lock, Msg, Request, Timer, Timestamp};
@@ -66,51 +66,40 @@ pub const ORACLE: NodeId = NodeId::server(0);
 /// How many timestamps the oracle takes from its disk at once (§2.3).
 const RANGE: Timestamp = 100;
 
-/// Parameters. All times are those of the node's own clock.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Percolator, or Percolator without one of its rules.
-    pub variant: Variant,
-    /// Whether a server can check and lock an item in one request (§2.5).
-    pub conditional: bool,
-    /// How old a lock must be before others take its client for dead.
-    pub lock_ttl: Ns,
-    /// How long a client waits before it reads a locked item again.
-    pub backoff: Ns,
-    /// After how long a client that hears nothing asks again.
-    pub patience: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            conditional: true,
-            lock_ttl: Ns::ms(500),
-            backoff: Ns::ms(50),
-            patience: Ns::ms(300),
-        }
+params! {
+    /// All times are measured on the node's own clock.
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), ignore-primary, no-rollback-record, \
+                read-past-locks, early-commit-timestamp, forgetful-oracle",
+        /// See §2.5.
+        pub conditional: bool = true
+            => "whether a server can check and lock an item in one request: true or false",
+        pub lock_ttl: Ns = Ns::ms(500)
+            => "how old a lock must be before others take its client for dead, in ns of local time",
+        pub backoff: Ns = Ns::ms(50)
+            => "how long a client waits before it reads a locked item again, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a client waits for an answer before it asks again, in ns of local time",
     }
 }
 
-/// Percolator, or Percolator without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// All rules hold.
-    #[default]
-    Correct,
-    /// Who meets an old lock removes it, and does not look at the primary.
-    IgnorePrimary,
-    /// Who rolls back leaves no record of it.
-    NoRollbackRecord,
-    /// Reads do not wait for locks.
-    ReadPastLocks,
-    /// The commit timestamp is taken before the locks.
-    EarlyCommitTimestamp,
-    /// The oracle keeps nothing on disk.
-    ForgetfulOracle,
+variants! {
+    /// Percolator, or Percolator without one of its rules.
+    pub enum Variant {
+        /// All rules hold.
+        Correct,
+        /// Who meets an old lock removes it, and does not look at the primary.
+        IgnorePrimary,
+        /// Who rolls back leaves no record of it.
+        NoRollbackRecord,
+        /// Reads do not wait for locks.
+        ReadPastLocks,
+        /// The commit timestamp is taken before the locks.
+        EarlyCommitTimestamp,
+        /// The oracle keeps nothing on disk.
+        ForgetfulOracle,
+    }
 }
 
 /// The protocol, with its parameters.
@@ -173,17 +162,7 @@ impl Protocol for Percolator {
     const TITLE: &'static str = "Percolator";
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str = "Clients commit transactions over many servers by themselves, with locks in the data and a timestamp oracle";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        (
-            "variant",
-            "the rule that is left out: correct (none), ignore-primary, no-rollback-record, read-past-locks, \
-             early-commit-timestamp, forgetful-oracle",
-        ),
-        ("conditional", "whether a server can check and lock an item in one request: true or false"),
-        ("lock_ttl", "how old a lock must be before others take its client for dead, in ns of local time"),
-        ("backoff", "how long a client waits before it reads a locked item again, in ns of local time"),
-        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["txn r x, w y 1", "txn r x, r y", "txn lock x, if x >= 10, w x -10", "txn append z 1"];
 

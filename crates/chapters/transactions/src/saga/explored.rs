@@ -1,6 +1,7 @@
 //! Invariants at the end of each saga, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -62,11 +63,7 @@ impl Modelled for Saga {
 
     /// One journey for which all is there, and one for which the last service says no.
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Saga>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::ForgetUndone,
-            _ => return Err("there are variants 0 and 1".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let servers = set("nodes");
         let name = |number: u64| NodeId::server(number as u16).to_string();
         let final_step = if set("final") == 0 { String::new() } else { name(set("final")) };

@@ -21,6 +21,7 @@ use std::str::FromStr;
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::tree::TreeMap;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -28,7 +29,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 /// The server that leads all sagas. All others do steps, in their order.
 pub const COORDINATOR: NodeId = NodeId::server(0);
@@ -40,33 +40,23 @@ pub struct Saga {
     servers: u16,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// The server whose step cannot be undone, such as `D`; empty: there is none.
-    pub final_step: String,
-    /// After how long somebody who hears nothing asks again.
-    pub patience: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { final_step: String::new(), patience: Ns::ms(300), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        pub final_step: String = String::new()
+            => "the server whose step cannot be undone, such as D; empty: there is none",
+        pub patience: Ns = Ns::ms(300) => "how long a node waits for an answer before it asks again, in ns",
+        pub variant: Variant = Variant::Correct => "the rule that is left out: correct (none), forget-undone",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// A service does not remember what it has undone. A copy of the step that comes late does it again.
-    ForgetUndone,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// A service does not remember what it has undone. A copy of the step that comes late does it again.
+        ForgetUndone,
+    }
 }
 
 /// What clients ask for.
@@ -217,11 +207,7 @@ impl Protocol for Saga {
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "Each step is committed at once, and undone by another one if a later step fails";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("final_step", "the server whose step cannot be undone, such as D; empty: there is none"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns"),
-        ("variant", "the rule that is left out: correct (none), forget-undone"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["book", "book no=D", "look"];
 
     fn new(params: Params, nodes: Nodes) -> Result<Saga, String> {

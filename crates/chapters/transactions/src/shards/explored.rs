@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -56,12 +57,7 @@ impl Modelled for Shards {
         &[(&[("variant", 1), ("duplicates", 1)], RUN_ONCE)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Shards>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::RunTwice,
-            2 => Variant::ReadAtOnce,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, replicas: 1, ..Params::default() };
         let calls =
             (0..set("clients")).map(|_| vec!["txn r x, w x -1, r y, w y +1".to_owned()]).collect_vec();

@@ -14,12 +14,12 @@
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, Weight};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::groups::asking::{GroupMsg, colour};
 use crate::groups::{Disk, Groups, scaffold};
@@ -41,37 +41,27 @@ pub struct Shards {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers keep each shard.
-    pub replicas: u16,
-    /// How often a leader shows that it is there.
-    pub heartbeat: Ns,
-    /// After how long a client that hears nothing asks again.
-    pub patience: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { replicas: 3, heartbeat: Ns::ms(50), patience: Ns::ms(300), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        pub replicas: u16 = 3 => "how many servers keep each shard",
+        pub heartbeat: Ns = Ns::ms(50) => "how often a shard's leader sends a heartbeat, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a client waits for an answer before it asks again, in ns of local time",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), run-twice, read-at-once",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// A shard does not look whether it has run a piece before.
-    RunTwice,
-    /// A leader reads by itself, although it may have been replaced.
-    ReadAtOnce,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// A shard does not look whether it has run a piece before.
+        RunTwice,
+        /// A leader reads by itself, although it may have been replaced.
+        ReadAtOnce,
+    }
 }
 
 /// Protocol messages.
@@ -100,12 +90,7 @@ impl Protocol for Shards {
     const TITLE: &'static str = "Independent shards";
     const SUMMARY: &'static str =
         "Each shard runs its transactions one after another; nobody coordinates those on several shards";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "how many servers keep each shard"),
-        ("heartbeat", "how often a shard's leader sends a heartbeat, in ns of local time"),
-        ("patience", "how long a client waits for an answer before it asks again, in ns of local time"),
-        ("variant", "the rule that is left out: correct (none), run-twice, read-at-once"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &[
         "txn r x, w x -5, r y, w y +5",
         "txn r x, r y",

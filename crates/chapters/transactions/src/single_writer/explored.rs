@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
 use lightcone_sim::ids::NodeId;
@@ -96,14 +97,7 @@ impl Modelled for SingleWriter {
         &[(&[("variant", 3), ("duplicates", 1)], RUN_ONCE), (&[("variant", 4)], FORWARD)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<SingleWriter>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::NoCompare,
-            2 => Variant::AnswerEarly,
-            3 => Variant::RunTwice,
-            4 => Variant::AnySnapshot,
-            _ => return Err("there are variants 0 to 4".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, missed: 1, ..Params::default() };
         let calls = (0..set("clients")).map(|_| vec!["txn r x, w x +1".to_owned()]).collect_vec();
         Ok(System { params, servers: set("nodes"), calls })

@@ -25,6 +25,7 @@ use lightcone_kit::txn::items::{Items, Key, Seen, Value};
 use lightcone_kit::txn::language::Op;
 use lightcone_kit::txn::outcome::Ret;
 use lightcone_kit::txn::progress::Progress;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -32,7 +33,6 @@ use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use client::Client;
 use writer::Writer;
@@ -54,52 +54,32 @@ pub struct SingleWriter {
     nodes: Nodes,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Whether clients ask the storage how far it is, before they read.
-    pub sync: bool,
-    /// How often a writer shows that it is there.
-    pub heartbeat: Ns,
-    /// How many of these it may miss, before another server takes over.
-    pub missed: u32,
-    /// How long the writer takes for a transaction.
-    pub work: Ns,
-    /// After how long somebody who hears nothing asks again.
-    pub patience: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            sync: false,
-            heartbeat: Ns::ms(250),
-            missed: 2,
-            work: Ns::ZERO,
-            patience: Ns::ms(300),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub sync: bool = false => "whether clients ask the storage for its latest version before they read",
+        pub heartbeat: Ns = Ns::ms(250) => "how often the writer sends a heartbeat, in ns",
+        pub missed: u32 = 2 => "how many heartbeats it may miss, before another server takes over",
+        pub work: Ns = Ns::ZERO => "how long the writer takes for a transaction, in ns",
+        pub patience: Ns = Ns::ms(300) => "how long a node waits for an answer before it asks again, in ns",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), no-compare, answer-early, run-twice, any-snapshot",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// The storage takes each new database, whatever it was made from. So one of two writers overwrites what the other has done.
-    NoCompare,
-    /// The writer answers before its new database is stored. After a crash nobody knows of it.
-    AnswerEarly,
-    /// The writer does not look whether it has run a transaction before.
-    RunTwice,
-    /// Readers take each database that comes, even if it is older than theirs.
-    AnySnapshot,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// The storage takes each new database, whatever it was made from. So one of two writers overwrites what the other has done.
+        NoCompare,
+        /// The writer answers before its new database is stored. After a crash nobody knows of it.
+        AnswerEarly,
+        /// The writer does not look whether it has run a transaction before.
+        RunTwice,
+        /// Readers take each database that comes, even if it is older than theirs.
+        AnySnapshot,
+    }
 }
 
 /// A database as it was at one moment. It never changes: a transaction makes another one.
@@ -209,17 +189,7 @@ impl Protocol for SingleWriter {
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "One server runs all transactions that write; clients read from a database in their own memory";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("sync", "whether clients ask the storage for its latest version before they read"),
-        ("heartbeat", "how often the writer sends a heartbeat, in ns"),
-        ("missed", "how many heartbeats it may miss, before another server takes over"),
-        ("work", "how long the writer takes for a transaction, in ns"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns"),
-        (
-            "variant",
-            "the rule that is left out: correct (none), no-compare, answer-early, run-twice, any-snapshot",
-        ),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] =
         &["txn w x 1", "txn r x, r y", "txn r x, w x +1", "txn r x, wait 200ms, r y"];
 

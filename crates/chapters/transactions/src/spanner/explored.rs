@@ -1,6 +1,7 @@
 //! State invariants, and a small system in which all schedules are searched.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_kit::digest::digest;
 use lightcone_kit::txn::outcome::shown;
 use lightcone_sim::explored::{Broken, Explored, Milestone, Modelled, Setting, System, World};
@@ -109,12 +110,7 @@ impl Modelled for Spanner {
         &[(&[("variant", 1)], SNAPSHOT), (&[("variant", 2), ("clients", 3)], SNAPSHOT)];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<Spanner>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::IgnorePrepared,
-            2 => Variant::ReadPastPrepared,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, replicas: 1, commit_wait: false, ..Params::default() };
         let calls = (1..=set("clients")).map(|client| match client % 3 {
             1 => vec![format!("txn w x {client}, w y {client}")],

@@ -30,12 +30,12 @@
 
 use lightcone_consensus::multi;
 use lightcone_kit::{hunted, waits};
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::Nodes;
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use crate::groups::{self, Disk, Groups, scaffold};
 use crate::runner;
@@ -61,51 +61,32 @@ pub struct Spanner {
     groups: Groups,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// How many servers keep each group of items.
-    pub replicas: u16,
-    /// How far in the past transactions read that write nothing.
-    pub behind: Ns,
-    /// Whether a commit counts only when its timestamp has passed on all clocks.
-    pub commit_wait: bool,
-    /// How often a group's leader shows that it is there.
-    pub heartbeat: Ns,
-    /// After how long somebody who hears nothing asks again.
-    pub patience: Ns,
-    /// After how long a transaction is given up of which nothing is heard.
-    pub idle: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            replicas: 3,
-            behind: Ns::ZERO,
-            commit_wait: true,
-            heartbeat: Ns::ms(50),
-            patience: Ns::ms(300),
-            idle: Ns::s(2),
-            variant: Variant::Correct,
-        }
+params! {
+    pub struct Params {
+        pub replicas: u16 = 3 => "how many servers keep each group of items",
+        pub behind: Ns = Ns::ZERO
+            => "how far in the past read-only transactions read, in ns; 0: they read the latest data",
+        pub commit_wait: bool = true
+            => "whether a commit counts only when its timestamp has passed on all clocks",
+        pub heartbeat: Ns = Ns::ms(50) => "how often a group's leader sends a heartbeat, in ns of local time",
+        pub patience: Ns = Ns::ms(300)
+            => "how long a node waits for an answer before it asks again, in ns of local time",
+        pub idle: Ns = Ns::s(2) => "time until a silent transaction is aborted, in ns of local time",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), ignore-prepared, read-past-prepared",
     }
 }
 
-/// The rule that is left out.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// None.
-    #[default]
-    Correct,
-    /// The coordinator does not look at the timestamps at which participants are prepared.
-    IgnorePrepared,
-    /// Reads in the past do not wait for transactions that are prepared.
-    ReadPastPrepared,
+variants! {
+    /// The rule that is left out.
+    pub enum Variant {
+        /// None.
+        Correct,
+        /// The coordinator does not look at the timestamps at which participants are prepared.
+        IgnorePrepared,
+        /// Reads in the past do not wait for transactions that are prepared.
+        ReadPastPrepared,
+    }
 }
 
 /// What timers are for.
@@ -133,15 +114,7 @@ impl Protocol for Spanner {
     const TITLE: &'static str = "Spanner";
     const SUMMARY: &'static str =
         "Two-phase commit between replicated groups, with timestamps in the order of real time";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("replicas", "how many servers keep each group of items"),
-        ("behind", "how far in the past read-only transactions read, in ns; 0: they read the latest data"),
-        ("commit_wait", "whether a commit counts only when its timestamp has passed on all clocks"),
-        ("heartbeat", "how often a group's leader sends a heartbeat, in ns of local time"),
-        ("patience", "how long a node waits for an answer before it asks again, in ns of local time"),
-        ("idle", "time until a silent transaction is aborted, in ns of local time"),
-        ("variant", "the rule that is left out: correct (none), ignore-prepared, read-past-prepared"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = groups::OPS;
 
     fn new(params: Params, nodes: Nodes) -> Result<Spanner, String> {

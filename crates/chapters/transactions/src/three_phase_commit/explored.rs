@@ -2,6 +2,7 @@
 //! what the protocol assumes.
 
 use itertools::Itertools;
+use lightcone_kit::declare::numbered;
 use lightcone_sim::explored::{Explored, Milestone, Modelled, Setting, System};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -60,12 +61,7 @@ impl Modelled for ThreePhaseCommit {
     ];
 
     fn system(set: &dyn Fn(&str) -> u64) -> Result<System<ThreePhaseCommit>, String> {
-        let variant = match set("variant") {
-            0 => Variant::Correct,
-            1 => Variant::DecideAlone,
-            2 => Variant::NoPreCommit,
-            _ => return Err("there are variants 0 to 2".to_owned()),
-        };
+        let variant = numbered("variants", set("variant"), &Variant::ALL)?;
         let params = Params { variant, ..Params::default() };
         Ok(System { params, servers: set("nodes"), calls: vec![vec!["run".to_owned()]] })
     }

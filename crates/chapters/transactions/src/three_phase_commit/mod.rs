@@ -28,6 +28,7 @@ mod termination;
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
 use lightcone_kit::hunted;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -36,7 +37,6 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 pub use messages::{Disk, Msg, Open, Outcome, Phase, Run, State, Timer, Txn, Waits};
 
@@ -49,33 +49,25 @@ pub struct ThreePhaseCommit {
     params: Params,
 }
 
-/// Parameters.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// After how long a server that has not answered is down. It must be longer than a message and its answer take.
-    pub answer_within: Ns,
-    /// The rule that is left out.
-    pub variant: Variant,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params { answer_within: Ns::ms(100), variant: Variant::Correct }
+params! {
+    pub struct Params {
+        /// Must be longer than a round trip.
+        pub answer_within: Ns = Ns::ms(100) => "time until a silent server counts as down, in ns",
+        pub variant: Variant = Variant::Correct
+            => "the rule that is left out: correct (none), decide-alone, no-pre-commit",
     }
 }
 
-/// The protocol, or the protocol without one of its rules.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the book.
-    #[default]
-    Correct,
-    /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
-    DecideAlone,
-    /// The coordinator leaves out the second phase, as in two-phase commit.
-    NoPreCommit,
+variants! {
+    /// The protocol, or the protocol without one of its rules.
+    pub enum Variant {
+        /// As in the book.
+        Correct,
+        /// Nobody is elected when the coordinator falls silent: uncertain participants abort, and committable ones commit.
+        DecideAlone,
+        /// The coordinator leaves out the second phase, as in two-phase commit.
+        NoPreCommit,
+    }
 }
 
 type Transactions = Map<Txn, Open>;
@@ -284,10 +276,7 @@ impl Protocol for ThreePhaseCommit {
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "Nobody waits for a server that is down, but in a partition some may commit while others abort";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("answer_within", "time until a silent server counts as down, in ns"),
-        ("variant", "the rule that is left out: correct (none), decide-alone, no-pre-commit"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["run", "run no=B"];
 
     fn new(params: Params, nodes: Nodes) -> Result<ThreePhaseCommit, String> {

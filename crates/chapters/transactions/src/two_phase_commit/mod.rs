@@ -47,6 +47,7 @@ use lightcone_kit::commit::Op;
 use lightcone_kit::hunted;
 use lightcone_kit::list::List;
 use lightcone_kit::tree::TreeMap;
+use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
@@ -55,7 +56,6 @@ use lightcone_sim::protocol::{Ctx, Event, LogView, MsgView, Protocol, Status, Vi
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
-use serde::{Deserialize, Serialize};
 
 use client::Client;
 use coordinator::Coordinator;
@@ -75,56 +75,36 @@ mod scenarios;
 /// The server that coordinates.
 pub const COORDINATOR: NodeId = NodeId::server(0);
 
-/// What a person can set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Params {
-    /// Correct two-phase commit, or one of its well-known mistakes.
-    pub variant: Variant,
-    /// Whether a blocked participant asks the other participants, too.
-    pub cooperative: bool,
-    /// How many of a million votes are no for no particular reason.
-    pub no_vote_ppm: u32,
-    /// How long the coordinator waits for the work to be done, and again for the votes, before it aborts.
-    pub vote_timeout: Ns,
-    /// How long a participant that did its work waits to be asked for its vote before it aborts.
-    pub vote_request_timeout: Ns,
-    /// How long an uncertain participant waits for the decision before it asks, and asks again.
-    pub decision_timeout: Ns,
-    /// How long the coordinator waits for acknowledgements before it repeats its decision.
-    pub ack_timeout: Ns,
-    /// How long a client waits before it asks again.
-    pub client_timeout: Ns,
-}
-
-impl Default for Params {
-    fn default() -> Params {
-        Params {
-            variant: Variant::Correct,
-            cooperative: false,
-            no_vote_ppm: 0,
-            vote_timeout: Ns::ms(200),
-            vote_request_timeout: Ns::ms(300),
-            decision_timeout: Ns::ms(300),
-            ack_timeout: Ns::ms(500),
-            client_timeout: Ns::s(1),
-        }
+params! {
+    pub struct Params {
+        pub variant: Variant = Variant::Correct
+            => "correct, or broken: decide-alone, vote-not-persisted, decision-not-forced",
+        pub cooperative: bool = false => "whether a blocked participant also asks the other participants",
+        pub no_vote_ppm: u32 = 0 => "how many votes in a million are a random no",
+        pub vote_timeout: Ns = Ns::ms(200)
+            => "how long the coordinator waits for work and for votes before it aborts, in ns",
+        pub vote_request_timeout: Ns = Ns::ms(300)
+            => "how long a participant waits to be asked for its vote, in ns",
+        pub decision_timeout: Ns = Ns::ms(300)
+            => "how long an uncertain participant waits before it asks, in ns",
+        pub ack_timeout: Ns = Ns::ms(500)
+            => "how long the coordinator waits before it repeats its decision, in ns",
+        pub client_timeout: Ns = Ns::s(1) => "how long a client waits before it asks again, in ns",
     }
 }
 
-/// Correct two-phase commit, or one of its well-known mistakes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Variant {
-    /// As in the book.
-    #[default]
-    Correct,
-    /// An uncertain participant that hears nothing for a while aborts by itself.
-    DecideAlone,
-    /// A participant says yes without having written so.
-    VoteNotPersisted,
-    /// The coordinator tells its decision at once, and writes it when all is over.
-    DecisionNotForced,
+variants! {
+    /// Correct two-phase commit, or one of its well-known mistakes.
+    pub enum Variant {
+        /// As in the book.
+        Correct,
+        /// An uncertain participant that hears nothing for a while aborts by itself.
+        DecideAlone,
+        /// A participant says yes without having written so.
+        VoteNotPersisted,
+        /// The coordinator tells its decision at once, and writes it when all is over.
+        DecisionNotForced,
+    }
 }
 
 /// Two-phase commit for one set of parameters and servers.
@@ -182,16 +162,7 @@ impl Protocol for TwoPhaseCommit {
     const CHAPTER: &'static str = "Transactions";
     const SUMMARY: &'static str =
         "A coordinator and its participants commit a transaction everywhere or nowhere";
-    const PARAMS: &'static [(&'static str, &'static str)] = &[
-        ("variant", "correct, or broken: decide-alone, vote-not-persisted, decision-not-forced"),
-        ("cooperative", "whether a blocked participant also asks the other participants"),
-        ("no_vote_ppm", "how many votes in a million are a random no"),
-        ("vote_timeout", "how long the coordinator waits for work and for votes before it aborts, in ns"),
-        ("vote_request_timeout", "how long a participant waits to be asked for its vote, in ns"),
-        ("decision_timeout", "how long an uncertain participant waits before it asks, in ns"),
-        ("ack_timeout", "how long the coordinator waits before it repeats its decision, in ns"),
-        ("client_timeout", "how long a client waits before it asks again, in ns"),
-    ];
+    const PARAMS: &'static [(&'static str, &'static str)] = Params::HELP;
     const OPS: &'static [&'static str] = &["run", "run no=B"];
 
     fn new(params: Params, nodes: Nodes) -> Result<TwoPhaseCommit, String> {

@@ -4,10 +4,6 @@ use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
 
 use super::{Params, TwoPhaseCommit, Variant};
 
-/// The variants of two-phase commit, by number.
-const VARIANTS: [Variant; 4] =
-    [Variant::Correct, Variant::DecideAlone, Variant::VoteNotPersisted, Variant::DecisionNotForced];
-
 impl Searched for TwoPhaseCommit {
     const MODEL: Model = Model {
         settings: &[
@@ -25,7 +21,7 @@ impl Searched for TwoPhaseCommit {
 
 /// The small system that a question's settings describe.
 fn ask(context: Context<'_>) -> Result<Query, String> {
-    let variant = context.variant(&VARIANTS)?;
+    let variant = context.variant(&Variant::ALL)?;
     let params = Params { variant, ..Params::default() };
     let ops = [vec!["run".to_owned()]];
     context.with_clients::<TwoPhaseCommit>(params, context.number("nodes")?, &ops)
