@@ -8,13 +8,12 @@ use lightcone_sim::protocol::{Ctx, Event, Protocol, View};
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::time::Ns;
 
-/// The protocol. Its parameters would be fields; it has none.
 #[derive(Debug)]
 pub struct Gossip;
 
 impl Protocol for Gossip {
-    type Params = BTreeMap<String, u64>; // None.
-    type State = BTreeSet<String>; // The rumours that a node has heard. They are in memory, so a crash loses them.
+    type Params = BTreeMap<String, u64>; // Gossip has no parameters.
+    type State = BTreeSet<String>; // The rumours that a node has heard. A crash loses them.
     type Stable = (); // Nothing is on disk.
     type Msg = String; // A rumour.
     type Timer = (); // There is only one timer.
@@ -38,12 +37,12 @@ impl Protocol for Gossip {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Gossip>) -> Self::State {
-        ctx.set_timer((), Ns::ms(500), Ns::s(1)); // After 0.5 to 1 s by the node's own clock.
+        ctx.set_timer((), Ns::ms(500), Ns::s(1)); // Fires after 0.5 to 1 s on the node's own clock.
         BTreeSet::new()
     }
 
     fn on(&self, heard: &mut Self::State, event: Event<'_, Gossip>, ctx: &mut Ctx<'_, Gossip>) {
-        // Which rumour to tell, and to how many nodes.
+        // Choose the rumour to send and the number of recipients.
         let (rumour, count) = match event {
             Event::Op { id, op, at } => {
                 heard.insert(op.clone());
@@ -59,7 +58,7 @@ impl Protocol for Gossip {
             }
         };
         for rumour in rumour.iter().cycle().take(count) {
-            // Take all random numbers from `pick`: then every run can be repeated.
+            // Take random numbers from `ctx` only, so that runs are reproducible.
             let lucky = NodeId::server(ctx.pick(ctx.server_count() as u64) as u16);
             ctx.send(lucky, rumour.clone());
         }
@@ -74,7 +73,7 @@ impl Protocol for Gossip {
     }
 }
 
-/// An invariant: every rumour was started by a client.
+/// Checks that every rumour was started by a client.
 #[derive(Clone, Default)]
 struct Truth(BTreeSet<String>);
 
