@@ -101,7 +101,7 @@ impl<M: Clone> Channels<M> {
         if self.resend > Ns::ZERO {
             channel.open.push((number, message.clone()));
             if was_idle {
-                ctx.set_timer(Again.into(), self.resend, self.resend);
+                ctx.set_timer_after(Again.into(), self.resend);
             }
         }
         ctx.send(to, Packet::Numbered(number, message));
@@ -154,7 +154,7 @@ impl<M: Clone> Channels<M> {
                 ctx.send(to, Packet::Numbered(*number, message.clone()));
             }
         }
-        ctx.set_timer(Again.into(), self.resend, self.resend);
+        ctx.set_timer_after(Again.into(), self.resend);
     }
 
     /// How many messages wait for one that has not come.

@@ -95,7 +95,7 @@ impl<P: Protocol> Switched<P> {
         }
         queue.push_back(packet.clone());
         if queue.len() == 1 {
-            ctx.set_timer(Timer::Forward(to), self.options.service, self.options.service);
+            ctx.set_timer_after(Timer::Forward(to), self.options.service);
         }
     }
 
@@ -108,7 +108,7 @@ impl<P: Protocol> Switched<P> {
         if queue.is_empty() {
             queues.waiting.remove(&to);
         } else {
-            ctx.set_timer(Timer::Forward(to), self.options.service, self.options.service);
+            ctx.set_timer_after(Timer::Forward(to), self.options.service);
         }
     }
 

@@ -273,8 +273,8 @@ impl Berkeley {
         for node in ctx.peers() {
             ctx.send(node, Msg::Ask(state.rounds));
         }
-        ctx.set_timer(Timer::Wait, self.params.wait, self.params.wait);
-        ctx.set_timer(Timer::Period, self.params.period, self.params.period);
+        ctx.set_timer_after(Timer::Wait, self.params.wait);
+        ctx.set_timer_after(Timer::Period, self.params.period);
     }
 
     fn end(&self, state: &mut State, ctx: &mut Ctx<'_, Berkeley>) {

@@ -267,7 +267,7 @@ impl Cristian {
         state.question = *ctx.stable();
         state.asked = Some(ctx.monotonic());
         ctx.send(TIME_SERVER, Msg::Ask(state.question));
-        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+        ctx.set_timer_after(Timer::Patience, PATIENCE);
     }
 
     fn hear(&self, state: &mut State, time: LocalNs, round_trip: Ns, ctx: &mut Ctx<'_, Cristian>) {
@@ -312,7 +312,7 @@ impl Cristian {
             });
         }
         ctx.cancel(Timer::Patience);
-        ctx.set_timer(Timer::Period, self.params.period, self.params.period);
+        ctx.set_timer_after(Timer::Period, self.params.period);
     }
 }
 

@@ -220,7 +220,7 @@ impl Stopwatch {
     fn next(&self, state: &mut State, ctx: &mut Ctx<'_, Stopwatch>) {
         if let Some(id) = state.calls.start_next().map(|call| call.id) {
             ctx.send(RESOLVER, Msg::Resolve(id));
-            ctx.set_timer((), PATIENCE, PATIENCE);
+            ctx.set_timer_after((), PATIENCE);
         }
     }
 

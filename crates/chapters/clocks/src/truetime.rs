@@ -285,7 +285,7 @@ impl TrueTime {
             let left = Ns(s.saturating_sub(earliest) as u64) + Ns(1);
             // Where the bound grows or the clock is set back, the wait is longer than was thought.
             let left = if matches!(event, Event::Timer(_)) { left.max(LOOK_AGAIN) } else { left };
-            ctx.set_timer(Timer::CommitWait, left, left);
+            ctx.set_timer_after(Timer::CommitWait, left);
         }
     }
 }

@@ -261,7 +261,7 @@ impl Protocol for Humming {
             (State::Client(calls), Event::Op { id, at, .. }) => {
                 calls.insert(id);
                 ctx.send(at.unwrap_or(NodeId::server(0)), Msg::Ask(id));
-                ctx.set_timer(Timer::Patience(id), PATIENCE, PATIENCE);
+                ctx.set_timer_after(Timer::Patience(id), PATIENCE);
             }
             (State::Client(calls), Event::Message { msg: Msg::Chain(id, chain), .. })
                 if calls.contains(id) =>

@@ -396,7 +396,7 @@ impl Running {
             };
             ctx.send(peer, msg);
         }
-        ctx.set_timer(Timer::Again(self.id), AGAIN, AGAIN);
+        ctx.set_timer_after(Timer::Again(self.id), AGAIN);
     }
 }
 

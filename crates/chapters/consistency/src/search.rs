@@ -359,7 +359,7 @@ impl Search {
                 for shard in ctx.peers() {
                     ctx.send(shard, Msg::Look(*op, query.clone()));
                 }
-                ctx.set_timer(Timer::Deadline(*op), self.params.deadline, self.params.deadline);
+                ctx.set_timer_after(Timer::Deadline(*op), self.params.deadline);
             }
             Event::Message { from, msg: Msg::Hits(op, found) } => {
                 let Some(gathered) = searches.get_mut(op) else {
@@ -407,7 +407,7 @@ impl Client {
         }
         if let Some(call) = self.calls.start_next() {
             ctx.send(AGGREGATOR, Msg::Ask(call.id, call.op.clone()));
-            ctx.set_timer(Timer::Patience, params.deadline + PATIENCE, params.deadline + PATIENCE);
+            ctx.set_timer_after(Timer::Patience, params.deadline + PATIENCE);
         }
     }
 

@@ -65,7 +65,7 @@ impl FloodMin {
         for peer in ctx.peers() {
             ctx.send(peer, Least { round, value });
         }
-        ctx.set_timer((), self.params.round, self.params.round);
+        ctx.set_timer_after((), self.params.round);
     }
 }
 

@@ -113,7 +113,7 @@ impl Counting {
                 return;
             }
             if job.every > Ns::ZERO {
-                return ctx.set_timer(number, job.every, job.every);
+                return ctx.set_timer_after(number, job.every);
             }
         }
     }

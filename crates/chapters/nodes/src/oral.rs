@@ -196,10 +196,10 @@ impl Protocol for Oral {
             return General::default();
         }
         if ctx.me() == COMMANDER {
-            ctx.set_timer(Timer::Order, BEGIN, BEGIN);
+            ctx.set_timer_after(Timer::Order, BEGIN);
         }
         let end = BEGIN + Ns(self.params.step.0 * (u64::from(self.params.m) + 1));
-        ctx.set_timer(Timer::Decide, end, end);
+        ctx.set_timer_after(Timer::Decide, end);
         General::default()
     }
 

@@ -145,7 +145,7 @@ impl Protocol for Ping {
         if ctx.me() != NodeId::server(0) {
             return Measured::new();
         }
-        ctx.set_timer(1, self.params.every, self.params.every);
+        ctx.set_timer_after(1, self.params.every);
         let mut measured = Measured::new();
         for peer in ctx.peers() {
             measured.insert(peer, Probe::default());
@@ -176,7 +176,7 @@ impl Protocol for Ping {
                     }
                 }
                 if self.params.times == 0 || time < self.params.times {
-                    ctx.set_timer(time.saturating_add(1), self.params.every, self.params.every);
+                    ctx.set_timer_after(time.saturating_add(1), self.params.every);
                 }
             }
         }

@@ -140,7 +140,7 @@ impl Processes {
             process.current = program.and_then(|program| program.get(process.place)).cloned();
             match process.current.clone() {
                 None => return,
-                Some(Instruction::Work(span)) => return ctx.set_timer((), span, span),
+                Some(Instruction::Work(span)) => return ctx.set_timer_after((), span),
                 Some(Instruction::Receive { .. }) if process.mailbox.is_empty() => return,
                 Some(Instruction::Receive { variable }) => {
                     let ((sender, place), value) = process.mailbox.remove(0);

@@ -194,7 +194,7 @@ impl Transfer {
         let Some(order) = client.order else { return };
         let token = self.params.guard.token(ctx.me(), &order.numbers());
         ctx.send(BANK, Msg::Order { order, token });
-        ctx.set_timer((), self.params.patience, self.params.patience);
+        ctx.set_timer_after((), self.params.patience);
     }
 
     fn on_client(&self, client: &mut Client, event: Event<'_, Transfer>, ctx: &mut Ctx<'_, Transfer>) {

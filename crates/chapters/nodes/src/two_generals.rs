@@ -184,7 +184,7 @@ impl Protocol for TwoGenerals {
     fn boot(&self, ctx: &mut Ctx<'_, TwoGenerals>) -> General {
         let number = u32::from(ctx.me().number());
         let missing = self.expected(ctx.me());
-        ctx.set_timer((), self.params.dawn, self.params.dawn);
+        ctx.set_timer_after((), self.params.dawn);
         let general = General { missing, heard: 0, decision: None };
         if number == 0 && self.params.messengers > 0 && self.params.plan {
             ctx.note(|| {

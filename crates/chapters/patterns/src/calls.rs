@@ -91,7 +91,7 @@ impl<T> Timer<T> {
 
 /// Sets one of the protocol's own timers.
 pub(crate) fn after<T, P: Protocol<Timer = Timer<T>>>(wait: Ns, timer: T, ctx: &mut Ctx<'_, P>) {
-    ctx.set_timer(Timer::Own(timer), wait, wait);
+    ctx.set_timer_after(Timer::Own(timer), wait);
 }
 
 /// The answer to a call that has timed out. It may still take effect.
@@ -129,7 +129,7 @@ impl<C> Calls<C> {
     {
         self.0.insert(id, call);
         if timeout > Ns::ZERO {
-            ctx.set_timer(Timer::GiveUp(id), timeout, timeout);
+            ctx.set_timer_after(Timer::GiveUp(id), timeout);
         }
     }
 

@@ -94,7 +94,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
     fn watch(&self, peer: NodeId, end: &mut EndOf<P>, ctx: &mut Ctx<'_, Self>) {
         let is_owed = end.is_owed();
         if is_owed && !end.timed {
-            ctx.set_timer(Timer::Retransmission(peer), end.rto, end.rto);
+            ctx.set_timer_after(Timer::Retransmission(peer), end.rto);
         } else if !is_owed && end.timed {
             ctx.cancel(Timer::Retransmission(peer));
         }
@@ -297,7 +297,7 @@ impl<P: Protocol, U: Usual> Connected<P, U> {
         {
             end.reading = !end.inbox.is_empty();
             if end.reading {
-                ctx.set_timer(Timer::Read(from), pace, pace);
+                ctx.set_timer_after(Timer::Read(from), pace);
             }
         }
     }

@@ -54,7 +54,7 @@ impl Agenda {
         let earliest = self.entries.first().map(|((due, _), ())| *due);
         if std::mem::replace(&mut self.armed, earliest) != earliest {
             match earliest.map(|due| due.since(ctx.monotonic())) {
-                Some(left) => ctx.set_timer(timer, left, left),
+                Some(left) => ctx.set_timer_after(timer, left),
                 None => ctx.cancel(timer),
             }
         }

@@ -66,7 +66,7 @@ fn as_raft<R>(ctx: &mut Ctx<'_, Forgetful>, step: impl FnOnce(&mut Ctx<'_, Raft>
         match effect {
             Effect::Persist => ctx.persist(|disk| written.into_iter().for_each(|written| *disk = written)),
             Effect::Send { to, msg } => ctx.send(to, msg),
-            Effect::SetTimer { timer, after } => ctx.set_timer(timer, after, after),
+            Effect::SetTimer { timer, after } => ctx.set_timer_after(timer, after),
             Effect::Cancel(timer) => ctx.cancel(timer),
             Effect::Reply { op, ret } => ctx.reply(op, ret),
             Effect::Note(_) => {}

@@ -32,11 +32,11 @@ impl Protocol for Idle {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Idle>) {
-        ctx.set_timer((), Ns::ms(10), Ns::ms(10));
+        ctx.set_timer_after((), Ns::ms(10));
     }
 
     fn on(&self, (): &mut (), _: Event<'_, Idle>, ctx: &mut Ctx<'_, Idle>) {
-        ctx.set_timer((), Ns::ms(10), Ns::ms(10));
+        ctx.set_timer_after((), Ns::ms(10));
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Idle>>> {

@@ -88,6 +88,11 @@ impl<P: Protocol> Ctx<'_, P> {
         }
     }
 
+    /// Like [`Ctx::set_timer`], with a fixed delay in local time.
+    pub fn set_timer_after(&mut self, timer: P::Timer, delay: Ns) {
+        self.set_timer(timer, delay, delay);
+    }
+
     /// Cancels the timer of this value, if it is set.
     pub fn cancel(&mut self, timer: P::Timer) {
         if let Some(timers) = self.any.cancel() {

@@ -100,7 +100,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
                 }),
                 Effect::Send { to, msg } => self.send_for(state, to, msg, ctx),
                 // How long has been drawn already.
-                Effect::SetTimer { timer, after } => ctx.set_timer(Self::timer_of(timer), after, after),
+                Effect::SetTimer { timer, after } => ctx.set_timer_after(Self::timer_of(timer), after),
                 Effect::Cancel(timer) => ctx.cancel(Self::timer_of(timer)),
                 Effect::Reply { op, ret } => ctx.reply(op, ret),
                 Effect::Note(why) => ctx.note(|| why),

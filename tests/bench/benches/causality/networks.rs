@@ -41,7 +41,7 @@ macro_rules! network {
                     Event::Message { from, .. } => $message(ctx, from),
                     Event::Timer(()) => {
                         $timer(ctx);
-                        ctx.set_timer((), PERIOD, PERIOD);
+                        ctx.set_timer_after((), PERIOD);
                     }
                     Event::Op { id, .. } => ctx.reply(id, ""),
                 }

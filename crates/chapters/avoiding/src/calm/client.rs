@@ -81,7 +81,7 @@ impl Client {
             },
         };
         ctx.send(server, msg);
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
     fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Calm>) {

@@ -87,7 +87,7 @@ pub fn balance<'a>(facts: impl Iterator<Item = &'a Fact>) -> i64 {
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Calm>) {
     if !ctx.stable().unheard.is_empty() {
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 }
 
@@ -137,7 +137,7 @@ impl Calm {
         }
         let peers: Set<NodeId> = ctx.peers().collect();
         if disk.unheard.is_empty() && !peers.is_empty() {
-            ctx.set_timer(Timer::Resend, self.params.resend, self.params.resend);
+            ctx.set_timer_after(Timer::Resend, self.params.resend);
         }
         self.take(name, fact, peers, ctx);
         for peer in ctx.peers() {

@@ -105,7 +105,7 @@ impl Crdt {
                 self.forget(ctx);
                 ctx.send(*next, Msg::Seen(self.replica(ctx).seen, true));
                 *next = after(*next, ctx);
-                ctx.set_timer(Timer::Compare, self.params.compare_every, self.params.compare_every);
+                ctx.set_timer_after(Timer::Compare, self.params.compare_every);
             }
             Event::Message { .. } | Event::Op { .. } => {}
         }

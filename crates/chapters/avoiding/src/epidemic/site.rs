@@ -67,7 +67,7 @@ impl Epidemic {
         if !sleeps {
             let cycle = self.params.cycle.0;
             let rest = Ns(cycle - ctx.monotonic().0 % cycle);
-            ctx.set_timer((), rest, rest);
+            ctx.set_timer_after((), rest);
         }
     }
 

@@ -185,7 +185,7 @@ impl Plumtree {
             return;
         }
         if !server.missing.contains_key(text) {
-            ctx.set_timer(text.clone(), self.params.wait, self.params.wait);
+            ctx.set_timer_after(text.clone(), self.params.wait);
         }
         server.missing.or_default(text.clone()).push((from, hops));
     }
@@ -207,7 +207,7 @@ impl Plumtree {
         ctx.send(neighbour, Msg::Graft(Some(text.clone())));
         if !announced.is_empty() {
             server.missing.insert(text.clone(), announced);
-            ctx.set_timer(text.clone(), self.params.wait_again, self.params.wait_again);
+            ctx.set_timer_after(text.clone(), self.params.wait_again);
         }
     }
 

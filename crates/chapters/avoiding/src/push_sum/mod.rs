@@ -133,7 +133,7 @@ impl PushSum {
         let mut node = ctx.stable().clone();
         if let Some(extreme) = self.extreme(node.mass, node.value) {
             ctx.send(peer, Msg::Extreme(extreme));
-            return ctx.set_timer((), self.params.round, self.params.round);
+            return ctx.set_timer_after((), self.params.round);
         }
         let half = node.mass.half();
         node.mass = node.mass - half;
@@ -146,7 +146,7 @@ impl PushSum {
         };
         ctx.persist(|disk| *disk = node);
         ctx.send(peer, msg);
-        ctx.set_timer((), self.params.round, self.params.round);
+        ctx.set_timer_after((), self.params.round);
     }
 }
 
@@ -199,7 +199,7 @@ impl Protocol for PushSum {
         }
         let number = ctx.me().number();
         if self.servers > 1 {
-            ctx.set_timer((), self.params.round, self.params.round);
+            ctx.set_timer_after((), self.params.round);
         }
         if !ctx.stable().has_begun {
             let has_weight = self.params.wanted != Wanted::Sum || number == 0;

@@ -145,7 +145,7 @@ impl Client {
             ctx.send(home(&key, ctx.server_count()), Msg::Ask((id, self.requests), key.clone(), ask.clone()));
             self.waits.insert(self.requests, (key, ask));
         }
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
     /// Some server is silent.
@@ -161,7 +161,7 @@ impl Client {
         for (number, (key, ask)) in &self.waits {
             ctx.send(home(key, ctx.server_count()), Msg::Ask((id, *number), key.clone(), ask.clone()));
         }
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 
     /// All servers have answered.

@@ -157,7 +157,7 @@ impl std::str::FromStr for Nothing {
 impl Swim {
     /// Starts a period: suspects the member that did not answer in the last one, and pings the next.
     fn on_period(&self, member: &mut Member, ctx: &mut Ctx<'_, Swim>) {
-        ctx.set_timer(Timer::Period, self.params.period, self.params.period);
+        ctx.set_timer_after(Timer::Period, self.params.period);
         if let Some(ping) = member.unanswered.take() {
             self.suspect(member, ping, ctx);
         }
@@ -166,7 +166,7 @@ impl Swim {
             let known = member.members.of(target);
             let number = self.ping(member, target, ctx);
             member.unanswered = Some(Unanswered { number, to: target, known });
-            ctx.set_timer(Timer::NoAnswer, self.params.answer_within, self.params.answer_within);
+            ctx.set_timer_after(Timer::NoAnswer, self.params.answer_within);
         }
         if member.pings.is_multiple_of(TRY_THE_DEAD_EVERY) {
             let dead = member.members.with(Health::Dead, member.me);
@@ -277,7 +277,7 @@ impl Swim {
         }
         match standing.health {
             Health::Suspect => {
-                ctx.set_timer(Timer::Suspicion(about), self.params.suspicion, self.params.suspicion);
+                ctx.set_timer_after(Timer::Suspicion(about), self.params.suspicion);
             }
             Health::Alive | Health::Dead => ctx.cancel(Timer::Suspicion(about)),
         }

@@ -45,7 +45,7 @@ impl Client {
                 let Some(held) = self.held else { return };
                 // No look at the clock: that was before. Should the answer not come, it tries again.
                 ctx.send(STORAGE, Msg::Write(held.token));
-                ctx.set_timer(Timer::Ask, Ns::s(1), Ns::s(1));
+                ctx.set_timer_after(Timer::Ask, Ns::s(1));
             }
             Event::Timer(_) if self.held.is_some() => self.look(params, now, ctx),
             Event::Timer(_) => self.ask(params, ctx),
@@ -70,7 +70,7 @@ impl Client {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         let now = params.clock.read(ctx);
         ctx.send(LOCK_SERVICE, Msg::Acquire(id, now));
-        ctx.set_timer(Timer::Ask, ASK_AGAIN, ASK_AGAIN);
+        ctx.set_timer_after(Timer::Ask, ASK_AGAIN);
     }
 
     /// The look at the clock, before each write.
@@ -94,7 +94,7 @@ impl Client {
                 ms(held.until)
             )
         });
-        ctx.set_timer(Timer::Prepared, params.prepare, params.prepare);
+        ctx.set_timer_after(Timer::Prepared, params.prepare);
     }
 
     fn finish(&mut self, ret: Ret, params: &Params, ctx: &mut Ctx<'_, Lease>) {

@@ -187,7 +187,7 @@ impl Protocol for Lease {
                         "{me} waits for one lease period: a lease from before its crash may still be valid."
                     )
                 });
-                ctx.set_timer(Timer::End, self.params.lease, self.params.lease);
+                ctx.set_timer_after(Timer::End, self.params.lease);
                 State::LockService(Some(None))
             }
             LOCK_SERVICE => State::LockService(None),
@@ -356,7 +356,7 @@ impl Lease {
                 ctx.persist(|token| *token += 1);
                 let token = *ctx.stable();
                 ctx.send(from, Msg::Granted(op, token, asked));
-                ctx.set_timer(Timer::End, self.params.lease, self.params.lease);
+                ctx.set_timer_after(Timer::End, self.params.lease);
             }
             Event::Message { msg: &Msg::Release(token), .. } if token == *ctx.stable() => {
                 *holder = None;

@@ -143,7 +143,7 @@ impl Process {
             ),
         });
         self.inside = true;
-        ctx.set_timer(Timer::Leave, mutex.params.hold, mutex.params.hold);
+        ctx.set_timer_after(Timer::Leave, mutex.params.hold);
     }
 
     /// From which of these processes nothing later than its own request has come.

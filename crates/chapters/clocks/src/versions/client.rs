@@ -64,7 +64,7 @@ impl Client {
                 self.put(call.id, key, value, Read::default(), ctx);
             }
         }
-        ctx.set_timer(Timer::Patience, params.patience, params.patience);
+        ctx.set_timer_after(Timer::Patience, params.patience);
     }
 
     fn put(&mut self, id: OpId, key: EcoString, value: EcoString, read: Read, ctx: &mut Ctx<'_, Versions>) {

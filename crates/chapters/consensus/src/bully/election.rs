@@ -244,7 +244,7 @@ impl Bully {
                 Timer::Check => self.params.check_every,
                 Timer::Timeout => self.params.silence,
             };
-            ctx.set_timer(timer, span, span);
+            ctx.set_timer_after(timer, span);
         }
         server.waits = waits;
     }

@@ -16,8 +16,7 @@ impl Chain {
     }
 
     fn watch(&self, node: NodeId, ctx: &mut Ctx<'_, Chain>) {
-        let patience = self.params.fail_after;
-        ctx.set_timer(Timer::Silent(node), patience, patience);
+        ctx.set_timer_after(Timer::Silent(node), self.params.fail_after);
     }
 
     pub(super) fn on_master(&self, event: Event<'_, Chain>, ctx: &mut Ctx<'_, Chain>) {

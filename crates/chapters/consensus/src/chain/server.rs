@@ -100,7 +100,7 @@ impl Step<'_, '_> {
         let alive =
             Msg::Alive { epoch: disk.config.epoch, since: disk.since, is_complete: disk.is_complete, at };
         self.ctx.send(self.chain.master(), alive);
-        self.ctx.set_timer(Timer::Beat, BEAT, BEAT);
+        self.ctx.set_timer_after(Timer::Beat, BEAT);
     }
 
     /// The master says who belongs to the chain. An answer to this server's question prolongs its lease, too.
@@ -210,7 +210,7 @@ impl Step<'_, '_> {
             Some(successor) => {
                 let epoch = self.config().epoch;
                 self.ctx.send(successor, Msg::Forward { epoch, before, updates });
-                self.ctx.set_timer(Timer::Resend, RESEND, RESEND);
+                self.ctx.set_timer_after(Timer::Resend, RESEND);
             }
             None => self.settle(),
         }
@@ -263,7 +263,7 @@ impl Step<'_, '_> {
             && (!self.server.is_heard || self.disk().acked < self.disk().history.last())
         {
             self.send_after(successor, self.disk().acked.max(self.server.skipped));
-            self.ctx.set_timer(Timer::Resend, RESEND, RESEND);
+            self.ctx.set_timer_after(Timer::Resend, RESEND);
         }
     }
 

@@ -273,8 +273,7 @@ impl Step<'_, '_> {
         if commands.is_empty() {
             self.ctx.note(|| format!("Position {position} is not written yet: {me} waits."));
             self.ctx.cancel(Timer::Answer);
-            let patience = self.corfu.params.hole_timeout;
-            return self.ctx.set_timer(Timer::Hole, patience, patience);
+            return self.ctx.set_timer_after(Timer::Hole, self.corfu.params.hole_timeout);
         }
         for command in commands {
             if let Command::Client(request) = command {

@@ -41,8 +41,7 @@ impl Client {
         for server in ctx.servers() {
             ctx.send(server, Msg::Propose { value: value.clone() });
         }
-        let patience = fast.params.client_timeout;
-        ctx.set_timer(Timer::Retry, patience, patience);
+        ctx.set_timer_after(Timer::Retry, fast.params.client_timeout);
     }
 
     pub(super) fn on_message(&mut self, fast: &Fast, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Fast>) {

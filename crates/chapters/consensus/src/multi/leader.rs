@@ -134,8 +134,7 @@ impl Step<'_, '_> {
         self.server.role = Role::Leader { ballot, pending: Map::new(), asked: Set::new(), inherited: last };
         self.server.lease.answered = Map::new();
         self.ctx.cancel(Timer::Leader);
-        let interval = self.multi.params.heartbeat_interval;
-        self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+        self.ctx.set_timer_after(Timer::Heartbeat, self.multi.params.heartbeat_interval);
         for slot in (open.0..=last.0).map(Index) {
             let command = found.get(&slot).map_or(Command::NoOp, |proposal| proposal.command.clone());
             self.propose(slot, command);
@@ -241,8 +240,7 @@ impl Step<'_, '_> {
                 self.ctx.send(peer, Msg::Accept { slot, proposal, chosen });
             }
         }
-        let interval = self.multi.params.heartbeat_interval;
-        self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+        self.ctx.set_timer_after(Timer::Heartbeat, self.multi.params.heartbeat_interval);
         self.send_heartbeats();
     }
 

@@ -59,13 +59,13 @@ impl Step<'_, '_> {
         let patience = self.pbft.params.patience;
         if waits && !self.replica.is_timing {
             let after = Ns(patience.0 << self.replica.attempts.min(MOST_DOUBLINGS));
-            self.ctx.set_timer(Timer::Primary, after, after);
+            self.ctx.set_timer_after(Timer::Primary, after);
         } else if !waits && self.replica.is_timing {
             self.ctx.cancel(Timer::Primary);
         }
         if misses && !self.replica.is_repeating {
             let after = Ns(patience.0 / 2);
-            self.ctx.set_timer(Timer::Repeat, after, after);
+            self.ctx.set_timer_after(Timer::Repeat, after);
         } else if !misses && self.replica.is_repeating {
             self.ctx.cancel(Timer::Repeat);
         }

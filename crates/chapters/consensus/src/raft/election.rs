@@ -184,8 +184,7 @@ impl Step<'_, '_> {
         } else {
             self.ctx.cancel(Timer::Election);
         }
-        let interval = self.raft.params.heartbeat_interval;
-        self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+        self.ctx.set_timer_after(Timer::Heartbeat, self.raft.params.heartbeat_interval);
         self.plan_transfer();
         let uncommitted = self.server.commit_index.next();
         if self.raft.is(Variant::LeaderTruncates) && uncommitted <= last {

@@ -36,8 +36,7 @@ impl Step<'_, '_> {
 
     pub(super) fn heartbeat_timeout(&mut self) {
         if self.is_leader() {
-            let interval = self.raft.params.heartbeat_interval;
-            self.ctx.set_timer(Timer::Heartbeat, interval, interval);
+            self.ctx.set_timer_after(Timer::Heartbeat, self.raft.params.heartbeat_interval);
             self.send_heartbeats();
             self.repeat_round();
         }

@@ -37,7 +37,7 @@ impl Step<'_, '_> {
             && !self.server.writes_snapshot
         {
             self.server.writes_snapshot = true;
-            self.ctx.set_timer(Timer::Snapshot, WRITING, WRITING);
+            self.ctx.set_timer_after(Timer::Snapshot, WRITING);
         }
     }
 

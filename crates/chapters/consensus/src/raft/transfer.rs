@@ -25,8 +25,7 @@ impl Step<'_, '_> {
     pub(super) fn plan_transfer(&mut self) {
         self.server.transfer = None;
         if self.raft.has_transfers() {
-            let after = self.raft.params.transfer_after;
-            self.ctx.set_timer(Timer::Transfer, after, after);
+            self.ctx.set_timer_after(Timer::Transfer, self.raft.params.transfer_after);
         }
     }
 

@@ -61,7 +61,7 @@ impl Step<'_, '_> {
         };
         self.broadcast(&question);
         let patience = self.vr.params.commit_interval + self.vr.params.commit_interval;
-        self.ctx.set_timer(Timer::Recovery, patience, patience);
+        self.ctx.set_timer_after(Timer::Recovery, patience);
     }
 
     /// Whether a message counts: its sender has not lost its memory since. What it says of others is remembered.

@@ -291,8 +291,7 @@ impl Step<'_, '_> {
     }
 
     pub(super) fn commit_later(&mut self) {
-        let interval = self.vr.params.commit_interval;
-        self.ctx.set_timer(Timer::Commit, interval, interval);
+        self.ctx.set_timer_after(Timer::Commit, self.vr.params.commit_interval);
     }
 
     /// The primary sends a heartbeat, or repeats its last operation if that is overdue.

@@ -69,8 +69,7 @@ impl Step<'_, '_> {
                 if leading.phase == Phase::Broadcast && leading.heard.len() + 1 >= quorum =>
             {
                 leading.heard = Set::new();
-                let patience = self.zab.params.leader_timeout_max;
-                self.ctx.set_timer(Timer::Election, patience, patience);
+                self.ctx.set_timer_after(Timer::Election, self.zab.params.leader_timeout_max);
             }
             Role::Leading(_) => {
                 let me = self.ctx.me();
@@ -242,8 +241,7 @@ impl Step<'_, '_> {
                 format!("{me} begins to broadcast (phase 3): a quorum has the history of epoch {epoch}.")
             });
             self.on_ping_timer();
-            let patience = self.zab.params.leader_timeout_max;
-            self.ctx.set_timer(Timer::Election, patience, patience);
+            self.ctx.set_timer_after(Timer::Election, self.zab.params.leader_timeout_max);
         }
     }
 
@@ -322,8 +320,7 @@ impl Step<'_, '_> {
             Phase::Synchronisation => silent.into_iter().for_each(|node| self.send_history(node)),
             Phase::Broadcast => self.ping_followers(),
         }
-        let interval = self.zab.params.ping_interval;
-        self.ctx.set_timer(Timer::Ping, interval, interval);
+        self.ctx.set_timer_after(Timer::Ping, self.zab.params.ping_interval);
     }
 
     /// The leader shows that it is there, and sends again what has been open for long.

@@ -328,7 +328,7 @@ impl Backup {
             Ns::ZERO => BY_HAND,
             failover => Ns(failover.0 * place as u64),
         };
-        ctx.set_timer(Timer::TakeOver, after, after);
+        ctx.set_timer_after(Timer::TakeOver, after);
     }
 
     /// A primary has this. One of an earlier epoch is none any more, and will hear of that.

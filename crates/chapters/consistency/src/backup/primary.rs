@@ -57,7 +57,7 @@ impl Primary {
             self.backups.or_default(peer).1 += 1;
             ctx.send(peer, Msg::Copy(ctx.stable().log.clone(), false));
         }
-        ctx.set_timer(Timer::Beat, BEAT, BEAT);
+        ctx.set_timer_after(Timer::Beat, BEAT);
     }
 
     pub(super) fn on_has(&mut self, from: NodeId, (epoch, count): Version, ctx: &mut Ctx<'_, Backup>) {

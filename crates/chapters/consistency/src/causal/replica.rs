@@ -22,7 +22,7 @@ pub struct WaitingRequest {
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Causal>) {
     if !ctx.stable().unheard.is_empty() {
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn on(
                 }
             }
             if !unheard.is_empty() {
-                ctx.set_timer(Timer::Resend, params.resend, params.resend);
+                ctx.set_timer_after(Timer::Resend, params.resend);
             }
         }
         _ => {}
@@ -99,7 +99,7 @@ fn answer(
     let write = Write { id: number, time: disk.time + 1, key, value, after: context };
     let peers = ctx.peers().collect_vec();
     if ctx.stable().unheard.is_empty() && !peers.is_empty() {
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
     ctx.persist(|disk| {
         disk.taken.insert(id);

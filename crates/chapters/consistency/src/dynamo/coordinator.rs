@@ -128,7 +128,7 @@ impl Coordinator {
             request.ask(id, node, home, params, ctx);
         }
         self.requests.insert(id, request);
-        ctx.set_timer(Timer::Silent(id), params.timeout, params.timeout);
+        ctx.set_timer_after(Timer::Silent(id), params.timeout);
         self.look(params, id, ctx);
     }
 
@@ -212,7 +212,7 @@ impl Coordinator {
             ctx.note(|| format!("{node} does not answer, so {me} asks {other} to stand in."));
             request.ask(id, other, home, params, ctx);
         }
-        ctx.set_timer(Timer::Silent(id), params.timeout, params.timeout);
+        ctx.set_timer_after(Timer::Silent(id), params.timeout);
         self.look(params, id, ctx);
     }
 

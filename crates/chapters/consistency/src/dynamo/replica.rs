@@ -16,7 +16,7 @@ pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Dynamo>) {
         ctx.set_timer(Timer::Exchange, Ns(params.exchange.0 / 2), params.exchange);
     }
     if !ctx.stable().hints.is_empty() {
-        ctx.set_timer(Timer::HandOver, params.retry, params.retry);
+        ctx.set_timer_after(Timer::HandOver, params.retry);
     }
 }
 
@@ -111,7 +111,7 @@ pub(super) fn keep(
     }
     ctx.note(|| format!("{me} keeps {key}={} as a hint for {home}, until {home} is back.", written.value));
     if ctx.stable().hints.is_empty() {
-        ctx.set_timer(Timer::HandOver, params.retry, params.retry);
+        ctx.set_timer_after(Timer::HandOver, params.retry);
     }
     ctx.persist(|disk| {
         disk.hints.insert(hint, written.clone());
@@ -126,7 +126,7 @@ pub(super) fn on_timer(params: &Params, timer: Timer, ctx: &mut Ctx<'_, Dynamo>)
                 ctx.send(*home, Msg::HandOver(key.clone(), written.clone()));
             }
             if !hints.is_empty() {
-                ctx.set_timer(Timer::HandOver, params.retry, params.retry);
+                ctx.set_timer_after(Timer::HandOver, params.retry);
             }
         }
         Timer::Exchange => {

@@ -105,7 +105,7 @@ impl Client {
         while let Some(step) = call.op.steps.get(running.steps) {
             running.steps += 1;
             match step {
-                Step::Wait(span) => return ctx.set_timer(Timer::Think, *span, *span),
+                Step::Wait(span) => return ctx.set_timer_after(Timer::Think, *span),
                 Step::Read(items) => match running.known(params.guarantee, &self.seen, items) {
                     Some(seen) => {
                         ctx.note(|| format!("{me} has read {items} before, and uses the same result again."));
@@ -174,7 +174,7 @@ impl Client {
                 }
             }
         }
-        ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+        ctx.set_timer_after(Timer::Patience, PATIENCE);
     }
 
     /// Its server is silent. Any other one will do.

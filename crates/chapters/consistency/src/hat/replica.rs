@@ -24,7 +24,7 @@ pub struct Replica {
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Hat>) {
     if !ctx.stable().unheard.is_empty() {
-        ctx.set_timer(Timer::Resend, params.resend, params.resend);
+        ctx.set_timer_after(Timer::Resend, params.resend);
     }
 }
 
@@ -39,7 +39,7 @@ pub(super) fn on(params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>)
             if !ctx.stable().had.contains(&write.version) {
                 let peers: Set<NodeId> = ctx.peers().collect();
                 if ctx.stable().unheard.is_empty() && !peers.is_empty() {
-                    ctx.set_timer(Timer::Resend, params.resend, params.resend);
+                    ctx.set_timer_after(Timer::Resend, params.resend);
                 }
                 ctx.persist(|replica| {
                     replica.take(params.guarantee, write.clone());
@@ -72,7 +72,7 @@ pub(super) fn on(params: &Params, event: Event<'_, Hat>, ctx: &mut Ctx<'_, Hat>)
                 }
             }
             if !ctx.stable().unheard.is_empty() {
-                ctx.set_timer(Timer::Resend, params.resend, params.resend);
+                ctx.set_timer_after(Timer::Resend, params.resend);
             }
         }
         _ => {}

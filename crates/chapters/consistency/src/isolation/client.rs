@@ -71,7 +71,7 @@ impl Client {
     fn proceed(&mut self, params: &Params, ctx: &mut Ctx<'_, TxnStore>) {
         let (Some(call), Some(running)) = (self.calls.current(), &mut self.running) else { return };
         let request = match running.progress.next(&call.op, ctx) {
-            Next::Wait(span) => return ctx.set_timer(Timer::Think, span, span),
+            Next::Wait(span) => return ctx.set_timer_after(Timer::Think, span),
             Next::Ask(Request::Read(_, items)) if params.behind > 0 && call.op.writes_nothing() => {
                 Request::Read(How::LookingBack, items)
             }
@@ -140,7 +140,7 @@ impl Running {
         let txn = Txn { client: ctx.me(), number: ctx.stable().started };
         ctx.send(server, Msg { txn, place: self.requests, life: self.life, body: Body::Ask(request) });
         if params.patience.0 > 0 {
-            ctx.set_timer(Timer::Again, params.patience, params.patience);
+            ctx.set_timer_after(Timer::Again, params.patience);
         }
     }
 }

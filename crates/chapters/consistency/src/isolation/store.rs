@@ -317,7 +317,7 @@ impl Store {
         open.answer = Some(answer);
         self.say_again(client, ctx);
         if params.idle.0 > 0 {
-            ctx.set_timer(Timer::Silence(client), params.idle, params.idle);
+            ctx.set_timer_after(Timer::Silence(client), params.idle);
         }
     }
 
@@ -335,7 +335,7 @@ impl Store {
     pub(super) fn on_silence(&mut self, params: &Params, client: NodeId, ctx: &mut Ctx<'_, TxnStore>) {
         let me = ctx.me();
         if self.waiting.iter().any(|(waiting, _)| *waiting == client) {
-            return ctx.set_timer(Timer::Silence(client), params.idle, params.idle);
+            return ctx.set_timer_after(Timer::Silence(client), params.idle);
         }
         ctx.note(|| format!("{me} aborts {client}'s transaction after {} of silence.", params.idle));
         self.abort(params, client, Why::Silence, false, ctx);

@@ -79,7 +79,7 @@ impl Client {
     fn next(&mut self, params: &Params, ctx: &mut Ctx<'_, Session>) {
         if self.calls.start_next().is_some() {
             self.asked = (0, false);
-            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+            ctx.set_timer_after(Timer::Patience, PATIENCE);
             self.ask(params, ctx);
         }
     }
@@ -107,7 +107,7 @@ impl Client {
             ctx.note(|| {
                 format!("No server has all the writes that {me}'s session needs: {me} waits, and asks again.")
             });
-            return ctx.set_timer(Timer::Again, PAUSE, PAUSE);
+            return ctx.set_timer_after(Timer::Again, PAUSE);
         }
         ctx.note(|| format!("{from} is behind {me}'s session, so {me} asks {}.", self.calls.server()));
         self.ask(params, ctx);

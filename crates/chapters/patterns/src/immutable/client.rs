@@ -88,7 +88,7 @@ impl Immutable {
         let Some(call) = client.calls.start_next() else { return };
         ctx.send(A, Msg::ReadRoot(call.id));
         if self.params.timeout > Ns::ZERO {
-            ctx.set_timer(Timer::GiveUp(call.id), self.params.timeout, self.params.timeout);
+            ctx.set_timer_after(Timer::GiveUp(call.id), self.params.timeout);
         }
     }
 

@@ -51,7 +51,7 @@ impl Step<'_, '_> {
             self.ctx.cancel(Timer::Change(call));
             return self.ctx.reply(call, operation.result);
         }
-        self.ctx.set_timer(Timer::Change(call), operation.patience, operation.patience);
+        self.ctx.set_timer_after(Timer::Change(call), operation.patience);
         self.node.operations.insert(call, operation);
     }
 

@@ -113,7 +113,7 @@ impl Step<'_, '_> {
 
     fn enter(&mut self, phase: Phase, span: Ns) {
         self.node.process.phase = phase;
-        self.ctx.set_timer(Timer::Phase, span, span);
+        self.ctx.set_timer_after(Timer::Phase, span);
     }
 
     /// The process dies and starts again. It forgets its requests, calls, caches and flags.
@@ -214,7 +214,7 @@ impl Step<'_, '_> {
             peer.unanswered_checks = peer.unanswered_checks.saturating_add(1);
             self.ctx.send(server, Msg::Check(number));
         }
-        self.ctx.set_timer(Timer::Check(number), every, every);
+        self.ctx.set_timer_after(Timer::Check(number), every);
     }
 
     pub(super) fn on_check(&mut self, from: NodeId, route: u8) {
@@ -274,7 +274,7 @@ impl Step<'_, '_> {
         let Some(service) = self.role.flag_service else { return };
         let server = service.node(self.ctx.pick(service.count.into()) as usize);
         self.ctx.send(server, Msg::AskFlags);
-        self.ctx.set_timer(Timer::Flags, self.role.tier.flags_every, self.role.tier.flags_every);
+        self.ctx.set_timer_after(Timer::Flags, self.role.tier.flags_every);
     }
 
     pub(super) fn on_ask_flags(&mut self, from: NodeId) {

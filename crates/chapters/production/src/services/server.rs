@@ -240,7 +240,7 @@ impl Step<'_, '_> {
         }
         let due = server.queue.iter().map(|job| job.arrived).min().unwrap_or_default() + tier.batch_wait;
         if self.now < due && server.batch_at.replace(due) != Some(due) {
-            self.ctx.set_timer(Timer::Batch, due - self.now, due - self.now);
+            self.ctx.set_timer_after(Timer::Batch, due - self.now);
         }
         self.now < due
     }

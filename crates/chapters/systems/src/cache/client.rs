@@ -35,7 +35,7 @@ impl Client {
             Event::Op { id, op, .. } => {
                 let phase = match op {
                     Op::Get(_) => {
-                        ctx.set_timer(Timer::Patience(id), PATIENCE, PATIENCE);
+                        ctx.set_timer_after(Timer::Patience(id), PATIENCE);
                         Phase::Get
                     }
                     Op::Put(..) if cache.is(Variant::DeleteFirst) => Phase::Invalidate,
@@ -71,7 +71,7 @@ impl Client {
         };
         ctx.send(to, Msg { call, key, body });
         if matches!(op, Op::Put(..)) {
-            ctx.set_timer(Timer::Retry(call), PATIENCE, PATIENCE);
+            ctx.set_timer_after(Timer::Retry(call), PATIENCE);
         }
     }
 
@@ -88,7 +88,7 @@ impl Client {
             }
             (Phase::Get, Body::Hit(value)) => self.finish(id, Ret::Value(value.clone()), ctx),
             (Phase::Get, Body::Miss(token)) => self.request(cache, id, Phase::Query(*token), ctx),
-            (Phase::Get, Body::Wait) => ctx.set_timer(Timer::Retry(id), LEASE_WAIT, LEASE_WAIT),
+            (Phase::Get, Body::Wait) => ctx.set_timer_after(Timer::Retry(id), LEASE_WAIT),
             (Phase::Query(token), Body::Row(value)) => {
                 tell_cache(Body::Set(value.clone(), token), ctx);
                 self.finish(id, Ret::Value(value.clone()), ctx);

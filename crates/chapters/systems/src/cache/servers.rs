@@ -73,7 +73,7 @@ impl Memcache {
                 ctx.persist(|disk| disk.token += 1);
                 let token = ctx.stable().token;
                 self.slots.insert(key.clone(), Slot::Leased(token));
-                ctx.set_timer(Timer::Expire(key.clone()), LEASE, LEASE);
+                ctx.set_timer_after(Timer::Expire(key.clone()), LEASE);
                 Body::Miss(Some(token))
             }
             None => Body::Miss(None),
@@ -84,7 +84,7 @@ impl Memcache {
         self.slots.insert(key.clone(), Slot::Filled(value));
         match params.ttl {
             Ns::ZERO => ctx.cancel(Timer::Expire(key.clone())),
-            ttl => ctx.set_timer(Timer::Expire(key.clone()), ttl, ttl),
+            ttl => ctx.set_timer_after(Timer::Expire(key.clone()), ttl),
         }
     }
 }
@@ -116,7 +116,7 @@ impl Database {
                 let Some(place) = self.backlog.iter().position(|(other, _)| *other == call) else { return };
                 answer(call, self.backlog.remove(place).1, ctx);
                 if let Some((next, _)) = self.backlog.get(usize::from(params.workers) - 1) {
-                    ctx.set_timer(Timer::Finish(*next), params.query, params.query);
+                    ctx.set_timer_after(Timer::Finish(*next), params.query);
                 }
             }
             _ => {}
@@ -136,7 +136,7 @@ impl Database {
         }
         self.backlog.push((call, key.clone()));
         if self.backlog.len() <= usize::from(params.workers) {
-            ctx.set_timer(Timer::Finish(call), params.query, params.query);
+            ctx.set_timer_after(Timer::Finish(call), params.query);
         }
     }
 }

@@ -25,7 +25,7 @@ pub struct Primary {
 
 impl Primary {
     pub(super) fn begin(ctx: &mut Ctx<'_, Failover>) -> Primary {
-        ctx.set_timer(Timer::Beat, BEAT, BEAT);
+        ctx.set_timer_after(Timer::Beat, BEAT);
         Primary {
             replicas: ctx.peers().map(|peer| (peer, (0, u64::MAX))).collect(),
             waiting: List::new(),
@@ -68,7 +68,7 @@ impl Primary {
             Event::Timer(Timer::Beat) => {
                 self.replicas.iter_mut().for_each(|(_, (_, missed))| *missed = missed.saturating_add(1));
                 send_log(false, ctx);
-                ctx.set_timer(Timer::Beat, BEAT, BEAT);
+                ctx.set_timer_after(Timer::Beat, BEAT);
             }
             Event::Timer(Timer::WaitMax) => {
                 ctx.note(|| format!("{me} stops waiting for replicas, and goes on asynchronously."));
@@ -99,7 +99,7 @@ impl Primary {
         self.waiting.push_back((ctx.stable().log.len(), id));
         self.acknowledge(params, ctx);
         if self.waiting.len() == 1 && params.wait_max > Ns::ZERO {
-            ctx.set_timer(Timer::WaitMax, params.wait_max, params.wait_max);
+            ctx.set_timer_after(Timer::WaitMax, params.wait_max);
         }
         send_log(true, ctx);
     }
@@ -121,7 +121,7 @@ impl Primary {
             if self.waiting.is_empty() {
                 ctx.cancel(Timer::WaitMax);
             } else {
-                ctx.set_timer(Timer::WaitMax, params.wait_max, params.wait_max);
+                ctx.set_timer_after(Timer::WaitMax, params.wait_max);
             }
         }
     }

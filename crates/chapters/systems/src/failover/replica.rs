@@ -25,7 +25,7 @@ pub struct Replica {
 
 impl Replica {
     pub(super) fn begin(protocol: &Failover, ctx: &mut Ctx<'_, Failover>) -> Replica {
-        ctx.set_timer(Timer::Silence, protocol.params.down_after, protocol.params.down_after);
+        ctx.set_timer_after(Timer::Silence, protocol.params.down_after);
         Replica { applied: ctx.stable().log.len(), ..Replica::default() }
     }
 
@@ -85,7 +85,7 @@ impl Replica {
     fn on_copy(&mut self, protocol: &Failover, log: &Log, ctx: &mut Ctx<'_, Failover>) {
         let (me, params, own) = (ctx.me(), &protocol.params, ctx.stable().log.clone());
         (self.misses_primary, self.candidacy) = (false, None);
-        ctx.set_timer(Timer::Silence, params.down_after, params.down_after);
+        ctx.set_timer_after(Timer::Silence, params.down_after);
         if log.epoch > own.epoch {
             let common = own.entries.iter().zip(&log.entries).take_while(|(one, other)| one == other).count();
             let is_ahead = common < own.entries.len();
@@ -117,7 +117,7 @@ impl Replica {
             self.applied = received;
         } else if self.applied < received && !self.is_applying {
             self.is_applying = true;
-            ctx.set_timer(Timer::Apply, apply, apply);
+            ctx.set_timer_after(Timer::Apply, apply);
         }
         ctx.send(protocol.primary_of(epoch), Msg::Has(epoch, received, self.applied));
     }

@@ -73,7 +73,7 @@ impl Coordinator {
             }
         }
         self.calls.insert(id, Gathering { op, missing, hits: Map::new() });
-        ctx.set_timer(Timer::Deadline(id), index.params.deadline, index.params.deadline);
+        ctx.set_timer_after(Timer::Deadline(id), index.params.deadline);
     }
 
     fn answer(&mut self, index: &Index, id: OpId, ctx: &mut Ctx<'_, Index>) {

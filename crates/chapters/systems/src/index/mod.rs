@@ -237,7 +237,7 @@ impl Index {
                     ctx.note(|| format!("{me} stores {document}. Searches miss it until the next refresh."));
                     ctx.persist(|disk| disk.push_back(document));
                     if disk.len() == visible {
-                        ctx.set_timer(Timer::Refresh, self.params.refresh, self.params.refresh);
+                        ctx.set_timer_after(Timer::Refresh, self.params.refresh);
                     }
                 }
                 vec![document]
@@ -279,7 +279,7 @@ impl Index {
         if let Some(call) = calls.start_next() {
             let patience = self.params.deadline + Ns::ms(500);
             ctx.send(AGGREGATOR, Msg::Ask(call.id, call.op));
-            ctx.set_timer(Timer::Patience, patience, patience);
+            ctx.set_timer_after(Timer::Patience, patience);
         }
     }
 }

@@ -50,7 +50,7 @@ fn truncate(length: usize, why: &str, ctx: &mut Ctx<'_, Kafka>) {
 
 impl Broker {
     pub(super) fn boot(kafka: &Kafka, ctx: &mut Ctx<'_, Kafka>) -> Broker {
-        ctx.set_timer(Timer::Beat, BEAT, BEAT);
+        ctx.set_timer_after(Timer::Beat, BEAT);
         let unregistered = (ctx.stable().metadata.version == Metadata::NONE).then(|| ctx.now());
         Broker { unregistered, ..Broker::begin_epoch(kafka, None, ctx) }
     }
@@ -89,7 +89,7 @@ impl Broker {
     pub(super) fn on(&mut self, kafka: &Kafka, event: Event<'_, Kafka>, ctx: &mut Ctx<'_, Kafka>) {
         match &event {
             Event::Timer(Timer::Beat) => {
-                ctx.set_timer(Timer::Beat, BEAT, BEAT);
+                ctx.set_timer_after(Timer::Beat, BEAT);
                 let heartbeat = Msg::Heartbeat(ctx.stable().metadata.version);
                 ctx.send(kafka.controller(), self.unregistered.map_or(heartbeat, Msg::Register));
             }

@@ -14,7 +14,7 @@ pub struct Controller {
 
 impl Controller {
     pub(super) fn boot(kafka: &Kafka, ctx: &mut Ctx<'_, Kafka>) -> Controller {
-        kafka.all_brokers().for_each(|broker| ctx.set_timer(Timer::Silent(broker), SESSION, SESSION));
+        kafka.all_brokers().for_each(|broker| ctx.set_timer_after(Timer::Silent(broker), SESSION));
         Controller { alive: kafka.all_brokers().collect() }
     }
 
@@ -53,7 +53,7 @@ impl Controller {
 
     fn hear(&mut self, broker: NodeId, ctx: &mut Ctx<'_, Kafka>) {
         self.alive.insert(broker);
-        ctx.set_timer(Timer::Silent(broker), SESSION, SESSION);
+        ctx.set_timer_after(Timer::Silent(broker), SESSION);
     }
 
     fn decide(&self, kafka: &Kafka, mut next: Metadata, ctx: &mut Ctx<'_, Kafka>) {

@@ -34,7 +34,7 @@ pub(super) struct Leader {
 }
 
 fn watch(follower: NodeId, ctx: &mut Ctx<'_, Kafka>) {
-    ctx.set_timer(Timer::Lag(follower), MAX_LAG, MAX_LAG);
+    ctx.set_timer_after(Timer::Lag(follower), MAX_LAG);
 }
 
 /// Asks the controller to add a follower to the ISR or to drop it, unless another request is open.

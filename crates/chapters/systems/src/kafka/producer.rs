@@ -44,7 +44,7 @@ impl Producer {
                 ctx.persist(|disk| disk.ledger.attempt(value));
             }
             self.is_redirected = false;
-            ctx.set_timer(Timer::Patience, PATIENCE, PATIENCE);
+            ctx.set_timer_after(Timer::Patience, PATIENCE);
             self.send(ctx);
         }
     }

@@ -74,7 +74,7 @@ impl Client {
         if !self.is_ticking && (self.token.is_some() || self.calls.current().is_some()) {
             self.is_ticking = true;
             let third = Ns(locks.params.session.0 / 3);
-            ctx.set_timer(Timer::Tick, third, third);
+            ctx.set_timer_after(Timer::Tick, third);
         }
     }
 

@@ -38,7 +38,7 @@ fn carry_out(locks: &Locks, done: Vec<Done<Zab>>, ctx: &mut Ctx<'_, Locks>) {
         match (effect, written) {
             (Effect::Persist, Some(written)) => ctx.persist(|disk| disk.zab = written),
             (Effect::Send { to, msg }, _) if to < locks.storage() => ctx.send(to, Msg::Zab(msg)),
-            (Effect::SetTimer { timer, after }, _) => ctx.set_timer(Timer::Zab(timer), after, after),
+            (Effect::SetTimer { timer, after }, _) => ctx.set_timer_after(Timer::Zab(timer), after),
             (Effect::Cancel(timer), _) => ctx.cancel(Timer::Zab(timer)),
             (Effect::Note(why), _) => ctx.note(|| why),
             _ => {}
@@ -47,7 +47,7 @@ fn carry_out(locks: &Locks, done: Vec<Done<Zab>>, ctx: &mut Ctx<'_, Locks>) {
 }
 
 fn renew(locks: &Locks, token: Token, ctx: &mut Ctx<'_, Locks>) {
-    ctx.set_timer(Timer::Expire(token), locks.params.session, locks.params.session);
+    ctx.set_timer_after(Timer::Expire(token), locks.params.session);
 }
 
 impl Server {

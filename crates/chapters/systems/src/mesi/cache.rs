@@ -105,7 +105,7 @@ impl Core {
                     self.failed += 1;
                 }
                 (self.expected, self.is_computing) = (Some(found), true);
-                ctx.set_timer((), params.work, params.work);
+                ctx.set_timer_after((), params.work);
                 return false;
             }
         };

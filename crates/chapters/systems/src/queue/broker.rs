@@ -82,7 +82,7 @@ impl Broker {
                 forget(&message.id, ctx);
             } else {
                 self.delivered.insert(consumer, message.id.clone());
-                ctx.set_timer(Timer::Redeliver(consumer), queue.params.redeliver, queue.params.redeliver);
+                ctx.set_timer_after(Timer::Redeliver(consumer), queue.params.redeliver);
             }
             ctx.send(consumer, Msg::Deliver(message));
         }

@@ -79,14 +79,14 @@ impl Consumer {
         } else {
             mean
         };
-        ctx.set_timer(Timer::Work, time, time);
+        ctx.set_timer_after(Timer::Work, time);
     }
 
     fn apply(&mut self, queue: &Queue, ctx: &mut Ctx<'_, Queue>) {
         let Some((_, message)) = self.inbox.first() else { return };
         self.is_applying = true;
         ctx.send(queue.database(), Msg::Apply(message.clone()));
-        ctx.set_timer(Timer::Work, PATIENCE, PATIENCE);
+        ctx.set_timer_after(Timer::Work, PATIENCE);
     }
 
     fn move_on(&mut self, queue: &Queue, ctx: &mut Ctx<'_, Queue>) {

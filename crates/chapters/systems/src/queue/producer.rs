@@ -101,7 +101,7 @@ impl Producer {
             (None, _) => return,
         };
         ctx.send(to, msg);
-        ctx.set_timer(Timer::Resend, PATIENCE, PATIENCE);
+        ctx.set_timer_after(Timer::Resend, PATIENCE);
     }
 
     fn finish(&mut self, answer: &'static str, ctx: &mut Ctx<'_, Queue>) {

@@ -192,7 +192,7 @@ impl Core {
                     self.buffer.push_back((address, value));
                     if params.buffers && self.buffer.len() == 1 {
                         ctx.note(|| format!("{me} puts {address}={value} into its buffer, and goes on."));
-                        ctx.set_timer((), params.drain, params.drain);
+                        ctx.set_timer_after((), params.drain);
                     }
                 }
                 if params.buffers { BUFFER_MAX } else { 0 }
@@ -221,7 +221,7 @@ impl Core {
             self.buffer.pop_front();
             (self.drained, self.is_writing) = (taken, false);
             if !self.buffer.is_empty() {
-                ctx.set_timer((), params.drain, params.drain);
+                ctx.set_timer_after((), params.drain);
             }
         }
     }

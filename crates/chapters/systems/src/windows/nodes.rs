@@ -51,7 +51,7 @@ pub(super) fn client(calls: &mut Calls<Op>, event: Event<'_, Windows>, ctx: &mut
     }
     if let Some(call) = if is_overdue { calls.current() } else { calls.start_next() } {
         ctx.send(SOURCE, Msg::Append(call.id, call.op));
-        ctx.set_timer(Timer::Resend, PATIENCE, PATIENCE);
+        ctx.set_timer_after(Timer::Resend, PATIENCE);
     }
 }
 
@@ -84,7 +84,7 @@ pub(super) fn source(event: Event<'_, Windows>, ctx: &mut Ctx<'_, Windows>) {
 pub(super) fn restore(params: &Params, ctx: &mut Ctx<'_, Windows>) -> Job {
     let job = ctx.stable().checkpoint.clone();
     for offset in job.windows.values().filter_map(|sum| sum.trigger) {
-        ctx.set_timer(Timer::Early(offset), params.early, params.early);
+        ctx.set_timer_after(Timer::Early(offset), params.early);
     }
     repeat_requests(&job, ctx);
     job
@@ -93,7 +93,7 @@ pub(super) fn restore(params: &Params, ctx: &mut Ctx<'_, Windows>) -> Job {
 fn repeat_requests(job: &Job, ctx: &mut Ctx<'_, Windows>) {
     ctx.send(SOURCE, Msg::Fetch(job.offset));
     job.outbox.iter().take(BATCH).for_each(|pane| ctx.send(SINK, Msg::Pane(*pane)));
-    ctx.set_timer(Timer::Checkpoint, INTERVAL, INTERVAL);
+    ctx.set_timer_after(Timer::Checkpoint, INTERVAL);
 }
 
 pub(super) fn worker(
@@ -111,7 +111,7 @@ pub(super) fn worker(
                 let offset = job.offset;
                 job.read(params, entry);
                 if job.triggered_by(offset).is_some() {
-                    ctx.set_timer(Timer::Early(offset), params.early, params.early);
+                    ctx.set_timer_after(Timer::Early(offset), params.early);
                 }
             }
         }

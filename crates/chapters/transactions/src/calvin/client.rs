@@ -82,8 +82,7 @@ impl Step<'_, '_> {
     }
 
     fn wait(&mut self) {
-        let patience = self.calvin.params.patience;
-        self.ctx.set_timer(Timer::Patience, patience, patience);
+        self.ctx.set_timer_after(Timer::Patience, self.calvin.params.patience);
     }
 
     fn end(&mut self, ret: Ret) {

@@ -200,14 +200,13 @@ impl Step<'_, '_> {
         let is_behind = self.closed() < self.server.opened;
         if self.server.replica.leads().is_some() && is_behind && !self.server.is_timing {
             self.server.is_timing = true;
-            self.ctx.set_timer(Timer::Epoch, self.calvin.params.epoch, self.calvin.params.epoch);
+            self.ctx.set_timer_after(Timer::Epoch, self.calvin.params.epoch);
         }
         let schedule = &self.ctx.stable().schedule;
         let is_waiting = !schedule.queue.is_empty() || schedule.ordered < self.server.opened;
         if is_waiting && !self.server.is_waiting {
             self.server.is_waiting = true;
-            let patience = self.calvin.params.patience;
-            self.ctx.set_timer(Timer::Patience, patience, patience);
+            self.ctx.set_timer_after(Timer::Patience, self.calvin.params.patience);
         }
     }
 

@@ -65,7 +65,7 @@ impl<'c> Runs<'c, Cerberus, Question, Answer> for Step<'_, 'c> {
 
     fn time(&mut self, timer: runner::Timer, span: Option<Ns>) {
         match span {
-            Some(span) => self.ctx.set_timer(Timer::Client(timer), span, span),
+            Some(span) => self.ctx.set_timer_after(Timer::Client(timer), span),
             None => self.ctx.cancel(Timer::Client(timer)),
         }
     }

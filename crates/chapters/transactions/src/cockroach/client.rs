@@ -72,7 +72,7 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
 
     fn time(&mut self, timer: runner::Timer, span: Option<Ns>) {
         match span {
-            Some(span) => self.ctx.set_timer(Timer::Client(timer), span, span),
+            Some(span) => self.ctx.set_timer_after(Timer::Client(timer), span),
             None => self.ctx.cancel(Timer::Client(timer)),
         }
     }

@@ -176,8 +176,7 @@ impl Step<'_, '_> {
         }
         if !self.server.waiting.is_empty() && !self.server.lease.is_pushing {
             self.server.lease.is_pushing = true;
-            let patience = self.cockroach.params.patience;
-            self.ctx.set_timer(Timer::Push, patience, patience);
+            self.ctx.set_timer_after(Timer::Push, self.cockroach.params.patience);
         }
     }
 

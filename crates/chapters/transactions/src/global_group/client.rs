@@ -74,6 +74,6 @@ impl GlobalGroup {
     /// Sends the questions that have no answer yet, and waits.
     pub(super) fn ask(&self, asking: &Asking<Question>, txn: u32, ctx: &mut Ctx<'_, GlobalGroup>) {
         asking.send(txn, &self.groups, ctx);
-        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+        ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 }

@@ -361,7 +361,7 @@ fn carry_out<P: Grouped>(done: Vec<Done<Multi>>, ctx: &mut Ctx<'_, P>) {
             }
             Effect::Send { to, msg } => ctx.send(to, msg.into()),
             // How long has been drawn already.
-            Effect::SetTimer { timer, after } => ctx.set_timer(P::log_timer(timer), after, after),
+            Effect::SetTimer { timer, after } => ctx.set_timer_after(P::log_timer(timer), after),
             Effect::Cancel(timer) => ctx.cancel(P::log_timer(timer)),
             // Clients speak with the protocol above.
             Effect::Reply { .. } => {}

@@ -34,6 +34,6 @@ impl Step<'_, '_> {
         running.phase = Phase::Backoff(then);
         let backoff = self.percolator.params.backoff;
         self.ctx.cancel(super::Timer::Again);
-        self.ctx.set_timer(super::Timer::Backoff, backoff, backoff);
+        self.ctx.set_timer_after(super::Timer::Backoff, backoff);
     }
 }

@@ -213,8 +213,7 @@ impl Step<'_, '_> {
             self.ctx.send(*node, Msg { call, body: Body::Ask(request.clone()) });
         }
         if !running.waiting.is_empty() {
-            let patience = self.percolator.params.patience;
-            self.ctx.set_timer(Timer::Again, patience, patience);
+            self.ctx.set_timer_after(Timer::Again, self.percolator.params.patience);
         }
     }
 
@@ -292,7 +291,7 @@ impl Step<'_, '_> {
             Next::Read(items) => self.enter(Phase::Read(items)),
             Next::Wait(span) => {
                 running.phase = Phase::Think;
-                self.ctx.set_timer(Timer::Think, span, span);
+                self.ctx.set_timer_after(Timer::Think, span);
             }
             Next::GiveUp => self.give_up(Why::Wanted),
             Next::Commit if running.program.writes.is_empty() => self.end(),

@@ -81,7 +81,7 @@ impl Saga {
         if ctx.stable().sagas.values().all(|(_, phase)| matches!(phase, Phase::Ended(_))) {
             return ctx.cancel(());
         }
-        ctx.set_timer((), self.params.patience, self.params.patience);
+        ctx.set_timer_after((), self.params.patience);
     }
 }
 

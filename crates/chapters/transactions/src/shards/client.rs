@@ -94,7 +94,7 @@ impl Step<'_, '_> {
                 return self.ask();
             }
             match running.progress.next(&call.op, self.ctx) {
-                Next::Wait(span) => return self.ctx.set_timer(Timer::Think, span, span),
+                Next::Wait(span) => return self.ctx.set_timer_after(Timer::Think, span),
                 Next::Ask(Request::Commit) if running.progress.is_over(&call.op) => {
                     return self.end(&Outcome::Committed);
                 }
@@ -111,8 +111,7 @@ impl Step<'_, '_> {
     fn ask(&mut self) {
         if !self.client.asking.round.is_over() {
             self.client.asking.send(self.ctx.stable().begun, &self.shards.groups, self.ctx);
-            let patience = self.shards.params.patience;
-            self.ctx.set_timer(Timer::Patience, patience, patience);
+            self.ctx.set_timer_after(Timer::Patience, self.shards.params.patience);
         }
     }
 

@@ -78,7 +78,7 @@ impl SingleWriter {
         let asks = self.params.sync && call.op.writes_nothing();
         if asks {
             ctx.send(STORAGE, Msg::Look(Some(call.id)));
-            return ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+            return ctx.set_timer_after(Timer::Patience, self.params.patience);
         }
         running.snapshot.clone_from(&client.database);
         self.proceed(client, ctx);
@@ -107,7 +107,7 @@ impl SingleWriter {
                 return self.transact(client, ctx);
             }
             let request = match running.progress.next(op, ctx) {
-                Next::Wait(span) => return ctx.set_timer(Timer::Work, span, span),
+                Next::Wait(span) => return ctx.set_timer_after(Timer::Work, span),
                 Next::Ask(request) => request,
             };
             let Some(snapshot) = &running.snapshot else { return };
@@ -134,7 +134,7 @@ impl SingleWriter {
     fn transact(&self, client: &Client, ctx: &mut Ctx<'_, SingleWriter>) {
         let (Some(call), Some(running)) = (client.calls.current(), &client.running) else { return };
         ctx.send(client.calls.server(), Msg::Transact(call.id, call.op.clone(), running.progress.clone()));
-        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+        ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 
     /// Looks for its transaction in the database: how it ended stands there.
@@ -176,7 +176,7 @@ impl SingleWriter {
             None if client.database.is_none() => ctx.send(STORAGE, Msg::Look(None)),
             _ => return, // The answer came in another way.
         }
-        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+        ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 }
 

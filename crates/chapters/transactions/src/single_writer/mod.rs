@@ -218,10 +218,10 @@ impl Protocol for SingleWriter {
         }
         ctx.send(STORAGE, Msg::Look(None));
         if me.is_client() {
-            ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+            ctx.set_timer_after(Timer::Patience, self.params.patience);
             return State::Client(Client::new());
         }
-        ctx.set_timer(Timer::Heartbeat, self.params.heartbeat, self.params.heartbeat);
+        ctx.set_timer_after(Timer::Heartbeat, self.params.heartbeat);
         State::Writer(Writer::default())
     }
 

@@ -103,7 +103,7 @@ impl SingleWriter {
         let (progress, next) = (task.progress.clone(), writer.record.database.clone());
         writer.current = Some(Current { task, progress, next, is_sent: false });
         if self.params.work.0 > 0 {
-            return ctx.set_timer(Timer::Work, self.params.work, self.params.work);
+            return ctx.set_timer_after(Timer::Work, self.params.work);
         }
         self.run(writer, ctx);
     }
@@ -113,7 +113,7 @@ impl SingleWriter {
         let Some(current) = writer.current.as_mut().filter(|current| !current.is_sent) else { return };
         let outcome = loop {
             let request = match current.progress.next(&current.task.op, ctx) {
-                Next::Wait(span) => return ctx.set_timer(Timer::Work, span, span),
+                Next::Wait(span) => return ctx.set_timer_after(Timer::Work, span),
                 Next::Ask(request) => request,
             };
             match request {
@@ -143,7 +143,7 @@ impl SingleWriter {
     fn store(&self, writer: &Writer, ctx: &mut Ctx<'_, SingleWriter>) {
         let Some(current) = writer.current.as_ref().filter(|current| current.is_sent) else { return };
         ctx.send(STORAGE, Msg::Store(current.next.clone()));
-        ctx.set_timer(Timer::Patience, self.params.patience, self.params.patience);
+        ctx.set_timer_after(Timer::Patience, self.params.patience);
     }
 
     /// Tells all clients what the database is.
@@ -198,7 +198,7 @@ impl SingleWriter {
 
     /// Shows that it is there. One that stands by looks whether the writer still does so.
     fn on_heartbeat(&self, writer: &mut Writer, ctx: &mut Ctx<'_, SingleWriter>) {
-        ctx.set_timer(Timer::Heartbeat, self.params.heartbeat, self.params.heartbeat);
+        ctx.set_timer_after(Timer::Heartbeat, self.params.heartbeat);
         let Record { epoch, beats, ref database, .. } = writer.record;
         if writer.writes {
             self.publish(&Msg::Heartbeat(database.clone()), ctx);

@@ -368,8 +368,7 @@ impl Step<'_, '_> {
         let has_any = !office.locks.0.is_empty() || !office.deciding.is_empty();
         if office.ballot.is_some() && has_any && !office.is_tidying {
             office.is_tidying = true;
-            let patience = self.spanner.params.patience;
-            self.ctx.set_timer(Timer::Tidy, patience, patience);
+            self.ctx.set_timer_after(Timer::Tidy, self.spanner.params.patience);
         }
     }
 

@@ -169,7 +169,7 @@ impl Step<'_, '_> {
         }
         if !std::mem::replace(&mut self.server.waits, true) {
             let left = (Ns(at.saturating_sub(earliest) as u64) + Ns(1)).max(LOOK_AGAIN);
-            self.ctx.set_timer(Timer::CommitWait, left, left);
+            self.ctx.set_timer_after(Timer::CommitWait, left);
         }
         true
     }

@@ -79,7 +79,7 @@ impl ThreePhaseCommit {
         let times = if matches!(waits, Waits::Coordinator(_)) { 2 } else { 1 };
         open.waits = waits;
         let span = Ns(self.params.answer_within.0 * times);
-        ctx.set_timer(Timer::Silence(txn), span, span);
+        ctx.set_timer_after(Timer::Silence(txn), span);
     }
 
     fn enter(txn: Txn, phase: Phase, ctx: &mut Ctx<'_, ThreePhaseCommit>) {

@@ -103,7 +103,7 @@ impl TwoPhaseCommit {
         for node in self.participants() {
             ctx.send(node, Msg::Work { txn, breaks_a_rule: no.contains(&node) });
         }
-        ctx.set_timer(Timer::Votes(txn), self.params.vote_timeout, self.params.vote_timeout);
+        ctx.set_timer_after(Timer::Votes(txn), self.params.vote_timeout);
     }
 
     fn on_done(
@@ -133,7 +133,7 @@ impl TwoPhaseCommit {
         log(Record::Start { txn, op }, ctx);
         coordinator.open.insert(txn, Open::Voting { op, missing: self.participants() });
         send_all(self.participants(), &Msg::VoteRequest { txn }, ctx);
-        ctx.set_timer(Timer::Votes(txn), self.params.vote_timeout, self.params.vote_timeout);
+        ctx.set_timer_after(Timer::Votes(txn), self.params.vote_timeout);
     }
 
     fn on_vote(
@@ -213,7 +213,7 @@ impl TwoPhaseCommit {
             ctx.send(op.client, Msg::Outcome { op, txn, decision });
         }
         ctx.cancel(Timer::Votes(txn));
-        ctx.set_timer(Timer::Acks(txn), self.params.ack_timeout, self.params.ack_timeout);
+        ctx.set_timer_after(Timer::Acks(txn), self.params.ack_timeout);
     }
 
     fn on_ack(
@@ -249,7 +249,7 @@ impl TwoPhaseCommit {
     ) {
         let Some(Open::Telling { decision, missing }) = coordinator.open.get(&txn) else { return };
         send_all(missing.iter().copied(), &Msg::Decision { txn, decision: *decision }, ctx);
-        ctx.set_timer(Timer::Acks(txn), self.params.ack_timeout, self.params.ack_timeout);
+        ctx.set_timer_after(Timer::Acks(txn), self.params.ack_timeout);
     }
 
     /// Reads the log after a crash, or an empty one at the beginning.

@@ -81,8 +81,7 @@ impl TwoPhaseCommit {
         }
         participant.working.insert(txn, breaks_a_rule);
         ctx.send(COORDINATOR, Msg::Done { txn });
-        let wait = self.params.vote_request_timeout;
-        ctx.set_timer(Timer::VoteRequest(txn), wait, wait);
+        ctx.set_timer_after(Timer::VoteRequest(txn), self.params.vote_request_timeout);
     }
 
     /// Can this participant commit?
@@ -127,8 +126,7 @@ impl TwoPhaseCommit {
     }
 
     fn wait_for_decision(&self, txn: Txn, ctx: &mut Ctx<'_, TwoPhaseCommit>) {
-        let wait = self.params.decision_timeout;
-        ctx.set_timer(Timer::Decision(txn), wait, wait);
+        ctx.set_timer_after(Timer::Decision(txn), self.params.decision_timeout);
     }
 
     /// Nobody asked for a vote in time. Not having voted, it is free to abort.
