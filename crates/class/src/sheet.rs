@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use lightcone_diagram::Theme;
+use lightcone_diagram::{Theme, escape_markup};
 
 use crate::exercise::{Exercise, Form};
 
@@ -57,7 +57,7 @@ pub fn html(versions: &[(u64, Exercise)]) -> String {
     for is_key in [false, true] {
         html += "<section>\n";
         for (version, exercise) in versions {
-            let words = escaped(&format!("{} {}", exercise.question, exercise.description));
+            let words = escape_markup(&format!("{} {}", exercise.question, exercise.description));
             let _ =
                 writeln!(html, r#"<img alt="{words}" src="{}">"#, data_url(&svg(exercise, *version, is_key)));
         }
@@ -84,7 +84,7 @@ fn text(page: &mut String, (x, y): (f64, f64), size: u32, words: &str) {
     let _ = write!(
         page,
         r#"<text x="{x}" y="{y:.0}" font-size="{size}" font-family="{font}">{}</text>"#,
-        escaped(words)
+        escape_markup(words)
     );
 }
 
@@ -102,8 +102,4 @@ fn paragraph(page: &mut String, mut y: f64, words: &str) -> f64 {
         y += 19.0;
     }
     y
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }

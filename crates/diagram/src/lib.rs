@@ -14,6 +14,7 @@ mod layout;
 mod shapes;
 mod svg;
 
+pub use base::markup::escape_markup;
 pub use base::palette::{Theme, css, rules, variables};
 pub use base::scene::{Anchor, Geometry, Layer, Scene, Shape, Target, shapes};
 pub use base::view::{

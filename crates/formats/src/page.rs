@@ -5,6 +5,8 @@
 
 use std::fmt;
 
+use lightcone_diagram::escape_markup;
+
 /// The longest fragment, in bytes, that such a file can open: browsers cut off, or refuse, longer addresses.
 pub const MAX_FRAGMENT: usize = 1_000_000;
 
@@ -41,7 +43,7 @@ pub fn html(script: &str, title: &str, fragment: &str) -> Result<String, BadPage
         .and_then(|script| script.split_once('\n'))
         .filter(|(hash, _)| is_hash(hash))
         .ok_or(BadPage::NotThePage)?;
-    let (title, run) = (escaped(title), escaped(fragment));
+    let (title, run) = (escape_markup(title), escape_markup(fragment));
     Ok(format!(
         r#"<!DOCTYPE html>
 <html lang="en" data-run="{run}">
@@ -67,9 +69,4 @@ pub fn html(script: &str, title: &str, fragment: &str) -> Result<String, BadPage
 fn is_hash(hash: &str) -> bool {
     let base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte);
     hash.strip_prefix("sha256-").is_some_and(|hash| hash.len() == 44 && hash.bytes().all(base64))
-}
-
-/// A text as it may stand in a page, between tags or in quotes.
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use lightcone_class::Exercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
-use lightcone_diagram::{Flow, Focus, Theme, logs, longest_log, svg_on};
+use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};
 use lightcone_formats::picture::{Picture, Size};
 use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs, right};
 use lightcone_sim::order::Key;
@@ -244,7 +244,7 @@ impl Page {
             let letter = size * if weight == 700 { 0.64 } else { 0.56 };
             for line in wrapped(text, (width / letter) as usize) {
                 y += size * 1.35;
-                let line = escaped(&line);
+                let line = escape_markup(&line);
                 lines += &format!(r#"<text y="{y}" font-size="{size}" font-weight="{weight}">{line}</text>"#);
             }
             y += size * 0.4;
@@ -275,7 +275,7 @@ fn table_svg(rows: &[Vec<String>]) -> Option<String> {
             let (weight, mut y) = (if row == 0 || column == 0 { 700 } else { 400 }, top + 4.0);
             for line in wrapped(cell, (width / (SIZE * 0.7)) as usize) {
                 y += SIZE * 1.35;
-                let line = escaped(&line);
+                let line = escape_markup(&line);
                 shapes += &format!(
                     r#"<text x="{x}" y="{y}" font-size="{SIZE}" font-weight="{weight}">{line}</text>"#
                 );
@@ -295,7 +295,7 @@ fn table_html(rows: &[Vec<String>]) -> String {
     let row = |(row, cells): (usize, &Vec<String>)| {
         let cell = |(column, cell): (usize, &String)| {
             let tag = if row == 0 || column == 0 { "th" } else { "td" };
-            format!("<{tag}>{}</{tag}>", escaped(cell))
+            format!("<{tag}>{}</{tag}>", escape_markup(cell))
         };
         format!("<tr>{}</tr>", cells.iter().enumerate().map(cell).collect::<String>())
     };
@@ -313,15 +313,11 @@ fn wrapped(text: &str, letters: usize) -> Vec<String> {
     lines
 }
 
-fn escaped(text: &str) -> String {
-    text.replace(char::is_control, " ").replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
-}
-
 /// The pages as one HTML file. It has no scripts, fetches nothing, and prints one page a sheet.
 pub fn html(title: &str, pages: &[Page]) -> String {
     let section = |page: &Page| {
-        let (context, heading) = (escaped(&page.context), escaped(&page.heading));
-        let text: String = page.text.iter().map(|text| format!("<p>{}</p>", escaped(text))).collect();
+        let (context, heading) = (escape_markup(&page.context), escape_markup(&page.heading));
+        let text: String = page.text.iter().map(|text| format!("<p>{}</p>", escape_markup(text))).collect();
         let head = if heading.is_empty() { String::new() } else { format!("<h2>{heading}</h2>") };
         // As an image, each figure keeps its styles and ids to itself.
         match page.figure.as_ref().map(|svg| STANDARD.encode(svg)) {
@@ -337,7 +333,7 @@ pub fn html(title: &str, pages: &[Page]) -> String {
             None => format!("<section class=\"words\">{head}{text}</section>\n"),
         }
     };
-    let (title, sections): (_, String) = (escaped(title), pages.iter().map(section).collect());
+    let (title, sections): (_, String) = (escape_markup(title), pages.iter().map(section).collect());
     format!(
         r#"<!DOCTYPE html>
 <html lang="en">

@@ -101,7 +101,7 @@ fn a_handout_asks_on_one_page_and_answers_on_the_next() {
     assert!(has(&pages[0], "Question:") && !has(&pages[0], "Answer:") && has(&pages[1], "Answer:"));
     assert_ne!(pages[0].figure, pages[1].figure);
     let html = handout::html("<script>", &[Page::title("<script>")]);
-    assert!(!html.contains("<script") && html.contains("&lt;script>"));
+    assert!(!html.contains("<script") && html.contains("&lt;script&gt;"));
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::axis::Fitted;
 use super::{Axis, Chart, Mark, Series};
+use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
 use crate::base::text::width;
 
@@ -45,7 +46,7 @@ pub(super) fn svg(chart: &Chart, (wide, high): (f64, f64), theme: Theme) -> Stri
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{wide}\" height=\"{high}\" viewBox=\"0 0 {wide} {high}\" \
          role=\"img\">\n<title>{}</title>\n<style>\n{}</style>\n<rect class=\"ground\" width=\"{wide}\" height=\"{high}\"/>\n\
          {}{}{}{}</svg>\n",
-        escaped(&chart.title),
+        escape_markup(&chart.title),
         css(theme),
         text("title", (12.0, 24.0), "start", &chart.title),
         plot.spans(&rows),
@@ -182,13 +183,8 @@ fn path(class: &str, way: &str) -> String {
 }
 
 fn text(class: &str, (x, y): (f64, f64), anchor: &str, content: &str) -> String {
-    let content = escaped(content);
+    let content = escape_markup(content);
     format!("<text class=\"{class}\" x=\"{x:.1}\" y=\"{y:.1}\" text-anchor=\"{anchor}\">{content}</text>\n")
-}
-
-pub(super) fn escaped(text: &str) -> String {
-    let text = text.replace(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'), " ");
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// The rules with a theme's colours written out: librsvg and resvg know no custom properties.

@@ -5,7 +5,7 @@
 use std::fmt::Write;
 
 use super::axis::Fitted;
-use super::draw::escaped;
+use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
 use crate::base::view::MIN_TEXT_PX;
 
@@ -108,7 +108,7 @@ impl Drawn {
         if theme == Theme::Auto {
             body = format!("<style>@media (prefers-color-scheme: dark) {{\n{rules}}}</style>\n{body}");
         }
-        self.document(&format!("<title>{}</title>\n{body}", quoted(&self.title)))
+        self.document(&format!("<title>{}</title>\n{body}", escape_markup(&self.title)))
     }
 
     fn document(&self, body: &str) -> String {
@@ -117,7 +117,7 @@ impl Drawn {
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
              role=\"img\" aria-label=\"{}\" font-family=\"system-ui, sans-serif\" font-size=\"{text_px}\" fill=\"none\" \
              stroke-linejoin=\"round\" stroke-linecap=\"round\">\n{body}</svg>\n",
-            quoted(&self.title)
+            escape_markup(&self.title)
         )
     }
 
@@ -149,16 +149,12 @@ impl Drawn {
 
     /// Text that begins at `x` and whose middle is at `y`. `more` are further attributes.
     pub(super) fn text(&mut self, (x, y): (f64, f64), colour: &str, more: &str, text: &str) {
-        let (y, text) = (y + self.text_px * 0.35, quoted(text));
+        let (y, text) = (y + self.text_px * 0.35, escape_markup(text));
         let _ = writeln!(
             self.body,
             "<text x=\"{x:.1}\" y=\"{y:.1}\" fill=\"var(--lc-{colour})\"{more}>{text}</text>"
         );
     }
-}
-
-fn quoted(text: &str) -> String {
-    escaped(text).replace('"', "&quot;")
 }
 
 fn colours(variables: &str) -> impl Iterator<Item = (&str, &str)> {

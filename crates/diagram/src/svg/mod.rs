@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
+use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, css_of_either, plain_css};
 use crate::base::place::px;
 use crate::base::scene::{Geometry, Layer, Scene, Shape, shapes};
@@ -122,9 +123,9 @@ fn written(
          <title id=\"title\">{}</title>\n<desc id=\"desc\">{}</desc>\n<style>\n{}</style>\n",
         px(width),
         px(height),
-        escape(&scene.title),
-        escape(&scene.desc),
-        escape(css),
+        escape_markup(&scene.title),
+        escape_markup(&scene.desc),
+        escape_markup(css),
     );
     if let Some(caption) = caption {
         write_caption(&mut out, size, caption);
@@ -171,7 +172,7 @@ fn write_caption(out: &mut String, (width, height): (f64, f64), caption: Caption
         let _ = writeln!(
             out,
             "<text x=\"{EDGE_PX}\" y=\"{y}\" font-size=\"{SIZE_PX}\" font-weight=\"{weight}\">{}</text>",
-            escape(line)
+            escape_markup(line)
         );
     }
 }
@@ -198,15 +199,15 @@ fn write_layer(out: &mut String, layer: &Layer) {
 }
 
 fn write_shape(out: &mut String, shape: &Shape) {
-    let class = escape(&shape.classes());
-    let title = shape.title.as_deref().map(|title| format!("<title>{}</title>", escape(title)));
+    let class = escape_markup(&shape.classes());
+    let title = shape.title.as_deref().map(|title| format!("<title>{}</title>", escape_markup(title)));
     let name = match &shape.geometry {
         Geometry::Line { x1, y1, x2, y2 } => {
             let _ = write!(out, "<line class=\"{class}\" x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\"");
             "line"
         }
         Geometry::Path(d) => {
-            let _ = write!(out, "<path class=\"{class}\" d=\"{}\"", escape(d));
+            let _ = write!(out, "<path class=\"{class}\" d=\"{}\"", escape_markup(d));
             "path"
         }
         many @ (Geometry::Rects(_) | Geometry::Lines(_)) => {
@@ -238,7 +239,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
                 px(*size),
                 title.as_deref().unwrap_or(""),
             );
-            let _ = writeln!(out, "{}</text>", escape(content));
+            let _ = writeln!(out, "{}</text>", escape_markup(content));
             return;
         }
     };
@@ -250,24 +251,6 @@ fn write_shape(out: &mut String, shape: &Shape) {
     }
 }
 
-/// Text as XML may hold it, in content and in attributes alike; characters that XML forbids are left out.
-fn escape(text: &str) -> String {
-    let mut out = String::with_capacity(text.len() + 8);
-    for c in text.chars() {
-        match c {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            '\'' => out.push_str("&#39;"),
-            '\t' | '\n' => out.push(c),
-            '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => {}
-            c => out.push(c),
-        }
-    }
-    out
-}
-
 /// Whether the heads stand to the left of the body.
 pub(crate) fn heads_are_beside(scene: &Scene) -> bool {
     scene.flow == Flow::LeftToRight
@@ -276,11 +259,6 @@ pub(crate) fn heads_are_beside(scene: &Scene) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn nothing_in_a_name_ends_its_element() {
-        assert_eq!(escape("</text><script>\"&'\u{7}"), "&lt;/text&gt;&lt;script&gt;&quot;&amp;&#39;");
-    }
 
     #[test]
     fn a_stylesheet_for_either_theme_has_only_what_is_used() {

@@ -19,7 +19,8 @@ fn words_of_the_run_stay_words() {
     let page = html(SCRIPT, "</title><script>", "raft?\"><script>&amp;").unwrap();
     assert_eq!(page.matches("<script>").count(), 1, "{page}");
     assert!(
-        page.contains("&lt;/title>&lt;script>") && page.contains("raft?&quot;>&lt;script>&amp;amp;"),
+        page.contains("&lt;/title&gt;&lt;script&gt;")
+            && page.contains("raft?&quot;&gt;&lt;script&gt;&amp;amp;"),
         "{page}"
     );
 }

@@ -1,7 +1,7 @@
 //! The diagram of a run: in the page as one HTML file, and as plain SVG.
 
-use lightcone_diagram::Theme;
 use lightcone_diagram::text::width;
+use lightcone_diagram::{Theme, escape_markup};
 use lightcone_formats::link::{self, Document};
 use lightcone_formats::page;
 use lightcone_formats::picture::Picture;
@@ -104,8 +104,7 @@ fn below_text(diagram: &str, (wide, high): (f64, f64), paragraphs: &[(&String, f
         // Bold text is wider.
         for line in wrapped(paragraph, size * 1.1, wide.min(1_400.0) - 2.0 * EDGE) {
             y += LINE;
-            let line = line.replace(|c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'), " ");
-            let line = line.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+            let line = escape_markup(&line);
             text += &format!(
                 "<text x=\"{EDGE}\" y=\"{y}\" font-size=\"{size}\" font-weight=\"{weight}\">{line}</text>\n"
             );

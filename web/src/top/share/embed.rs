@@ -1,5 +1,6 @@
 //! Code to embed the current view in other pages.
 
+use lightcone_diagram::escape_markup;
 use lightcone_formats::link::Document;
 use yew::prelude::*;
 
@@ -26,16 +27,16 @@ impl Shown {
     /// What stands behind the `#` of its address.
     fn fragment(&self) -> String {
         match self {
-            Shown::Run(fragment) => escaped(fragment),
-            Shown::Lab(id, step, _) => format!("lab/{}/{step}", escaped(id)),
+            Shown::Run(fragment) => escape_markup(fragment),
+            Shown::Lab(id, step, _) => format!("lab/{}/{step}", escape_markup(id)),
         }
     }
 
     /// The element's attributes.
     fn attributes(&self) -> String {
         match self {
-            Shown::Run(fragment) => format!("src=\"{}\"", escaped(fragment)),
-            Shown::Lab(id, step, _) => format!("lab=\"{}\" step=\"{step}\"", escaped(id)),
+            Shown::Run(fragment) => format!("src=\"{}\"", escape_markup(fragment)),
+            Shown::Lab(id, step, _) => format!("lab=\"{}\" step=\"{step}\"", escape_markup(id)),
         }
     }
 
@@ -65,7 +66,7 @@ impl Host {
 
     /// What is pasted there. `page` is the address of the sandbox.
     fn code(self, page: &str, shown: &Shown, title: &str, theme: &str) -> String {
-        let (page, title) = (escaped(page), escaped(title));
+        let (page, title) = (escape_markup(page), escape_markup(title));
         let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
         // Left alone, it is as light or dark as the page around it.
         let own = if theme == "auto" { String::new() } else { format!(" theme=\"{theme}\"") };
@@ -112,11 +113,6 @@ impl Host {
             },
         }
     }
-}
-
-/// Text as it stands in an attribute.
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;")
 }
 
 /// What a run is called on pages of others.
@@ -202,9 +198,9 @@ mod tests {
         for (.., host) in Host::ALL {
             let run = Shown::Run("raft?a=1&b=\"><script>".to_owned());
             let code = host.code("https://a.example/x/", &run, "<b>\"Raft\"", "dark");
-            assert!(code.contains("raft?a=1&amp;b=&quot;>&lt;script>"), "{code}");
+            assert!(code.contains("raft?a=1&amp;b=&quot;&gt;&lt;script&gt;"), "{code}");
             assert!(
-                code.contains("&lt;b>&quot;Raft&quot;") && code.contains("https://a.example/x/"),
+                code.contains("&lt;b&gt;&quot;Raft&quot;") && code.contains("https://a.example/x/"),
                 "{code}"
             );
         }

@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use lightcone_diagram::escape_markup;
 use lightcone_labs::{Summary, course};
 use serde_json::json;
 
@@ -48,7 +49,7 @@ fn checked(address: &str) -> Result<String, Failure> {
 
 /// A lab's card, for a page at this address.
 pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
-    let [id, title, lead] = [&lab.id, &lab.title, lab.lead()].map(escaped);
+    let [id, title, lead] = [&lab.id, &lab.title, lab.lead()].map(escape_markup);
     let discovery = address.map_or_else(String::new, |address| {
         format!(
             "<link rel=\"canonical\" href=\"{address}lab/{id}/\">
@@ -64,7 +65,10 @@ pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
     });
     let steps = (1..).zip(&lab.steps).fold(String::new(), |steps, (number, step)| {
         steps
-            + &format!("\n      <li><a href=\"{HOME}labs/#{id}/{number}\">{}</a></li>", escaped(&step.title))
+            + &format!(
+                "\n      <li><a href=\"{HOME}labs/#{id}/{number}\">{}</a></li>",
+                escape_markup(&step.title)
+            )
     });
     format!(
         "<!DOCTYPE html>
@@ -104,7 +108,7 @@ pub(super) fn page(lab: &Summary, address: Option<&str>) -> String {
 /// oEmbed 1.0, §2.3.4.4: a rich resource.
 fn oembed(lab: &Summary, address: &str) -> serde_json::Value {
     let (width, height) = SIZE;
-    let [id, title] = [&lab.id, &lab.title].map(|text| escaped(text));
+    let [id, title] = [&lab.id, &lab.title].map(|text| escape_markup(text));
     json!({
         "version": "1.0",
         "type": "rich",
@@ -119,19 +123,5 @@ fn oembed(lab: &Summary, address: &str) -> serde_json::Value {
         "thumbnail_url": format!("{address}figures/{}/cover.png", lab.id),
         "thumbnail_width": COVER.0,
         "thumbnail_height": COVER.1,
-    })
-}
-
-/// Text as HTML may hold it, in content and in attributes alike.
-pub(super) fn escaped(text: &str) -> String {
-    text.chars().fold(String::with_capacity(text.len()), |mut out, c| {
-        match c {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            c => out.push(c),
-        }
-        out
     })
 }

@@ -5,12 +5,12 @@
 
 use std::path::Path;
 
+use lightcone_diagram::escape_markup;
 use lightcone_labs::{self as labs, Block, CHAPTERS, Inline, Lab, Step, Target, TaskKind, course};
 use lightcone_sim::registry::ProtocolEntry;
 
 use crate::failure::{Code, Failure};
 
-use super::cards::escaped;
 use super::{bad, put};
 
 /// `first.js` gives each reader a seed below this.
@@ -29,7 +29,8 @@ pub(super) fn write(registry: &[ProtocolEntry], folder: &Path) -> Result<Code, F
 /// The chapters with their labs.
 pub(super) fn list() -> String {
     let card = |lab: &labs::Summary| {
-        let (id, title, lead) = (escaped(&lab.id), escaped(&lab.title), escaped(lab.lead()));
+        let (id, title, lead) =
+            (escape_markup(&lab.id), escape_markup(&lab.title), escape_markup(lab.lead()));
         format!(
             "<li class=\"card-ahead\"><div class=\"thumbnail\"><img src=\"../figures/{id}/cover.svg\" alt=\"\" loading=\"lazy\" width=\"520\" height=\"290\"></div>\
              <div class=\"card-text\"><h3><a href=\"#{id}\">{title}</a></h3><p class=\"card-claim\">{lead}</p></div></li>\n"
@@ -37,7 +38,7 @@ pub(super) fn list() -> String {
     };
     let chapter = |name: &&str| {
         let cards: String = course().iter().filter(|lab| lab.chapter == *name).map(card).collect();
-        let head = format!("<div class=\"chapter-head\"><h2>{}</h2></div>", escaped(name));
+        let head = format!("<div class=\"chapter-head\"><h2>{}</h2></div>", escape_markup(name));
         if cards.is_empty() {
             String::new()
         } else {
@@ -55,7 +56,8 @@ pub(super) fn steps(id: &str, lab: &Lab) -> String {
 /// One step, with the way to the others.
 fn step(id: &str, lab: &Lab, place: usize) -> String {
     let Some(step) = lab.steps.get(place) else { return String::new() };
-    let (title, chapter, heading) = (escaped(&lab.title), escaped(&lab.chapter), escaped(&step.title));
+    let (title, chapter, heading) =
+        (escape_markup(&lab.title), escape_markup(&lab.chapter), escape_markup(&step.title));
     let (number, count) = (place + 1, lab.steps.len());
     let intro = match place {
         0 => format!("<p class=\"claim\">{}</p>{}", marked(lab.lead()), blocks(&lab.intro)),
@@ -136,7 +138,8 @@ fn with_controls(step: &Step, is_after: bool) -> String {
     let prose = if is_after { &step.after } else { &step.prose };
     let (mut html, mut done) = (String::new(), 0);
     for control in step.controls.iter().filter(|control| control.is_after == is_after) {
-        let (label, setting) = (escaped(&control.label), escaped(&control.settings[control.initial].name));
+        let (label, setting) =
+            (escape_markup(&control.label), escape_markup(&control.settings[control.initial].name));
         html += &blocks(&prose[done..control.place]);
         html += &format!(
             "<div class=\"lab-controls\"><div class=\"lab-control\"><div class=\"control-row\"><span class=\"control-label\">{label}</span><span>{setting}</span></div></div></div>"
@@ -151,7 +154,7 @@ fn blocks(prose: &[Block]) -> String {
         Block::Paragraph(content) => format!("<p>{}</p>", inlines(content)),
         Block::Heading(content) => format!("<h3>{}</h3>", inlines(content)),
         Block::Quote(content) => format!("<blockquote>{}</blockquote>", blocks(content)),
-        Block::Code(text) => format!("<pre><code>{}</code></pre>", escaped(text)),
+        Block::Code(text) => format!("<pre><code>{}</code></pre>", escape_markup(text)),
         Block::List { ordered, items } => {
             let items: String = items.iter().map(|item| format!("<li>{}</li>", blocks(item))).collect();
             let tag = if *ordered { "ol" } else { "ul" };
@@ -166,16 +169,16 @@ fn blocks(prose: &[Block]) -> String {
 
 fn inlines(content: &[Inline]) -> String {
     let inline = |inline: &Inline| match inline {
-        Inline::Text(text) => escaped(text),
-        Inline::Code(text) => format!("<code>{}</code>", escaped(text)),
+        Inline::Text(text) => escape_markup(text),
+        Inline::Code(text) => format!("<code>{}</code>", escape_markup(text)),
         Inline::Emphasis(content) => format!("<em>{}</em>", inlines(content)),
         Inline::Strong(content) => format!("<strong>{}</strong>", inlines(content)),
         Inline::Link { to, content } => match to {
-            Target::Lab(id) => format!("<a href=\"#{}\">{}</a>", escaped(id), inlines(content)),
+            Target::Lab(id) => format!("<a href=\"#{}\">{}</a>", escape_markup(id), inlines(content)),
             Target::Web(address) => {
                 format!(
                     "<a href=\"{}\" target=\"_blank\" rel=\"noopener\">{}</a>",
-                    escaped(address),
+                    escape_markup(address),
                     inlines(content)
                 )
             }
@@ -192,8 +195,8 @@ fn inlines(content: &[Inline]) -> String {
 fn marked(text: &str) -> String {
     let parts = text.split(['*', '`']).enumerate();
     let part = |(place, part): (usize, &str)| match place % 2 {
-        0 => escaped(part),
-        _ => format!("<em>{}</em>", escaped(part)),
+        0 => escape_markup(part),
+        _ => format!("<em>{}</em>", escape_markup(part)),
     };
     parts.map(part).collect()
 }
