@@ -15,7 +15,12 @@ pub(super) const NONTRIVIALITY: &str = "nontriviality";
 pub(super) const DECIDABLE: &str = "still decidable";
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Vote>>> {
-    vec![Box::new(Agreement::default()), Box::new(Nontriviality::default()), Box::new(Decidable::default())]
+    // The other two properties have monitors of their own, which remember proposals and votes that a node has lost.
+    let mut monitors = lightcone_sim::explored::monitors::<Vote>();
+    monitors.retain(|monitor| monitor.name() == AGREEMENT);
+    monitors.push(Box::<Nontriviality>::default());
+    monitors.push(Box::<Decidable>::default());
+    monitors
 }
 
 /// Why no value can be chosen any more, if it is so: the votes of each acceptor, and an acceptor that has not voted may
@@ -47,29 +52,6 @@ fn learned(state: Option<&State>) -> Option<Value> {
     match state {
         Some(State::Client(client)) => client.learned,
         _ => None,
-    }
-}
-
-#[derive(Clone, Debug, Default)]
-struct Agreement {
-    first: Option<(Value, EventId)>,
-    is_broken: bool,
-}
-
-impl Monitor<Vote> for Agreement {
-    fn name(&self) -> &'static str {
-        AGREEMENT
-    }
-
-    fn observe(&mut self, seen: Seen<'_, Vote>, report: &mut Report<'_>) {
-        let Some(value) = learned(seen.state) else { return };
-        let &mut (first, event) = self.first.get_or_insert((value, seen.event));
-        if first != value && !self.is_broken {
-            self.is_broken = true;
-            let text =
-                format!("{} has learned {first}, and {} has learned {value}.", event.node, seen.event.node);
-            report.violated(text, [event]);
-        }
     }
 }
 
