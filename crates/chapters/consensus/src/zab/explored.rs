@@ -31,6 +31,10 @@ fn broadcast_early(state: Option<&State>, stable: &Stable) -> Option<Index> {
     (leading.epoch > 0 && next < last && is_own(last) && !is_own(next)).then_some(last)
 }
 
+fn early_sentence(node: NodeId, index: Index) -> String {
+    format!("{node} broadcasts number {index}, and has not delivered all of earlier epochs.")
+}
+
 /// Watches each leader.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PrimaryOrder {
@@ -47,9 +51,7 @@ impl Monitor<Zab> for PrimaryOrder {
         if let Some(index) = broadcast_early(seen.state, seen.stable)
             && self.told.insert(node)
         {
-            let text =
-                format!("{node} broadcasts number {index}, and has not delivered all of earlier epochs.");
-            report.violated(text, []);
+            report.violated(early_sentence(node, index), []);
         }
     }
 }
@@ -66,7 +68,7 @@ impl Explored for Zab {
     fn always(&self, world: &World<'_, Zab>) -> Result<(), Broken> {
         let early = |(node, local): &(NodeId, &Local<Zab>)| {
             let index = broadcast_early(local.state.as_ref(), &local.stable)?;
-            Some(format!("{node} broadcasts number {index}, and has not delivered all of earlier epochs."))
+            Some(early_sentence(*node, index))
         };
         match world.nodes.iter().find_map(early) {
             Some(text) => Err(Broken { property: PRIMARY_ORDER, text }),
