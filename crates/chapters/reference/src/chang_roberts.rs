@@ -7,12 +7,13 @@ use lightcone_explore::Network;
 use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::monitor::Monitor;
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
+use crate::invariant::Invariant;
 use crate::{NoParams, SOON, quiet};
 
 /// The specification. The identity of A is 1, of B 2, and so on along the ring.
@@ -170,22 +171,14 @@ impl Protocol for ChangRoberts {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ChangRoberts>>> {
-        vec![Box::new(Correct::default())]
+        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
+        vec![Box::new(Invariant::<State>::new(CORRECTNESS, check))]
     }
 
     fn promises(&self) -> Promises {
         // The specification has no faults, only steps in any order.
         Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
     }
-}
-
-/// Watches [`CORRECTNESS`].
-#[derive(Clone, Debug, Default)]
-struct Correct {
-    /// What each node last was.
-    nodes: Vec<(NodeId, State)>,
-    /// The violation already reported, to avoid duplicates.
-    said: Option<String>,
 }
 
 /// What is wrong with a leader.
@@ -203,26 +196,6 @@ fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option
         }
         _ => Some(format!("{leader} leads, and {node} does not know that it has lost.")),
     })
-}
-
-impl Monitor<ChangRoberts> for Correct {
-    fn name(&self) -> &'static str {
-        CORRECTNESS
-    }
-
-    fn observe(&mut self, seen: Seen<'_, ChangRoberts>, report: &mut Report<'_>) {
-        let node = seen.event.node;
-        self.nodes.retain(|(other, _)| *other != node);
-        let Some(state) = seen.state.filter(|_| !node.is_client()) else { return };
-        self.nodes.push((node, state.clone()));
-        let wrong = wrong(self.nodes.iter().map(|(node, state)| (*node, state)));
-        if wrong != self.said {
-            self.said.clone_from(&wrong);
-            if let Some(text) = wrong {
-                report.violated(text, []);
-            }
-        }
-    }
 }
 
 impl Explored for ChangRoberts {

@@ -6,13 +6,14 @@ use lightcone_explore::Network;
 use lightcone_kit::model::{Context, Model, Query, Searched};
 use lightcone_sim::explored::{Broken, Explored, Names, World, permuted_bits};
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::monitor::{Monitor, Report, Seen};
+use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::{Hazard, Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
+use crate::invariant::Invariant;
 use crate::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
 
 /// The specification. A is the initiator.
@@ -192,21 +193,14 @@ impl Protocol for Echo {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {
-        vec![Box::new(Family::default())]
+        let check = |servers: &[(NodeId, State)]| wrong(servers.iter().map(|(node, state)| (*node, state)));
+        vec![Box::new(Invariant::<State>::new(PARENT_CHILD, check))]
     }
 
     fn promises(&self) -> Promises {
         // The specification has no faults, only steps in any order.
         Promises::invariants(Hazards::of(&[Hazard::Pause, Hazard::Timer, Hazard::Drift]))
     }
-}
-
-/// Watches [`PARENT_CHILD`].
-#[derive(Clone, Debug, Default)]
-struct Family {
-    nodes: Vec<(NodeId, State)>,
-    /// The violation already reported, to avoid duplicates.
-    said: Option<String>,
 }
 
 /// Who is whose child without having it for a parent.
@@ -216,26 +210,6 @@ fn wrong<'a>(nodes: impl Iterator<Item = (NodeId, &'a State)> + Clone) -> Option
         let (child, _) = children.into_iter().find(|(_, child)| child.parent != Some(parent))?;
         Some(format!("{child} is {parent}'s child, and {parent} is not its parent."))
     })
-}
-
-impl Monitor<Echo> for Family {
-    fn name(&self) -> &'static str {
-        PARENT_CHILD
-    }
-
-    fn observe(&mut self, seen: Seen<'_, Echo>, report: &mut Report<'_>) {
-        let node = seen.event.node;
-        self.nodes.retain(|(other, _)| *other != node);
-        let Some(state) = seen.state.filter(|_| !node.is_client()) else { return };
-        self.nodes.push((node, state.clone()));
-        let wrong = wrong(self.nodes.iter().map(|(node, state)| (*node, state)));
-        if wrong != self.said {
-            self.said.clone_from(&wrong);
-            if let Some(text) = wrong {
-                report.violated(text, []);
-            }
-        }
-    }
 }
 
 impl Explored for Echo {

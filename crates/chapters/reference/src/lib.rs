@@ -6,6 +6,7 @@
 
 pub mod chang_roberts;
 pub mod echo;
+mod invariant;
 pub mod lamport_mutex;
 pub mod paxos_commit;
 pub mod paxos_tla;
