@@ -3,12 +3,15 @@
 use ecow::EcoString;
 use serde_json::Value;
 
+#[doc(hidden)]
+pub use crate::compat::history::*;
+
 /// What a `read` asks for that must see all that was done before it, in a system where others need not: Maelstrom's `:final? true`.
 pub const FINAL: &str = "final";
 
 /// What became of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum OpStatus {
     /// It took effect, and its client was told what it returned.
     Ok,
     /// It did not take effect.
@@ -34,10 +37,10 @@ pub struct Operation {
     /// then, where one that only failed may have compared and found something else.
     pub told: Value,
     /// What became of it.
-    pub outcome: Outcome,
+    pub outcome: OpStatus,
     /// When it began, as a place in the order in which beginnings and ends were observed.
     pub began: u32,
-    /// When its client heard that it had ended, in the same order; `None`: never ([`Outcome::Unknown`]).
+    /// When its client heard that it had ended, in the same order; `None`: never ([`OpStatus::Unknown`]).
     pub ended: Option<u32>,
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde_json::Value;
 
-use crate::history::{History, Outcome};
+use crate::history::{History, OpStatus};
 use crate::model::{Data, Model};
 use crate::verdict::Verdict;
 use crate::{objects, transactions, workloads};
@@ -58,10 +58,10 @@ impl Report {
     /// Takes back that models hold if no operation succeeded: a test in which nothing worked has shown nothing.
     pub fn doubt_if_unanswered(&mut self, history: &History) {
         let has = |outcome| history.operations.iter().any(|operation| operation.outcome == outcome);
-        if has(Outcome::Ok) {
+        if has(OpStatus::Ok) {
             return;
         }
-        let why = if has(Outcome::Fail) { "no operation succeeded" } else { "no operation was answered" };
+        let why = if has(OpStatus::Fail) { "no operation succeeded" } else { "no operation was answered" };
         for (_, verdict) in self.verdicts.iter_mut().filter(|(_, verdict)| verdict.holds() != Some(false)) {
             *verdict = Verdict::Unknown(why.to_owned());
         }

@@ -30,7 +30,10 @@ mod judge;
 mod objects;
 mod value;
 
-pub use history::{History, Operation, Outcome};
+pub use history::{History, OpStatus, Operation};
 pub use judge::{BadHistory, Budget, Question, Report, judge};
 pub use model::{Data, Model};
 pub use verdict::{Edge, Evidence, Point, Relation, Verdict};
+
+#[doc(hidden)]
+pub use self::compat::Outcome;

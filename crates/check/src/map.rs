@@ -14,6 +14,9 @@ use crate::judge::Report;
 use crate::model::Model;
 use crate::verdict::Verdict;
 
+#[doc(hidden)]
+pub use crate::compat::map::*;
+
 /// What a model is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Family {
@@ -335,7 +338,7 @@ pub enum Colour {
 
 /// A model on the map with what a report says of it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Coloured {
+pub struct ColouredNode {
     /// The model.
     pub node: &'static Node,
     /// What is known of it.
@@ -345,7 +348,7 @@ pub struct Coloured {
 }
 
 /// Puts a report on the map, in the order of [`MAP`].
-pub fn colours(report: &Report) -> Vec<Coloured> {
+pub fn colours(report: &Report) -> Vec<ColouredNode> {
     let judged = |model: Model, wanted: bool| {
         let verdict = |verdict: &Verdict| verdict.holds() == Some(wanted);
         report.verdicts.iter().any(|(other, found)| *other == model && verdict(found))
@@ -357,8 +360,8 @@ pub fn colours(report: &Report) -> Vec<Coloured> {
         let violated =
             || weaker().into_iter().find(|&model| judged(model, false)).map(|by| (Colour::Violated, by));
         match holds.or_else(violated) {
-            Some((colour, by)) => Coloured { node, colour, because: Some(by) },
-            None => Coloured { node, colour: Colour::Unknown, because: None },
+            Some((colour, by)) => ColouredNode { node, colour, because: Some(by) },
+            None => ColouredNode { node, colour: Colour::Unknown, because: None },
         }
     };
     MAP.iter().map(of).collect()

@@ -8,20 +8,20 @@
 //!
 //! JSON's objects may stand in one array as well, however that is laid out. Each is read as it is when packed with gzip, and in any
 //! encoding. A process has one open operation at most. One that ends with `info`, or never, is
-//! [`Outcome::Unknown`](crate::Outcome::Unknown): it may take effect at any later time. After `info`, its process may go on.
+//! [`OpStatus::Unknown`](crate::OpStatus::Unknown): it may take effect at any later time. After `info`, its process may go on.
 //!
 //! A name in the place of a process's number is a client too, if that begins something and hears what became of it. A nemesis does
 //! not: what it did to the system is among the [`Source::faults`]. Lines of a log that hold no operation are passed over, and
 //! [`Source::notes`] says how many there were. So is a last record that is cut short.
 
 mod atoms;
+mod builder;
 mod completions;
 mod edn;
 mod etcd;
 mod event;
 mod faults;
 mod finals;
-mod gather;
 mod gzip;
 mod json;
 mod tuples;
@@ -29,9 +29,9 @@ mod tuples;
 use std::fmt;
 
 use crate::history::History;
+use builder::HistoryBuilder;
 pub(crate) use event::is_transaction;
 pub use faults::Fault;
-use gather::Gather;
 
 /// The most text that is read, once unpacked, in bytes.
 pub const MAX_BYTES: usize = 128 << 20;
@@ -132,13 +132,13 @@ pub fn open(bytes: &[u8], format: Option<Format>) -> Result<Source, BadFile> {
     let decoded = lightcone_decode::text(&unpacked).map_err(|why| BadFile::whole(why.to_string()))?;
     let (text, mut notes) = (&*decoded.text, decoded.notes);
     let format = format.map_or_else(|| guess(text), Ok)?;
-    let mut gather = Gather::new(format);
+    let mut builder = HistoryBuilder::new(format);
     match format {
-        Format::Jsonl => notes.extend(json::read(text, &mut gather)?),
-        Format::Edn => notes.extend(edn::read(text, &mut gather)?),
-        Format::Etcd => notes.extend(etcd::read(text, &mut gather)?),
+        Format::Jsonl => notes.extend(json::read(text, &mut builder)?),
+        Format::Edn => notes.extend(edn::read(text, &mut builder)?),
+        Format::Etcd => notes.extend(etcd::read(text, &mut builder)?),
     }
-    let (file, faults, more) = gather.finish();
+    let (file, faults, more) = builder.finish();
     notes.extend(more);
     if format == Format::Etcd {
         notes.extend(finals::missing(&file.history));

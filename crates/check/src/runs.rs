@@ -31,7 +31,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::OpRecord;
 use serde_json::{Value, json};
 
-use crate::history::{FINAL, History, Operation, Outcome};
+use crate::history::{FINAL, History, OpStatus, Operation};
 use crate::model::Data;
 
 mod transactions;
@@ -82,7 +82,7 @@ pub fn history_of(session: &dyn Session, now: Key) -> RunHistory {
         let Call { id, invoked, op, ret, .. } = &mut calls[place];
         if side == Side::Ends {
             let operation = &mut run.history.operations[places[place]];
-            operation.ended = (operation.outcome != Outcome::Unknown).then_some(at as u32);
+            operation.ended = (operation.outcome != OpStatus::Unknown).then_some(at as u32);
             continue;
         }
         places[place] = run.history.operations.len();
@@ -161,7 +161,7 @@ fn operation(at: u32, process: u32, op: &str, ret: Option<&str>) -> Operation {
         _ => (verb, None, if rest.is_empty() { Value::Null } else { rest.into() }),
     };
     let outcome = outcome(ret);
-    let told = match ret.filter(|_| outcome == Outcome::Ok) {
+    let told = match ret.filter(|_| outcome == OpStatus::Ok) {
         None => Value::Null,
         Some("ok") if f == "txn" => Value::Null,
         Some("ok") => asked.clone(),
@@ -174,12 +174,12 @@ fn operation(at: u32, process: u32, op: &str, ret: Option<&str>) -> Operation {
 }
 
 /// What an answer says of an operation.
-pub fn outcome(ret: Option<&str>) -> Outcome {
+pub fn outcome(ret: Option<&str>) -> OpStatus {
     let word = ret.map(|text| text.split_once(':').map_or(text, |(word, _)| word));
     match word {
-        None | Some("no answer") => Outcome::Unknown,
-        Some("failed" | "refused" | "aborted") => Outcome::Fail,
-        Some(_) => Outcome::Ok,
+        None | Some("no answer") => OpStatus::Unknown,
+        Some("failed" | "refused" | "aborted") => OpStatus::Fail,
+        Some(_) => OpStatus::Ok,
     }
 }
 
@@ -197,7 +197,7 @@ pub fn data(history: &History) -> Option<Data> {
         steps.any(|step| step[0] == name)
     };
     let has_steps = |operation: &Operation| crate::read::is_transaction(&operation.asked);
-    let reads = || history.operations.iter().filter(|read| read.f == "read" && read.outcome == Outcome::Ok);
+    let reads = || history.operations.iter().filter(|read| read.f == "read" && read.outcome == OpStatus::Ok);
     let is_set = |read: &Operation| crate::value::elements(&read.told).is_some();
     // Nothing was written, so a register would return nil.
     let has_only_reads = reads().next().is_some() && history.operations.iter().all(|read| read.f == "read");

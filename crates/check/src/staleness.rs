@@ -10,11 +10,14 @@ use std::collections::BTreeMap;
 use ecow::EcoString;
 use serde_json::Value;
 
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
+
+#[doc(hidden)]
+pub use crate::compat::staleness::*;
 
 /// A read that was answered, and how old its answer was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Aged {
+pub struct ReadAge {
     /// The read, as a place in [`History::operations`].
     pub read: u32,
     /// How many newer writes of the key had ended when it began. 0: it was fresh.
@@ -25,17 +28,17 @@ pub struct Aged {
 
 /// The age of every answered read of a history of registers in which no value is written to a key twice. A read of a value that
 /// nobody wrote is left out.
-pub fn ages(history: &History) -> Vec<Aged> {
+pub fn ages(history: &History) -> Vec<ReadAge> {
     let mut writes: BTreeMap<Option<&EcoString>, Vec<&Operation>> = BTreeMap::new();
     for operation in &history.operations {
-        if matches!(&*operation.f, "write" | "put") && operation.outcome != Outcome::Fail {
+        if matches!(&*operation.f, "write" | "put") && operation.outcome != OpStatus::Fail {
             writes.entry(operation.key.as_ref()).or_default().push(operation);
         }
     }
     let time = |place: u32| history.times.get(place as usize).copied().flatten();
     let mut ages = Vec::new();
     for (place, read) in history.operations.iter().enumerate() {
-        if !matches!(&*read.f, "read" | "get") || read.outcome != Outcome::Ok {
+        if !matches!(&*read.f, "read" | "get") || read.outcome != OpStatus::Ok {
             continue;
         }
         let of_key = writes.get(&read.key.as_ref()).map_or(&[][..], Vec::as_slice);
@@ -48,7 +51,7 @@ pub fn ages(history: &History) -> Vec<Aged> {
         let last = known().filter_map(|write| write.ended).max();
         let after =
             last.and_then(time).zip(time(read.began)).map(|(ended, began)| began.saturating_sub(ended));
-        ages.push(Aged { read: place as u32, versions: newer.count() as u32, after });
+        ages.push(ReadAge { read: place as u32, versions: newer.count() as u32, after });
     }
     ages
 }
@@ -66,7 +69,7 @@ pub struct Window {
 
 /// Reads by how long after the last write they began, in windows of equal width in ns, those without any left out. The share of stale ones in
 /// a window is what is left to 1 of t-visibility (Bailis et al. 2012, §2.2): how likely a read that begins t after a write does not see it.
-pub fn windows(ages: &[Aged], width: u64) -> Vec<Window> {
+pub fn windows(ages: &[ReadAge], width: u64) -> Vec<Window> {
     let width = width.max(1);
     let mut windows: BTreeMap<u64, Window> = BTreeMap::new();
     for aged in ages {
@@ -85,7 +88,7 @@ mod tests {
 
     #[test]
     fn the_longer_ago_a_write_was_the_fewer_reads_miss_it() {
-        let aged = |(versions, after)| Aged { read: 0, versions, after };
+        let aged = |(versions, after)| ReadAge { read: 0, versions, after };
         let ages = [(1, Some(3)), (0, Some(9)), (0, Some(25)), (0, None)].map(aged);
         let window = |(from, reads, stale)| Window { from, reads, stale };
         assert_eq!(windows(&ages, 10), [(0, 2, 1), (20, 1, 0)].map(window));
@@ -101,7 +104,7 @@ mod tests {
             key: Some("x".into()),
             asked: if read { Value::Null } else { value.clone() },
             told: value,
-            outcome: Outcome::Ok,
+            outcome: OpStatus::Ok,
             began,
             ended: Some(ended),
         }
@@ -131,6 +134,6 @@ mod tests {
             operation("read", 1.into(), 4, 5),
         ];
         let history = History { operations, processes: vec!["c1".into()], times: vec![None; 7] };
-        assert_eq!(ages(&history), [Aged { read: 2, versions: 0, after: None }]);
+        assert_eq!(ages(&history), [ReadAge { read: 2, versions: 0, after: None }]);
     }
 }

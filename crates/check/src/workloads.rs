@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ecow::EcoString;
 use serde_json::Value;
 
-use crate::history::{FINAL, History, Operation, Outcome};
+use crate::history::{FINAL, History, OpStatus, Operation};
 use crate::judge::{BadHistory, Question, Report};
 use crate::linear::objects::{shown, text, unknown, whole};
 use crate::model::Data;
@@ -98,7 +98,7 @@ fn reads<'h>(history: &'h History, others: &[&str]) -> Result<Vec<(usize, &'h Op
     let mut reads = Vec::new();
     for (at, operation) in history.operations.iter().enumerate() {
         if operation.f == "read" {
-            reads.extend((operation.outcome == Outcome::Ok).then_some((at, operation)));
+            reads.extend((operation.outcome == OpStatus::Ok).then_some((at, operation)));
         } else if !others.contains(&&*operation.f) {
             let known = format!("`read` and `{}`", others.join("`, `"));
             return Err(wrong(Some(operation), unknown(&operation.f, &known)));
@@ -138,11 +138,11 @@ fn counter(history: &History, initial: Option<&Value>) -> Result<Verdict, BadHis
     let mut ended = BTreeMap::new();
     for add in history.operations.iter().filter(|add| add.f == "add") {
         let added = number(Some(add), &add.asked)?;
-        if add.outcome == Outcome::Fail {
+        if add.outcome == OpStatus::Fail {
             continue;
         }
         *begun.entry(add.began).or_insert(0) += added;
-        if let Some(end) = add.ended.filter(|_| add.outcome == Outcome::Ok) {
+        if let Some(end) = add.ended.filter(|_| add.outcome == OpStatus::Ok) {
             *ended.entry(end).or_insert(0) += added;
         }
     }
@@ -172,17 +172,17 @@ const MOST_RANGES: usize = 10_000;
 /// have been added. (Maelstrom's workload `pn-counter` has this rule.)
 fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
     let mut adds = Vec::new();
-    for add in history.operations.iter().filter(|add| add.f == "add" && add.outcome != Outcome::Fail) {
+    for add in history.operations.iter().filter(|add| add.f == "add" && add.outcome != OpStatus::Fail) {
         adds.push((add, number(Some(add), &add.asked)?));
     }
     let finals = history
         .operations
         .iter()
         .enumerate()
-        .filter(|(_, read)| is_final(read) && read.outcome == Outcome::Ok);
+        .filter(|(_, read)| is_final(read) && read.outcome == OpStatus::Ok);
     for (at, read) in finals {
         let result = number(Some(read), &read.told)?;
-        let is_sure = |add: &Operation| add.outcome == Outcome::Ok && add.is_before(read);
+        let is_sure = |add: &Operation| add.outcome == OpStatus::Ok && add.is_before(read);
         let may_be = |add: &Operation| !is_sure(add) && read.ended.is_none_or(|ended| add.began < ended);
         let sure: i128 =
             initial + adds.iter().filter(|(add, _)| is_sure(add)).map(|(_, added)| added).sum::<i128>();
@@ -334,7 +334,7 @@ fn whole_set(
     let is_add = |operation: &Operation| operation.f == "add" || operation.f == "broadcast";
     let adds = || history.operations.iter().enumerate().filter(|(_, operation)| is_add(operation));
     let lost = |&(_, add): &(usize, &Operation)| {
-        add.outcome == Outcome::Ok && add.is_before(read) && !there.contains(&identity(&add.asked))
+        add.outcome == OpStatus::Ok && add.is_before(read) && !there.contains(&identity(&add.asked))
     };
     if let Some((lost, add)) = adds().find(lost) {
         let notation = Notation::of(history);
@@ -374,7 +374,7 @@ fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
     let mut written = BTreeSet::new();
     let mut groups: BTreeMap<Vec<EcoString>, Vec<Snapshot>> = BTreeMap::new();
     for (at, operation) in history.operations.iter().enumerate() {
-        let has_result = operation.outcome == Outcome::Ok && operation.told.is_array();
+        let has_result = operation.outcome == OpStatus::Ok && operation.told.is_array();
         let steps = steps(operation, if has_result { &operation.told } else { &operation.asked })?;
         if let [(true, key, _)] = &steps[..] {
             if !written.insert(key.clone()) {
@@ -385,7 +385,7 @@ fn long_fork(history: &History) -> Result<Verdict, BadHistory> {
         } else if steps.iter().any(|&(is_write, ..)| is_write) {
             let text = "a transaction of this workload writes one key or reads several".to_owned();
             return Err(wrong(Some(operation), text));
-        } else if operation.outcome == Outcome::Ok {
+        } else if operation.outcome == OpStatus::Ok {
             let found: BTreeMap<EcoString, Value> =
                 steps.into_iter().map(|(_, key, value)| (key, value)).collect();
             groups.entry(found.keys().cloned().collect()).or_default().push((at, found));

@@ -4,7 +4,7 @@ use std::io;
 
 use serde_json::{Value, json};
 
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 
 /// What stands at a place of the order in which things were observed.
 #[derive(Clone, Copy)]
@@ -63,7 +63,7 @@ fn write_lines(history: &History, name: &dyn Fn(usize) -> Value, to: &mut dyn io
                 let operation = &history.operations[place];
                 open[operation.process as usize].take_if(|open| *open == place);
                 let (kind, value) = match operation.outcome {
-                    Outcome::Fail => ("fail", &operation.asked),
+                    OpStatus::Fail => ("fail", &operation.asked),
                     _ => ("ok", &operation.told),
                 };
                 (at as u64, place, kind, value)

@@ -1,7 +1,7 @@
 //! Histories as people bring them: in whatever notation, one history is one history.
 
 use lightcone_check::read::{self, Source};
-use lightcone_check::{Data, History, Model, Outcome, Question, judge, runs, write};
+use lightcone_check::{Data, History, Model, OpStatus, Question, judge, runs, write};
 use serde_json::{Value, json};
 
 fn open(text: &str) -> Source {
@@ -157,7 +157,7 @@ fn clients_may_have_names_and_whole_numbers_any_form() {
     );
     let History { processes, operations, times } = &named.file.history;
     assert_eq!((&processes[0][..], &processes[1][..], operations.len()), ("ada", "2", 2));
-    assert_eq!((operations[0].outcome, times[0]), (Outcome::Unknown, None));
+    assert_eq!((operations[0].outcome, times[0]), (OpStatus::Unknown, None));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::io::Write;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use lightcone_check::read::{self, Format};
-use lightcone_check::{Budget, Data, History, Outcome, Question, judge, runs, write};
+use lightcone_check::{Budget, Data, History, OpStatus, Question, judge, runs, write};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
@@ -81,8 +81,8 @@ fn one_history_is_the_same_in_three_formats() {
     let expected = history(JSONL);
     let [write, cas, read] = &expected.operations[..] else { panic!("{expected:?}") };
     assert_eq!((write.f.as_str(), &write.asked, write.began, write.ended), ("write", &json!(1), 0, Some(2)));
-    assert_eq!((&cas.asked, cas.outcome, cas.ended), (&json!([1, 2]), Outcome::Unknown, None));
-    assert_eq!((read.index, read.outcome, &read.told), (3, Outcome::Ok, &json!(2)));
+    assert_eq!((&cas.asked, cas.outcome, cas.ended), (&json!([1, 2]), OpStatus::Unknown, None));
+    assert_eq!((read.index, read.outcome, &read.told), (3, OpStatus::Ok, &json!(2)));
     assert_eq!(expected.times, [Some(5), None, None, None, None, None]);
     assert_eq!(history(EDN), expected);
     assert_eq!(history(&format!("[{EDN}]")), expected, "all in one vector");
@@ -238,12 +238,12 @@ fn what_is_written_is_read_as_the_same_history() {
 }
 
 /// Files like those that people have, but for what chance does to them.
-struct Spoiler {
+struct FileMutator {
     chance: Xoshiro256PlusPlus,
     good: Vec<Vec<u8>>,
 }
 
-impl Spoiler {
+impl FileMutator {
     /// What stands in histories, and what breaks readers.
     const WORDS: [&str; 28] = [
         "{",
@@ -346,7 +346,7 @@ fn spoiled_files_are_read_or_refused_in_a_sentence() {
     for file in &good {
         assert!(read::history(file, None).is_ok(), "{}", String::from_utf8_lossy(file));
     }
-    let mut spoiler = Spoiler { chance: Xoshiro256PlusPlus::seed_from_u64(6), good };
+    let mut spoiler = FileMutator { chance: Xoshiro256PlusPlus::seed_from_u64(6), good };
     let all: Vec<Data> = Data::all().collect();
     let budget = Budget { steps: 200, bytes: 1 << 20 };
     let (mut refused, mut judged) = (0, 0);

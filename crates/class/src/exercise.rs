@@ -1,7 +1,7 @@
 //! An exercise: a sketch, a question, and blanks that mark themselves.
 
 use lightcone_diagram::{Flow, Scene, Sheet, Stamps, Theme, TimeScale, View, svg_on};
-use lightcone_formats::picture::{Laid, Picture, Size};
+use lightcone_formats::picture::{Picture, PictureLayout, Size};
 use lightcone_labs::{ExerciseKind, Practice, Room, end};
 use lightcone_sim::session::Session;
 use rand::{Rng, SeedableRng};
@@ -159,19 +159,19 @@ impl Exercise {
     }
 
     fn picture_in(&self, room: Room, is_solved: bool, theme: Theme) -> (String, (f64, f64)) {
-        let Some((scene, laid)) = self.laid(is_solved, room) else { return Default::default() };
-        (svg_on(&scene, theme, (0.0, laid.length()), Some(laid.size())), laid.size())
+        let Some((scene, layout)) = self.layout(is_solved, room) else { return Default::default() };
+        (svg_on(&scene, theme, (0.0, layout.length()), Some(layout.size())), layout.size())
     }
 
     /// The sketch's shapes in a room, and the part of the time axis that they cover.
     pub fn shapes(&self, is_solved: bool, room: Room) -> Option<(Scene, (f64, f64))> {
-        let (scene, laid) = self.laid(is_solved, room)?;
-        let (width, height) = Sheet::of(&scene, (0.0, laid.length()), None).size;
+        let (scene, layout) = self.layout(is_solved, room)?;
+        let (width, height) = Sheet::of(&scene, (0.0, layout.length()), None).size;
         let spare = if room.flow == Flow::LeftToRight { room.width - width } else { room.height - height };
-        Some((scene, (0.0, laid.length() + spare)))
+        Some((scene, (0.0, layout.length() + spare)))
     }
 
-    fn laid(&self, is_solved: bool, room: Room) -> Option<(Scene, Laid)> {
+    fn layout(&self, is_solved: bool, room: Room) -> Option<(Scene, PictureLayout)> {
         let text = if is_solved { self.sketch.replace(causality::ASKING, "") } else { self.sketch.clone() };
         let session = run(&text)?;
         let stamps = match self.kind {
@@ -188,11 +188,11 @@ impl Exercise {
             ..View::default()
         };
         let size = Size::Box(room.width as u32, room.height as u32);
-        let laid = Picture { view, size, theme: Theme::Auto, from: None, to: None }.lay(&*session);
-        let (mut scene, _) = laid.shapes(&*session, end(&*session));
+        let layout = Picture { view, size, theme: Theme::Auto, from: None, to: None }.lay(&*session);
+        let (mut scene, _) = layout.shapes(&*session, end(&*session));
         // An exercise has no playhead.
         scene.layers.retain(|layer| layer.name != "now");
-        Some((scene, laid))
+        Some((scene, layout))
     }
 }
 

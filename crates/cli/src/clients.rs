@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_check::read::{self, Fault, Source};
-use lightcone_check::{History, Operation, Outcome};
+use lightcone_check::{History, OpStatus, Operation};
 use lightcone_formats::import::Kind;
 use lightcone_formats::link::Document;
 use lightcone_sim::recorded::{self, LoggedEvent, Recording, Span};
@@ -137,10 +137,10 @@ fn call(operation: &Operation) -> String {
 /// `write x 1: ok`
 fn answer(operation: &Operation) -> String {
     let result = match operation.outcome {
-        Outcome::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),
-        Outcome::Ok => operation.told.to_string(),
-        Outcome::Fail => "failed".to_owned(),
-        Outcome::Unknown => "nobody knows".to_owned(),
+        OpStatus::Ok if operation.told.is_null() || operation.told == operation.asked => "ok".to_owned(),
+        OpStatus::Ok => operation.told.to_string(),
+        OpStatus::Fail => "failed".to_owned(),
+        OpStatus::Unknown => "nobody knows".to_owned(),
     };
     format!("{}: {result}", call(operation))
 }

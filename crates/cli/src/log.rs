@@ -6,13 +6,15 @@ use std::io::{self, Read};
 
 use flate2::read::MultiGzDecoder;
 use lightcone_decode::Text;
-use lightcone_formats::import::{self, BadTrace, Kind, MAX_LOG, Opened, Outside, Parser, Reading, Recorded};
+use lightcone_formats::import::{
+    self, BadTrace, ExternalTrace, ImportedRun, Kind, MAX_LOG, Parser, Reading, Recorded,
+};
 use lightcone_formats::link::Document;
 use lightcone_sim::recorded;
 
 use crate::args::{LogArgs, SourceArgs};
 use crate::failure::{Code, Failure};
-use crate::memory::{self, Room};
+use crate::memory::{self, MemoryLimits};
 use crate::{Streams, clients};
 
 /// The text of a log may take so many percent of the free memory: it is copied, and its events take more than it does.
@@ -56,12 +58,13 @@ pub(crate) fn document(
 }
 
 /// A trace as a run, if there is memory for that.
-pub(crate) fn opened(trace: &Outside, title: &str) -> Result<Result<Opened, BadTrace>, Failure> {
-    let room = Room::new(EVENTS_SHARE);
-    if (trace.events().len() + trace.messages().len()) as u64 * ORDERING > Room::new(100).left() {
+pub(crate) fn opened(trace: &ExternalTrace, title: &str) -> Result<Result<ImportedRun, BadTrace>, Failure> {
+    let memory_limits = MemoryLimits::new(EVENTS_SHARE);
+    if (trace.events().len() + trace.messages().len()) as u64 * ORDERING > MemoryLimits::new(100).left() {
         return Err(out_of_memory());
     }
-    memory::finish(import::opened(trace, title, &async || room.pause().await)).ok_or_else(out_of_memory)
+    memory::finish(import::opened(trace, title, &async || memory_limits.pause().await))
+        .ok_or_else(out_of_memory)
 }
 
 /// Whether so many bytes hold a copy of a text and its largest record. Readers of JSON parse a record without a pause.
@@ -152,8 +155,8 @@ impl<'a> Log<'a> {
         let parser = parser.transpose().map_err(|bad| Failure::BadInput(format!("--parser: {bad}")))?;
         let reading = Reading::new(self.kind, parser);
         let mut reading = if args.skip_contradictions { reading.without_contradictions() } else { reading };
-        let room = Room::new(EVENTS_SHARE);
-        if !fits(self.kind, &self.text, Room::new(90).left()) {
+        let memory_limits = MemoryLimits::new(EVENTS_SHARE);
+        if !fits(self.kind, &self.text, MemoryLimits::new(90).left()) {
             return Err(out_of_memory());
         }
         let read = memory::finish(async {
@@ -163,9 +166,9 @@ impl<'a> Log<'a> {
                 let piece;
                 (piece, rest) = rest.split_at(end.unwrap_or(rest.len()));
                 reading.push(piece)?;
-                room.pause().await;
+                memory_limits.pause().await;
             }
-            reading.finish(&async || room.pause().await).await
+            reading.finish(&async || memory_limits.pause().await).await
         });
         let read = read.ok_or_else(out_of_memory)?;
         read.map_err(|bad| {
@@ -200,7 +203,7 @@ impl<'a> Log<'a> {
 
 /// All that a file has, unpacked if it is packed, as text.
 pub(crate) fn text(from: &mut dyn Read) -> io::Result<Text<'static>> {
-    let most = Room::new(TEXT_SHARE).left().min(MAX_LOG);
+    let most = MemoryLimits::new(TEXT_SHARE).left().min(MAX_LOG);
     let (mut mark, mut bytes) = (Vec::new(), Vec::new());
     from.take(GZIP.len() as u64).read_to_end(&mut mark)?;
     let all = mark.as_slice().chain(from);

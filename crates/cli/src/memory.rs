@@ -7,23 +7,23 @@ use std::task::{Context, Poll, Waker};
 
 /// The limits on this process's memory, in bytes.
 #[derive(Clone, Copy)]
-pub(crate) struct Room {
+pub(crate) struct MemoryLimits {
     /// Of memory in use: by what is free on the machine and in its container.
     resident: Option<u64>,
     /// Of addresses: `ulimit -v`.
     addresses: Option<u64>,
 }
 
-impl Room {
+impl MemoryLimits {
     /// So many percent of what is free.
-    pub(crate) fn new(percent: u64) -> Room {
+    pub(crate) fn new(percent: u64) -> MemoryLimits {
         let free =
             [kilobytes("/proc/meminfo", "MemAvailable:"), free_in_container()].into_iter().flatten().min();
         let limit =
             |taken: Option<u64>, free: Option<u64>| Some(taken?.saturating_add(free? / 100 * percent));
         let (mapped, most) = (resident("VmSize:"), number("/proc/self/limits", "Max address space"));
         let unmapped = most.zip(mapped).map(|(most, mapped)| most.saturating_sub(mapped));
-        Room { resident: limit(resident("VmRSS:"), free), addresses: limit(mapped, unmapped) }
+        MemoryLimits { resident: limit(resident("VmRSS:"), free), addresses: limit(mapped, unmapped) }
     }
 
     /// How many bytes are left.
@@ -48,7 +48,7 @@ impl Room {
     }
 }
 
-/// Does work that pauses with [`Room::pause`]; `None`: memory ran out.
+/// Does work that pauses with [`MemoryLimits::pause`]; `None`: memory ran out.
 pub(crate) fn finish<T>(work: impl Future<Output = T>) -> Option<T> {
     match pin!(work).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(done) => Some(done),

@@ -13,7 +13,7 @@ use lightcone_sim::time::Ns;
 
 use crate::args::Budget;
 use crate::failure::{Code, Failure};
-use crate::memory::Room;
+use crate::memory::MemoryLimits;
 use crate::source::Source;
 
 /// A run may take so many percent of the free memory. Its lists double when they grow, and many do so at once.
@@ -46,7 +46,7 @@ impl<'a> Simulation<'a> {
             // The seal may be of a later moment.
             (document.scenario.until, document.sealed) = (until, None);
         }
-        let (room, mut left, mut is_full) = (Room::new(SHARE), budget.max_events, false);
+        let (memory_limits, mut left, mut is_full) = (MemoryLimits::new(SHARE), budget.max_events, false);
         let progress = loop {
             let portion = left.min(PORTION);
             let progress = session.run_until(document.scenario.until, portion);
@@ -54,7 +54,7 @@ impl<'a> Simulation<'a> {
             if progress == Progress::Done || left == 0 {
                 break progress;
             }
-            is_full = room.is_full();
+            is_full = memory_limits.is_full();
             if is_full {
                 break progress;
             }
@@ -68,7 +68,7 @@ impl<'a> Simulation<'a> {
         let trace = self.session.trace();
         let messages: usize = trace.lanes().map(|(_, lane)| lane.messages.len()).sum();
         let bytes = trace.order().len() as u64 * per_event + messages as u64 * per_message;
-        if bytes > Room::new(100).left() { Err(self.out_of_memory(to)) } else { Ok(()) }
+        if bytes > MemoryLimits::new(100).left() { Err(self.out_of_memory(to)) } else { Ok(()) }
     }
 
     fn out_of_memory(&self, to: &str) -> Failure {

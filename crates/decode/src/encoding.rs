@@ -10,7 +10,7 @@ const WINDOW: usize = 1 << 16;
 
 /// Bytes that become letters. A letter may begin in one piece and end in the next.
 #[derive(Debug)]
-pub(crate) struct Letters {
+pub(crate) struct CharDecoder {
     how: Decoding,
     /// Bytes that wait for more.
     rest: Vec<u8>,
@@ -42,9 +42,9 @@ impl Decoding {
     }
 }
 
-impl Letters {
+impl CharDecoder {
     /// Those of a text that begins so, and how long the mark at its beginning is.
-    pub fn of(head: &[u8]) -> Result<(Letters, usize), NotText> {
+    pub fn of(head: &[u8]) -> Result<(CharDecoder, usize), NotText> {
         let marked = Encoding::for_bom(head);
         let how = match marked {
             Some((encoding, _)) if encoding == UTF_16LE || encoding == UTF_16BE => {
@@ -57,7 +57,7 @@ impl Letters {
             },
         };
         let letters =
-            Letters { how, rest: Vec::new(), lines: 0, is_surely_utf8: marked.is_some(), strays: None };
+            CharDecoder { how, rest: Vec::new(), lines: 0, is_surely_utf8: marked.is_some(), strays: None };
         Ok((letters, marked.map_or(0, |(_, length)| length)))
     }
 

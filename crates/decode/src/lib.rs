@@ -22,7 +22,7 @@ mod refused;
 
 use std::borrow::Cow;
 
-use crate::encoding::Letters;
+use crate::encoding::CharDecoder;
 use crate::escapes::Escapes;
 use crate::lines::Ends;
 pub use crate::refused::NotText;
@@ -84,7 +84,7 @@ const HEAD: usize = 1 << 16;
 pub struct Decoder {
     /// What came before anything was known.
     head: Vec<u8>,
-    letters: Option<Letters>,
+    letters: Option<CharDecoder>,
     ends: Ends,
     escapes: Escapes,
 }
@@ -106,12 +106,12 @@ impl Decoder {
 
     /// What was guessed, and what was lost.
     pub fn notes(&self) -> Vec<String> {
-        self.letters.iter().flat_map(Letters::notes).collect()
+        self.letters.iter().flat_map(CharDecoder::notes).collect()
     }
 
     fn begin(&mut self, is_all: bool) -> Result<String, NotText> {
         let head = std::mem::take(&mut self.head);
-        let (letters, mark) = Letters::of(&head)?;
+        let (letters, mark) = CharDecoder::of(&head)?;
         self.letters = Some(letters);
         Ok(self.decode(&head[mark..], is_all))
     }

@@ -8,9 +8,10 @@ pub use crate::base::{scene, view};
 pub use crate::content::stamps::{
     ClockFormatter as Teller, can_format as can_tell, format_logical_clock as tell_ghosts,
 };
-use crate::content::two::{Side, Two};
+use crate::content::two::{RunPair, Side};
 use crate::layout::Layout;
 use crate::layout::overlay::Overlay;
+pub use crate::layout::walk::Direction as Way;
 
 impl Layout {
     #[doc(hidden)]
@@ -21,7 +22,7 @@ impl Layout {
 
 impl Overlay {
     #[doc(hidden)]
-    pub fn tell(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
+    pub fn tell(&self, two: RunPair<'_>, side: Side, mark: Selected, until: Key) -> String {
         self.describe(two, side, mark, until)
     }
 }

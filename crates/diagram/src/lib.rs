@@ -31,7 +31,7 @@ pub use content::status::clock_words;
 pub use content::{critical, differences, focus, groups, search, slower, table};
 pub use layout::Layout;
 pub use layout::bar_scale::Scale;
-pub use layout::walk::Way;
+pub use layout::walk::Direction;
 pub use shapes::cluster::{Cluster, cluster};
 pub use shapes::flaws::{Flaw, flaws};
 pub use shapes::overview::strip::{Strip, strip};

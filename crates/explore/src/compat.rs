@@ -2,7 +2,7 @@
 //!
 //! Each module here holds the old names of the module that it is named after, which exports them.
 
-pub use crate::Intervention as Deed;
+pub use crate::{Counterexample as Found, Growth as Growing, Intervention as Deed};
 
 pub mod linear {
     pub use crate::linear::ClientEvent as Seen;
@@ -10,4 +10,8 @@ pub mod linear {
 
 pub mod story {
     pub use crate::story::ReplayError as Untold;
+}
+
+pub mod valency {
+    pub use crate::valency::AdversaryStuck as AtAnEnd;
 }

@@ -40,9 +40,11 @@ pub use self::assumptions::{
 };
 pub use self::choice::{Choice, Intervention};
 #[doc(hidden)]
-pub use self::compat::Deed;
+pub use self::compat::{Deed, Found, Growing};
 pub use self::played::Runs;
-pub use self::search::{AnySearch, Found, Growing, Limits, Order, Progress, Report, Search, Strategy, WALK};
+pub use self::search::{
+    AnySearch, Counterexample, Growth, Limits, Order, Progress, Report, Search, Strategy, WALK,
+};
 pub use self::space::{AnySpace, NEVER_STUCK, Space, TooBig, supports};
 pub use self::start::{AnyStart, Start};
 pub use self::typed::AnyModel;

@@ -8,30 +8,30 @@
 use lightcone_sim::explored::{Broken, Explored};
 
 use crate::choice::{Choice, Intervention, Move};
-use crate::search::Found;
+use crate::search::Counterexample;
 use crate::space::{Batch, NEVER_STUCK, Space, StateSpace};
 
 /// What was found, as short as it can be and in causal order.
-pub fn minimised<P: Explored>(space: &mut Space<P>, found: &Found) -> Found {
+pub fn minimised<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     minimise(space.states_mut(), found)
 }
 
-pub(crate) fn minimise(space: &mut StateSpace, found: &Found) -> Found {
+pub(crate) fn minimise(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
     let short = shorten(space, found);
     order(space, &short)
 }
 
 /// The same with all deeds dropped that it does not need: no single one can be left out of what remains.
-pub fn shortened<P: Explored>(space: &mut Space<P>, found: &Found) -> Found {
+pub fn shortened<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     shorten(space.states_mut(), found)
 }
 
 /// The same with each deed put behind those that it depends on, as near as can be to the one that led to it.
-pub fn in_causal_order<P: Explored>(space: &mut Space<P>, found: &Found) -> Found {
+pub fn in_causal_order<P: Explored>(space: &mut Space<P>, found: &Counterexample) -> Counterexample {
     order(space.states_mut(), found)
 }
 
-fn shorten(space: &mut StateSpace, found: &Found) -> Found {
+fn shorten(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
     let Some(mut best) = again(space, found, &found.path) else { return found.clone() };
     let mut size = best.path.len().div_ceil(2);
     while size > 0 {
@@ -51,9 +51,9 @@ fn shorten(space: &mut StateSpace, found: &Found) -> Found {
     best
 }
 
-fn order(space: &mut StateSpace, found: &Found) -> Found {
+fn order(space: &mut StateSpace, found: &Counterexample) -> Counterexample {
     let Some((moves, _)) = play(space, found, &found.path) else { return found.clone() };
-    let touched: Vec<Touched> = moves.iter().map(|&led| Touched::by(space, led)).collect();
+    let touched: Vec<Footprint> = moves.iter().map(|&led| Footprint::by(space, led)).collect();
     let depends = |later: usize, on: usize| on < later && touched[later].meets(&touched[on]);
     let mut order: Vec<usize> = Vec::new();
     while order.len() < moves.len() {
@@ -75,13 +75,13 @@ fn order(space: &mut StateSpace, found: &Found) -> Found {
 }
 
 /// Does deeds again, those that cannot be done left out, until the same property breaks. `None`: it does not.
-fn again(space: &mut StateSpace, found: &Found, deeds: &[Choice]) -> Option<Found> {
+fn again(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Option<Counterexample> {
     let (moves, text) = play(space, found, deeds)?;
     let path = moves.into_iter().map(|led| space.choice(led)).collect();
-    Some(Found { path, text, ..found.clone() })
+    Some(Counterexample { path, text, ..found.clone() })
 }
 
-fn play(space: &mut StateSpace, found: &Found, deeds: &[Choice]) -> Option<(Vec<Move>, String)> {
+fn play(space: &mut StateSpace, found: &Counterexample, deeds: &[Choice]) -> Option<(Vec<Move>, String)> {
     let mut initial = space.initial();
     if found.start >= initial.len() {
         return None;
@@ -106,7 +106,7 @@ fn play(space: &mut StateSpace, found: &Found, deeds: &[Choice]) -> Option<(Vec<
 }
 
 /// What a deed has to do with.
-struct Touched {
+struct Footprint {
     /// The node that does it, or that it befalls; `None`: all.
     place: Option<usize>,
     /// Whether it befalls no node at all, but a message alone.
@@ -115,8 +115,8 @@ struct Touched {
     messages: Vec<u32>,
 }
 
-impl Touched {
-    fn by(space: &StateSpace, led: Move) -> Touched {
+impl Footprint {
+    fn by(space: &StateSpace, led: Move) -> Footprint {
         let place_of = |node| space.tables.nodes.index(node);
         let lie = match led.deed {
             Intervention::Lie(_, lie) => Some(lie),
@@ -141,11 +141,11 @@ impl Touched {
         messages.extend(led.outcome.into_iter().flat_map(|outcome| space.tables.sends(outcome)));
         let is_of_message =
             matches!(led.deed, Intervention::Drop(_) | Intervention::Duplicate(_) | Intervention::Lie(..));
-        Touched { place, is_of_message, messages }
+        Footprint { place, is_of_message, messages }
     }
 
-    fn meets(&self, other: &Touched) -> bool {
-        let is_of_all = |touched: &Touched| touched.place.is_none() && !touched.is_of_message;
+    fn meets(&self, other: &Footprint) -> bool {
+        let is_of_all = |touched: &Footprint| touched.place.is_none() && !touched.is_of_message;
         is_of_all(self)
             || is_of_all(other)
             || (self.place.is_some() && self.place == other.place)

@@ -26,7 +26,7 @@ pub(crate) struct Traits {
 }
 
 /// How a step came out.
-pub(crate) struct Stepped {
+pub(crate) struct StepEffects {
     /// The node as it then is.
     pub local: u32,
     /// What was sent, in order.
@@ -40,10 +40,10 @@ pub(crate) struct Stepped {
     pub effects_in_all: u32,
 }
 
-impl Stepped {
+impl StepEffects {
     /// A step that has done nothing so far.
-    pub fn new(answers: &Answers, effects_in_all: u32) -> Stepped {
-        Stepped {
+    pub fn new(answers: &Answers, effects_in_all: u32) -> StepEffects {
+        StepEffects {
             local: 0,
             sends: Vec::new(),
             replies: 0,
@@ -70,7 +70,7 @@ pub(crate) struct Step {
 
 /// A state of the whole system, as far as a property sees it.
 #[derive(Debug)]
-pub(crate) struct Whole<'a> {
+pub(crate) struct SystemState<'a> {
     /// Each node's state.
     pub locals: &'a [u32],
     /// All that has been so once.
@@ -95,31 +95,31 @@ pub(crate) trait Model: Any + Send + Sync {
     fn local_in(&mut self, tables: &mut Tables, run: &dyn Session, node: NodeId) -> Option<u32>;
 
     /// The number of a message of a run.
-    fn letter_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32>;
+    fn envelope_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32>;
 
     /// A node takes a step.
-    fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> Stepped;
+    fn step(&mut self, tables: &mut Tables, step: Step, answers: Answers) -> StepEffects;
 
     /// Something befalls a node in which it has no part: a crash, or a tick of its clocks.
     fn befall(&mut self, tables: &mut Tables, place: usize, local: u32, what: Input) -> u32;
 
     /// Whether a node takes a message now.
-    fn takes(&self, place: usize, local: u32, letter: u32) -> bool;
+    fn takes(&self, place: usize, local: u32, envelope: u32) -> bool;
 
     /// Whether a message may still arrive at a node in this state.
-    fn may_arrive(&self, place: usize, local: u32, letter: u32) -> bool;
+    fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool;
 
     /// Whether a node sees at once what is sent to it.
     fn sees_at_once(&self, node: NodeId) -> bool;
 
     /// What is wrong with a state: of one property, or of all.
-    fn always(&self, property: Option<&str>, whole: &Whole<'_>) -> Option<Broken>;
+    fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken>;
 
     /// What is wrong with a step from one state to another.
-    fn between(&self, before: &Whole<'_>, after: &Whole<'_>) -> Option<Broken>;
+    fn between(&self, before: &SystemState<'_>, after: &SystemState<'_>) -> Option<Broken>;
 
     /// Whether nothing is left to do where nothing can happen any more.
-    fn may_end(&self, whole: &Whole<'_>) -> bool;
+    fn may_end(&self, whole: &SystemState<'_>) -> bool;
 
     /// Whether no property can tell two states of a node apart.
     fn looks_alike(&self, one: u32, other: u32) -> bool;
@@ -128,13 +128,13 @@ pub(crate) trait Model: Any + Send + Sync {
     fn perform(&mut self, tables: &mut Tables, contents: &mut Contents, op: usize) -> u32;
 
     /// The numbers in a message that somebody could lie about.
-    fn facts(&self, letter: u32) -> Vec<(&'static str, i64)>;
+    fn facts(&self, envelope: u32) -> Vec<(&'static str, i64)>;
 
     /// The message with another number in the place of one of those.
-    fn lie(&mut self, tables: &mut Tables, letter: u32, name: &str, value: i64) -> Option<u32>;
+    fn lie(&mut self, tables: &mut Tables, envelope: u32, name: &str, value: i64) -> Option<u32>;
 
     /// Whether that is the message `lie`.
-    fn is_lie(&self, letter: u32, name: &str, value: i64, lie: u32) -> bool;
+    fn is_lie(&self, envelope: u32, name: &str, value: i64, lie: u32) -> bool;
 
     /// Groups of servers that may change places, or why there are none.
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str>;
@@ -143,7 +143,7 @@ pub(crate) trait Model: Any + Send + Sync {
     fn renamed_local(&mut self, tables: &mut Tables, local: u32, names: &Names<'_>) -> u32;
 
     /// A message when nodes are called otherwise.
-    fn renamed_letter(&mut self, tables: &mut Tables, letter: u32, names: &Names<'_>) -> u32;
+    fn renamed_envelope(&mut self, tables: &mut Tables, envelope: u32, names: &Names<'_>) -> u32;
 
     /// Whose state this is, by place among the nodes, and what it shows of itself.
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>);
@@ -152,10 +152,10 @@ pub(crate) trait Model: Any + Send + Sync {
     fn milestone(&self, local: u32, which: u32) -> Option<Milestone>;
 
     /// From whom a message is, to whom, and its label.
-    fn letter_words(&self, letter: u32) -> (NodeId, NodeId, String);
+    fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String);
 
     /// A message in full, for errors.
-    fn letter_in_full(&self, letter: u32) -> String;
+    fn envelope_in_full(&self, envelope: u32) -> String;
 
     /// What a timer is for.
     fn timer_words(&self, timer: u32) -> String;
@@ -170,7 +170,7 @@ pub(crate) trait Model: Any + Send + Sync {
     fn ret_words(&self, ret: u32) -> String;
 
     /// Whether a message of a run says what the message of this number says, between the same nodes.
-    fn is_letter(&self, run: &dyn Session, id: MsgId, to: NodeId, letter: u32) -> bool;
+    fn is_envelope(&self, run: &dyn Session, id: MsgId, to: NodeId, envelope: u32) -> bool;
 
     /// Whether a timer that was set in a run is this one.
     fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool;
@@ -184,8 +184,8 @@ pub(crate) trait Model: Any + Send + Sync {
 
 impl dyn Model {
     /// The lies that can be told in a message: each of its numbers, one less and one more.
-    pub fn lies(&self, letter: u32) -> impl Iterator<Item = (&'static str, i64)> + use<> {
-        let facts = self.facts(letter).into_iter();
+    pub fn lies(&self, envelope: u32) -> impl Iterator<Item = (&'static str, i64)> + use<> {
+        let facts = self.facts(envelope).into_iter();
         facts.flat_map(|(name, value)| [(name, value.wrapping_sub(1)), (name, value.wrapping_add(1))])
     }
 }

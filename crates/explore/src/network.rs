@@ -40,7 +40,7 @@ impl Network {
     /// A fingerprint of the list.
     pub(crate) fn print(self, list: &[u32], tables: &Tables) -> u64 {
         if self != Network::Fifo {
-            return list.iter().fold(0, |sum, &message| sum.wrapping_add(tables.letters.print(message)));
+            return list.iter().fold(0, |sum, &message| sum.wrapping_add(tables.envelopes.print(message)));
         }
         let (mut sum, mut link, mut rolling) = (0_u64, None, 0_u64);
         for &message in list {
@@ -48,7 +48,7 @@ impl Network {
             if here != link {
                 (link, sum, rolling) = (here, sum.wrapping_add(rolling), 0);
             }
-            rolling = scattered(rolling ^ tables.letters.print(message)).wrapping_add(1);
+            rolling = scattered(rolling ^ tables.envelopes.print(message)).wrapping_add(1);
         }
         sum.wrapping_add(rolling)
     }

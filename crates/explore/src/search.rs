@@ -3,12 +3,12 @@
 mod any;
 mod back;
 mod exploration;
+mod fingerprints;
 mod growth;
 mod level;
 mod packed;
-mod prints;
 #[cfg(not(target_family = "wasm"))]
-mod together;
+mod parallel;
 mod visited;
 mod walk;
 
@@ -16,7 +16,7 @@ use lightcone_sim::explored::Explored;
 
 pub use self::any::AnySearch;
 use self::exploration::Exploration;
-pub use self::growth::Growing;
+pub use self::growth::Growth;
 use crate::choice::Choice;
 use crate::space::{Space, TooBig};
 
@@ -87,7 +87,7 @@ pub enum Progress {
 
 /// What was found broken, and how to come there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct Counterexample {
     /// The property.
     pub property: &'static str,
     /// What is wrong, in a sentence.
@@ -117,7 +117,7 @@ pub struct Report {
     /// Whether nothing was left to go through.
     pub finished: bool,
     /// What was found.
-    pub found: Option<Found>,
+    pub found: Option<Counterexample>,
     /// Those of [`Explored::SOMETIMES`] that are watched, and whether some state that was met made them true. Where
     /// everything was gone through and one did not come about, that is as good as something broken: see [`Report::never`].
     pub sometimes: Vec<(&'static str, bool)>,
@@ -171,7 +171,7 @@ impl<P: Explored> Search<P> {
     }
 
     /// Which parts of a state keep growing, the worst first: why a search may find no end. Nothing if no part stands out.
-    pub fn growing(&self) -> Vec<Growing> {
+    pub fn growing(&self) -> Vec<Growth> {
         self.exploration.growing(self.space.states())
     }
 

@@ -10,13 +10,13 @@ use lightcone_sim::clock::MIN_DRIFT_PPM;
 use lightcone_sim::explored::{Explored, LINEARIZABLE};
 use lightcone_sim::ids::{EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::scenario::{Action, ClockSpec, Entry, Latency, Network as Links, Scenario};
-use lightcone_sim::session::{PendingWhat, Session};
+use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::time::Ns;
 
 use crate::assumptions::{Network, Watched};
 use crate::choice::{Choice, Intervention};
 use crate::played;
-use crate::search::Found;
+use crate::search::Counterexample;
 use crate::space::{Space, StateSpace};
 use crate::start::AnyStart;
 
@@ -54,7 +54,7 @@ const SEEDS: u64 = 2_000;
 pub fn scenario<P: Explored>(
     space: &Space<P>,
     base: &Scenario,
-    found: &Found,
+    found: &Counterexample,
 ) -> Result<Scenario, ReplayError> {
     build_scenario(space.states(), base, found)
 }
@@ -62,7 +62,7 @@ pub fn scenario<P: Explored>(
 pub(crate) fn build_scenario(
     space: &StateSpace,
     base: &Scenario,
-    found: &Found,
+    found: &Counterexample,
 ) -> Result<Scenario, ReplayError> {
     if let Some(start) = &space.start {
         return ScenarioBuilder::continuing(space, start).build(found);
@@ -124,7 +124,7 @@ impl<'a> ScenarioBuilder<'a> {
         self
     }
 
-    fn build(mut self, found: &Found) -> Result<Scenario, ReplayError> {
+    fn build(mut self, found: &Counterexample) -> Result<Scenario, ReplayError> {
         self.see_at_once()?;
         for (place, choice) in found.path.iter().enumerate() {
             self.now = Ns((self.now.0 / self.step.0 + 1) * self.step.0);
@@ -139,7 +139,7 @@ impl<'a> ScenarioBuilder<'a> {
     }
 
     /// Checks that the replayed run reproduces the finding.
-    fn check_replay(&self, run: &dyn Session, found: &Found) -> Result<(), ReplayError> {
+    fn check_replay(&self, run: &dyn Session, found: &Counterexample) -> Result<(), ReplayError> {
         let is_broken = run.trace().violations().iter().any(|violation| violation.monitor == found.property);
         if run.monitors().contains(&found.property) && !is_broken {
             return Err(ReplayError(format!(
@@ -171,8 +171,8 @@ impl<'a> ScenarioBuilder<'a> {
         let messages = run.pending(played::end(run)).into_iter().filter(|pending| !pending.doomed);
         let mut waiting: Vec<MsgId> = messages
             .filter_map(|pending| match pending.what {
-                PendingWhat::Message { id, to } => is_meant(id, to).then_some(id),
-                PendingWhat::Timer(_) => None,
+                PendingItem::Message { id, to } => is_meant(id, to).then_some(id),
+                PendingItem::Timer(_) => None,
             })
             .collect();
         waiting.sort_by_key(|&id| (run.trace().message(id).map(|message| message.sent), id));
@@ -181,11 +181,11 @@ impl<'a> ScenarioBuilder<'a> {
 
     fn message(&self, number: u32) -> Result<MsgId, ReplayError> {
         let run = self.run(self.now - Ns(1))?;
-        let waiting = Self::waiting(&*run, &|id, to| self.space.model.is_letter(&*run, id, to, number));
+        let waiting = Self::waiting(&*run, &|id, to| self.space.model.is_envelope(&*run, id, to, number));
         // A copy first: who asks for a message that is to come again has made one.
         let found = waiting.iter().find(|id| id.is_copy()).or(waiting.first());
         found.copied().ok_or_else(|| {
-            ReplayError(format!("no waiting message says {}", self.space.model.letter_in_full(number)))
+            ReplayError(format!("no waiting message says {}", self.space.model.envelope_in_full(number)))
         })
     }
 
@@ -238,7 +238,7 @@ impl<'a> ScenarioBuilder<'a> {
         let Some((field, value)) =
             model.lies(message).find(|&(name, value)| model.is_lie(message, name, value, lie))
         else {
-            let [truth, lie] = [message, lie].map(|number| model.letter_in_full(number));
+            let [truth, lie] = [message, lie].map(|number| model.envelope_in_full(number));
             return Err(ReplayError(format!("changing one number cannot turn {truth} into {lie}")));
         };
         if self.space.rules.network == Network::Set {
@@ -266,7 +266,7 @@ impl<'a> ScenarioBuilder<'a> {
     /// Who takes the step, if one does.
     fn who(&self, deed: Intervention) -> Option<NodeId> {
         match deed {
-            Intervention::Deliver(message) => Some(self.space.model.letter_words(message).1),
+            Intervention::Deliver(message) => Some(self.space.model.envelope_words(message).1),
             Intervention::Fire(node, _) | Intervention::Call(node, _) | Intervention::Restart(node) => {
                 Some(node)
             }
@@ -283,7 +283,7 @@ impl<'a> ScenarioBuilder<'a> {
     fn timer(&self, node: NodeId, number: u32) -> Result<TimerId, ReplayError> {
         let run = self.run(self.now - Ns(1))?;
         let mut set = run.pending(played::end(&*run)).into_iter().filter_map(|pending| match pending.what {
-            PendingWhat::Timer(id) if id.node == node => Some(id),
+            PendingItem::Timer(id) if id.node == node => Some(id),
             _ => None,
         });
         set.find(|&id| self.space.model.is_timer(&*run, id, number)).ok_or_else(|| {

@@ -46,7 +46,7 @@ impl Input {
 
 /// One possible outcome of a step. The lists of the same number hold what was sent and picked.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Outcome {
+pub(crate) struct Transition {
     /// The node as it then is.
     pub local: u32,
     /// How many of a client's operations it completed.
@@ -59,10 +59,10 @@ pub(crate) struct Outcome {
     pub is_last: bool,
 }
 
-impl Outcome {
+impl Transition {
     /// An outcome to be kept.
-    pub fn new(local: u32, replies: u16, crash_after: Option<u16>) -> Outcome {
-        Outcome { local, replies, crash_after, is_plain: false, is_last: false }
+    pub fn new(local: u32, replies: u16, crash_after: Option<u16>) -> Transition {
+        Transition { local, replies, crash_after, is_plain: false, is_last: false }
     }
 }
 
@@ -76,7 +76,7 @@ pub(crate) const MOST_OPS: usize = 64;
 
 /// What is known of a node's state beside itself. Its timers and milestones stand in lists of the same number.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct About {
+pub(crate) struct LocalInfo {
     pub is_up: bool,
     pub is_within: bool,
     pub has_milestones: bool,
@@ -102,12 +102,12 @@ pub(crate) struct Tables {
     pub at_once: u32,
     /// Nodes' states, each together with its node's place.
     pub locals: Numbering,
-    about: Vec<About>,
+    about: Vec<LocalInfo>,
     /// By a node's state: the timers that may fire.
     timers_set: Lists,
     /// By a node's state: what it makes true for ever.
     reached: Lists,
-    pub letters: Numbering,
+    pub envelopes: Numbering,
     /// From and to, by place among the nodes.
     ends: Vec<(u16, u16)>,
     pub timers: Numbering,
@@ -118,7 +118,7 @@ pub(crate) struct Tables {
     milestone_source: Vec<(u32, u32)>,
     /// From a node's state and what sets it going to the first outcome of that step.
     steps: Memo,
-    outcomes: Vec<Outcome>,
+    outcomes: Vec<Transition>,
     /// By outcome: what was sent, in order.
     sends: Lists,
     /// By outcome: what was picked.
@@ -144,7 +144,7 @@ impl Tables {
             about: Vec::new(),
             timers_set: Lists::default(),
             reached: Lists::default(),
-            letters: Numbering::default(),
+            envelopes: Numbering::default(),
             ends: Vec::new(),
             timers: Numbering::default(),
             rets: Numbering::default(),
@@ -162,7 +162,7 @@ impl Tables {
     }
 
     /// Keeps what is known of the node's state that was numbered last.
-    pub fn describe_local(&mut self, about: About, mut timers: Vec<u32>, milestones: Vec<Milestone>) {
+    pub fn describe_local(&mut self, about: LocalInfo, mut timers: Vec<u32>, milestones: Vec<Milestone>) {
         let number = self.about.len() as u32;
         let mut milestones: Vec<(Milestone, u32)> = milestones.into_iter().zip(0..).collect();
         milestones.retain(|(milestone, _)| self.watched.has(milestone.property));
@@ -178,7 +178,7 @@ impl Tables {
         reached.sort_unstable();
         reached.dedup();
         timers.sort_unstable();
-        self.about.push(About { has_milestones: !reached.is_empty(), ..about });
+        self.about.push(LocalInfo { has_milestones: !reached.is_empty(), ..about });
         self.timers_set.push(timers);
         self.reached.push(reached);
     }
@@ -188,7 +188,7 @@ impl Tables {
         self.at_once >> place & 1 == 1
     }
 
-    pub fn about(&self, local: u32) -> About {
+    pub fn about(&self, local: u32) -> LocalInfo {
         self.about[local as usize]
     }
 
@@ -204,7 +204,7 @@ impl Tables {
 
     /// Keeps the ends of the message that was numbered last: places among the nodes, and behind them for a receiver that does
     /// not exist.
-    pub fn describe_letter(&mut self, from: NodeId, to: NodeId) {
+    pub fn describe_envelope(&mut self, from: NodeId, to: NodeId) {
         let from = self.nodes.index(from).unwrap_or_default();
         let to = self.nodes.index(to).unwrap_or(self.nodes.len());
         self.ends.push((from as u16, to as u16));
@@ -252,13 +252,13 @@ impl Tables {
     }
 
     /// Keeps an outcome, the last of its step so far.
-    pub fn keep_outcome(&mut self, outcome: Outcome, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
+    pub fn keep_outcome(&mut self, outcome: Transition, sends: Vec<u32>, picks: &[u64], returned: Vec<u32>) {
         let sets_out = |(place, message): (usize, &u32)| {
             let to = usize::from(self.ends(*message).1);
             to < self.nodes.len() && !self.sees_at_once(to) && !sends[..place].contains(message)
         };
         let is_plain = outcome.crash_after.is_none() && sends.iter().enumerate().all(sets_out);
-        self.outcomes.push(Outcome { is_plain, ..outcome });
+        self.outcomes.push(Transition { is_plain, ..outcome });
         self.sends.push(sends);
         self.picks.push(picks.iter().map(|&pick| pick as u32));
         self.returned.push(returned);
@@ -271,7 +271,7 @@ impl Tables {
         }
     }
 
-    pub fn outcome(&self, outcome: u32) -> Outcome {
+    pub fn outcome(&self, outcome: u32) -> Transition {
         self.outcomes[outcome as usize]
     }
 
@@ -323,7 +323,7 @@ impl Tables {
 
     /// About how many bytes all of it takes.
     pub fn bytes(&self) -> u64 {
-        let numberings = [&self.locals, &self.letters, &self.timers, &self.rets];
+        let numberings = [&self.locals, &self.envelopes, &self.timers, &self.rets];
         let lists =
             [&self.timers_set, &self.reached, &self.sends, &self.picks, &self.returned, &self.all_lies];
         numberings.map(Numbering::bytes).iter().sum::<u64>()
@@ -331,7 +331,7 @@ impl Tables {
             + self.milestones.bytes()
             + self.lies.bytes()
             + self.steps.bytes()
-            + (self.about.capacity() * size_of::<About>() + self.outcomes.capacity() * size_of::<Outcome>())
-                as u64
+            + (self.about.capacity() * size_of::<LocalInfo>()
+                + self.outcomes.capacity() * size_of::<Transition>()) as u64
     }
 }

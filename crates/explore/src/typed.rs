@@ -14,13 +14,13 @@ use lightcone_sim::time::Ns;
 use crate::assumptions::{Narrowed, Watched};
 use crate::intern::{number_of, print_of, scattered};
 use crate::linear::{first_unexplained, history};
-use crate::model::{Model, Step, Stepped, Traits, Whole};
+use crate::model::{Model, Step, StepEffects, SystemState, Traits};
 use crate::played::{Runs, typed};
-use crate::tables::{About, Input, Tables};
+use crate::tables::{Input, LocalInfo, Tables};
 
 /// A message with its ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Letter<M> {
+pub(crate) struct Envelope<M> {
     pub from: NodeId,
     pub to: NodeId,
     pub msg: M,
@@ -35,7 +35,7 @@ pub(crate) struct Typed<P: Explored> {
     narrowed: Option<Narrowed<P>>,
     /// Nodes' states, each with its node's place.
     locals: Vec<(u16, Local<P>)>,
-    letters: Vec<Letter<P::Msg>>,
+    envelopes: Vec<Envelope<P::Msg>>,
     timers: Vec<P::Timer>,
     rets: Vec<P::Ret>,
 }
@@ -60,9 +60,9 @@ impl AnyModel {
         runs: Runs,
     ) -> AnyModel {
         let is_narrowed = narrowed.is_some();
-        let (ops, locals, letters, timers, rets) =
+        let (ops, locals, envelopes, timers, rets) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        let model = Box::new(Typed { protocol, nodes, ops, narrowed, locals, letters, timers, rets });
+        let model = Box::new(Typed { protocol, nodes, ops, narrowed, locals, envelopes, timers, rets });
         AnyModel { model, nodes, calls: Vec::new(), traits: Typed::<P>::traits(), is_narrowed, runs }
     }
 
@@ -113,8 +113,8 @@ impl<P: Explored> Typed<P> {
         &self.locals[number as usize].1
     }
 
-    pub fn letter(&self, number: u32) -> &Letter<P::Msg> {
-        &self.letters[number as usize]
+    pub fn envelope(&self, number: u32) -> &Envelope<P::Msg> {
+        &self.envelopes[number as usize]
     }
 
     /// A state of the whole, with the protocol's types.
@@ -159,7 +159,7 @@ impl<P: Explored> Typed<P> {
             }
             _ => false,
         };
-        let about = About {
+        let about = LocalInfo {
             is_up: local.state.is_some(),
             is_within: protocol.is_within(me, local),
             has_milestones: false,
@@ -170,12 +170,12 @@ impl<P: Explored> Typed<P> {
         tables.describe_local(about, timers, milestones);
     }
 
-    fn number_letter(&mut self, tables: &mut Tables, from: NodeId, to: NodeId, msg: P::Msg) -> u32 {
-        let letter = Letter { from, to, msg };
-        let print = tables.network.mark(print_of(&letter));
-        let (number, is_new) = number_of(&mut tables.letters, &mut self.letters, letter, print);
+    fn number_envelope(&mut self, tables: &mut Tables, from: NodeId, to: NodeId, msg: P::Msg) -> u32 {
+        let envelope = Envelope { from, to, msg };
+        let print = tables.network.mark(print_of(&envelope));
+        let (number, is_new) = number_of(&mut tables.envelopes, &mut self.envelopes, envelope, print);
         if is_new {
-            tables.describe_letter(from, to);
+            tables.describe_envelope(from, to);
         }
         number
     }
@@ -212,19 +212,19 @@ impl<P: Explored> Model for Typed<P> {
         Some(self.number_local(tables, place, typed::<P>(run).local(node)?))
     }
 
-    fn letter_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32> {
-        Some(self.number_letter(tables, id.node, to, typed::<P>(run).payload(id)?.clone()))
+    fn envelope_in(&mut self, tables: &mut Tables, run: &dyn Session, id: MsgId, to: NodeId) -> Option<u32> {
+        Some(self.number_envelope(tables, id.node, to, typed::<P>(run).payload(id)?.clone()))
     }
 
-    fn step(&mut self, tables: &mut Tables, wanted: Step, answers: Answers) -> Stepped {
+    fn step(&mut self, tables: &mut Tables, wanted: Step, answers: Answers) -> StepEffects {
         let me = self.nodes.at(wanted.place);
         let mut local = self.local(wanted.local).clone();
         let trigger = match wanted.input {
             // What befalls a node is no step of its own.
             Input::Boot | Input::Crash | Input::Amnesia | Input::Tick => Trigger::Boot,
             Input::Message(number) | Input::AtOnce(number) => {
-                let letter = &self.letters[number as usize];
-                Trigger::Message { from: letter.from, msg: &letter.msg }
+                let envelope = &self.envelopes[number as usize];
+                Trigger::Message { from: envelope.from, msg: &envelope.msg }
             }
             Input::Timer(number) => Trigger::Timer(&self.timers[number as usize]),
             Input::Op(number) => Trigger::Op {
@@ -233,11 +233,11 @@ impl<P: Explored> Model for Typed<P> {
             },
         };
         let done = step(&self.protocol, self.nodes, me, &mut local, trigger, answers, wanted.crash_after);
-        let mut stepped = Stepped::new(&done.answers, done.effects_in_all);
+        let mut stepped = StepEffects::new(&done.answers, done.effects_in_all);
         for effect in &done.effects {
             match effect {
                 Effect::Send { to, msg } => {
-                    stepped.sends.push(self.number_letter(tables, me, *to, msg.clone()))
+                    stepped.sends.push(self.number_envelope(tables, me, *to, msg.clone()))
                 }
                 Effect::Reply { ret, .. } => {
                     stepped.replies += 1;
@@ -265,12 +265,12 @@ impl<P: Explored> Model for Typed<P> {
         self.number_local(tables, place, local)
     }
 
-    fn takes(&self, place: usize, local: u32, letter: u32) -> bool {
-        self.protocol.takes(self.nodes.at(place), self.local(local), &self.letter(letter).msg)
+    fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
+        self.protocol.takes(self.nodes.at(place), self.local(local), &self.envelope(envelope).msg)
     }
 
-    fn may_arrive(&self, place: usize, local: u32, letter: u32) -> bool {
-        let (me, local, msg) = (self.nodes.at(place), self.local(local), &self.letter(letter).msg);
+    fn may_arrive(&self, place: usize, local: u32, envelope: u32) -> bool {
+        let (me, local, msg) = (self.nodes.at(place), self.local(local), &self.envelope(envelope).msg);
         self.narrowed.is_none_or(|narrowed| (narrowed.arrives)(&self.protocol, me, local, msg))
     }
 
@@ -279,7 +279,7 @@ impl<P: Explored> Model for Typed<P> {
     }
 
     // The conditions are constant: for most protocols, what follows them is not compiled.
-    fn always(&self, property: Option<&str>, whole: &Whole<'_>) -> Option<Broken> {
+    fn always(&self, property: Option<&str>, whole: &SystemState<'_>) -> Option<Broken> {
         if const { !P::LOOKS_AT_ALL } {
             return None;
         }
@@ -290,7 +290,7 @@ impl<P: Explored> Model for Typed<P> {
         }
     }
 
-    fn between(&self, before: &Whole<'_>, after: &Whole<'_>) -> Option<Broken> {
+    fn between(&self, before: &SystemState<'_>, after: &SystemState<'_>) -> Option<Broken> {
         if const { !P::LOOKS_BETWEEN } {
             return None;
         }
@@ -298,7 +298,7 @@ impl<P: Explored> Model for Typed<P> {
         self.protocol.between(&before, &self.world(after.locals, &after.milestones)).err()
     }
 
-    fn may_end(&self, whole: &Whole<'_>) -> bool {
+    fn may_end(&self, whole: &SystemState<'_>) -> bool {
         self.protocol.may_end(&self.world(whole.locals, &whole.milestones))
     }
 
@@ -315,18 +315,19 @@ impl<P: Explored> Model for Typed<P> {
         self.number_ret(tables, ret)
     }
 
-    fn facts(&self, letter: u32) -> Vec<(&'static str, i64)> {
-        self.protocol.facts(&self.letter(letter).msg)
+    fn facts(&self, envelope: u32) -> Vec<(&'static str, i64)> {
+        self.protocol.facts(&self.envelope(envelope).msg)
     }
 
-    fn lie(&mut self, tables: &mut Tables, letter: u32, name: &str, value: i64) -> Option<u32> {
-        let &Letter { from, to, ref msg } = self.letter(letter);
+    fn lie(&mut self, tables: &mut Tables, envelope: u32, name: &str, value: i64) -> Option<u32> {
+        let &Envelope { from, to, ref msg } = self.envelope(envelope);
         let msg = self.protocol.with_fact(msg, name, value)?;
-        Some(self.number_letter(tables, from, to, msg))
+        Some(self.number_envelope(tables, from, to, msg))
     }
 
-    fn is_lie(&self, letter: u32, name: &str, value: i64, lie: u32) -> bool {
-        self.protocol.with_fact(&self.letter(letter).msg, name, value).as_ref() == Some(&self.letter(lie).msg)
+    fn is_lie(&self, envelope: u32, name: &str, value: i64, lie: u32) -> bool {
+        self.protocol.with_fact(&self.envelope(envelope).msg, name, value).as_ref()
+            == Some(&self.envelope(lie).msg)
     }
 
     fn interchangeable(&self) -> Result<Vec<Vec<NodeId>>, &'static str> {
@@ -341,10 +342,10 @@ impl<P: Explored> Model for Typed<P> {
         self.number_local(tables, there, renamed)
     }
 
-    fn renamed_letter(&mut self, tables: &mut Tables, letter: u32, names: &Names<'_>) -> u32 {
-        let &Letter { from, to, ref msg } = self.letter(letter);
+    fn renamed_envelope(&mut self, tables: &mut Tables, envelope: u32, names: &Names<'_>) -> u32 {
+        let &Envelope { from, to, ref msg } = self.envelope(envelope);
         let (from, to, msg) = (names(from), names(to), self.protocol.renamed_msg(msg, names));
-        self.number_letter(tables, from, to, msg)
+        self.number_envelope(tables, from, to, msg)
     }
 
     fn fields(&self, local: u32) -> (usize, Vec<(&'static str, String)>) {
@@ -358,13 +359,13 @@ impl<P: Explored> Model for Typed<P> {
         nth(self.protocol.milestones(self.nodes.at(usize::from(*place)), local), which)
     }
 
-    fn letter_words(&self, letter: u32) -> (NodeId, NodeId, String) {
-        let letter = self.letter(letter);
-        (letter.from, letter.to, self.protocol.describe(&letter.msg).label)
+    fn envelope_words(&self, envelope: u32) -> (NodeId, NodeId, String) {
+        let envelope = self.envelope(envelope);
+        (envelope.from, envelope.to, self.protocol.describe(&envelope.msg).label)
     }
 
-    fn letter_in_full(&self, letter: u32) -> String {
-        in_full(&self.letter(letter).msg)
+    fn envelope_in_full(&self, envelope: u32) -> String {
+        in_full(&self.envelope(envelope).msg)
     }
 
     fn timer_words(&self, timer: u32) -> String {
@@ -383,9 +384,9 @@ impl<P: Explored> Model for Typed<P> {
         in_words(&self.rets[ret as usize])
     }
 
-    fn is_letter(&self, run: &dyn Session, id: MsgId, to: NodeId, letter: u32) -> bool {
-        let letter = self.letter(letter);
-        (id.node, to) == (letter.from, letter.to) && typed::<P>(run).payload(id) == Some(&letter.msg)
+    fn is_envelope(&self, run: &dyn Session, id: MsgId, to: NodeId, envelope: u32) -> bool {
+        let envelope = self.envelope(envelope);
+        (id.node, to) == (envelope.from, envelope.to) && typed::<P>(run).payload(id) == Some(&envelope.msg)
     }
 
     fn is_timer(&self, run: &dyn Session, id: TimerId, timer: u32) -> bool {
@@ -402,7 +403,7 @@ impl<P: Explored> Model for Typed<P> {
 
     fn bytes(&self) -> u64 {
         (self.locals.capacity() * size_of::<(u16, Local<P>)>()
-            + self.letters.capacity() * size_of::<Letter<P::Msg>>()
+            + self.envelopes.capacity() * size_of::<Envelope<P::Msg>>()
             + self.timers.capacity() * size_of::<P::Timer>()
             + self.rets.capacity() * size_of::<P::Ret>()) as u64
     }

@@ -14,8 +14,11 @@ use std::fmt;
 use lightcone_sim::explored::Explored;
 
 use crate::choice::{Choice, Intervention};
-use crate::search::Found;
+use crate::search::Counterexample;
 use crate::space::{Batch, Space, StateSpace};
+
+#[doc(hidden)]
+pub use crate::compat::valency::*;
 
 /// What can be decided from a state on.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,15 +38,15 @@ impl Valency {
 
 /// Why an adversary cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AtAnEnd(pub String);
+pub struct AdversaryStuck(pub String);
 
-impl fmt::Display for AtAnEnd {
+impl fmt::Display for AdversaryStuck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
 
-impl std::error::Error for AtAnEnd {}
+impl std::error::Error for AdversaryStuck {}
 
 /// A state on the adversary's way.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,9 +72,9 @@ pub struct Schedule {
 
 impl Schedule {
     /// The same as something found, so that it can be told as a scenario. No monitor has this property's name.
-    pub fn found(&self) -> Found {
+    pub fn found(&self) -> Counterexample {
         let text = "Either decision can still be reached.".to_owned();
-        Found { property: "bivalence", text, start: self.start, path: self.path.clone() }
+        Counterexample { property: "bivalence", text, start: self.start, path: self.path.clone() }
     }
 }
 
@@ -103,7 +106,7 @@ impl<P: Explored> Adversary<P> {
     }
 
     /// Plays so many steps at least, to the end of a stage; or says why there is no way on.
-    pub fn play(&mut self, steps: usize) -> Result<Schedule, AtAnEnd> {
+    pub fn play(&mut self, steps: usize) -> Result<Schedule, AdversaryStuck> {
         self.game.play(self.space.states_mut(), steps)
     }
 }
@@ -178,16 +181,18 @@ impl Game {
         Valency { decisions: decisions.into_iter().collect(), is_all }
     }
 
-    fn play(&mut self, space: &mut StateSpace, steps: usize) -> Result<Schedule, AtAnEnd> {
+    fn play(&mut self, space: &mut StateSpace, steps: usize) -> Result<Schedule, AdversaryStuck> {
         let initial = space.initial();
         let start = (0..initial.len()).find(|&start| self.valency(space, &initial[start]).is_bivalent());
-        let start = start.ok_or_else(|| AtAnEnd("no initial state is bivalent".to_owned()))?;
+        let start = start.ok_or_else(|| AdversaryStuck("no initial state is bivalent".to_owned()))?;
         let first = Self::stop(space, initial[start].clone(), &[], None);
         let mut schedule = Schedule { start, path: Vec::new(), stops: vec![first], stages: Vec::new() };
         while schedule.path.len() < steps {
             let Some(here) = schedule.stops.last() else { break };
-            let event =
-                *here.waiting.first().ok_or_else(|| AtAnEnd("nothing can happen any more".to_owned()))?;
+            let event = *here
+                .waiting
+                .first()
+                .ok_or_else(|| AdversaryStuck("nothing can happen any more".to_owned()))?;
             let stage = self.stage(space, here, event)?;
             for (choice, stop) in stage {
                 schedule.path.push(choice);
@@ -224,7 +229,7 @@ impl Game {
         space: &mut StateSpace,
         from: &Stop,
         event: Intervention,
-    ) -> Result<Vec<(Choice, Stop)>, AtAnEnd> {
+    ) -> Result<Vec<(Choice, Stop)>, AdversaryStuck> {
         // Each state that was come to without the event, and what led to it from which.
         let mut met: Vec<(Stop, Option<(usize, Choice)>)> = vec![(from.clone(), None)];
         let mut prints = BTreeSet::from([space.print(&from.state)]);
@@ -258,6 +263,8 @@ impl Game {
             place += 1;
         }
         let words = space.words(event);
-        Err(AtAnEnd(format!("after {words}, only one decision is possible, whatever happens before it")))
+        Err(AdversaryStuck(format!(
+            "after {words}, only one decision is possible, whatever happens before it"
+        )))
     }
 }

@@ -14,7 +14,7 @@ use crate::trial::{Finding, Scope};
 
 /// The parts of a scenario that all runs of a hunt keep. The hunter draws the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Fixed {
+pub struct FixedParts {
     /// Parameters, by name.
     pub params: Vec<String>,
     /// The number of servers.
@@ -23,21 +23,21 @@ pub struct Fixed {
     pub workload: bool,
 }
 
-impl Fixed {
+impl FixedParts {
     /// All that a scenario file states. If nobody calls in it, the hunter adds clients that do.
-    pub fn all(scenario: &Scenario) -> Fixed {
+    pub fn all(scenario: &Scenario) -> FixedParts {
         let has_calls = !scenario.workload.ops.is_empty() || scenario.script.iter().any(script::is_call);
-        Fixed { params: scenario.params.keys().cloned().collect(), nodes: true, workload: has_calls }
+        FixedParts { params: scenario.params.keys().cloned().collect(), nodes: true, workload: has_calls }
     }
 
     /// The parts in which a scenario differs from its protocol's usual one.
-    pub fn changed(entry: &ProtocolEntry, scenario: &Scenario) -> Fixed {
+    pub fn changed(entry: &ProtocolEntry, scenario: &Scenario) -> FixedParts {
         let (usual, defaults) = ((entry.scenario)(Some(scenario.nodes)), (entry.default_params)());
         let changed = scenario
             .params
             .iter()
             .filter(|(key, value)| usual.params.get(*key).or(defaults.get(key)) != Some(value));
-        Fixed {
+        FixedParts {
             params: changed.map(|(key, _)| key.clone()).collect(),
             nodes: scenario.nodes != (entry.scenario)(None).nodes,
             workload: scenario.workload != usual.workload,
@@ -50,7 +50,7 @@ impl Fixed {
 pub struct Hunt {
     pub(crate) entry: ProtocolEntry,
     pub(crate) scenario: Scenario,
-    pub(crate) fixed: Fixed,
+    pub(crate) fixed: FixedParts,
     pub(crate) promises: Promises,
     pub(crate) scope: Scope,
     /// Whether a person has written the script or the workload. Then runs keep them.
@@ -81,7 +81,7 @@ fn answers_depend_on_client_clocks(entry: &ProtocolEntry, scenario: &Scenario) -
 
 impl Hunt {
     /// A hunt within the faults that the protocol promises to tolerate.
-    pub fn new(entry: &ProtocolEntry, scenario: Scenario, fixed: Fixed) -> Result<Hunt, BadScenario> {
+    pub fn new(entry: &ProtocolEntry, scenario: Scenario, fixed: FixedParts) -> Result<Hunt, BadScenario> {
         let promises = (entry.start)(scenario.clone())?.promises();
         let promises = promises.ok_or_else(|| {
             BadScenario("a recording cannot be hunted: it has no protocol to run again".to_owned())
@@ -135,7 +135,7 @@ impl Hunt {
             (self.entry.scenario)(Some(nodes))
         };
         let all = (self.entry.default_params)().as_object().map(|params| params.keys().cloned().collect());
-        let fixed = Fixed { params: all.unwrap_or_default(), nodes: true, ..self.fixed };
+        let fixed = FixedParts { params: all.unwrap_or_default(), nodes: true, ..self.fixed };
         let scenario = Scenario { params: params.clone(), ..usual };
         Block::new(
             Hunt { scenario, fixed, is_sparing: true, ..self.clone() }.only(finding.failure.guarantee),

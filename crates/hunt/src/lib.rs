@@ -16,6 +16,7 @@
 //! Each run has its own mix of faults (Groce et al., *Swarm Testing*, ISSTA 2012).
 
 mod block;
+mod compat;
 mod convergence;
 mod coverage;
 mod dice;
@@ -32,9 +33,12 @@ mod trial;
 
 pub use block::{BLOCK, Block, Tally};
 pub use draw::setting_value;
-pub use hunt::{Fixed, Hunt};
+pub use hunt::{FixedParts, Hunt};
 pub use script::count_faults;
-pub use search::Outcome;
+pub use search::HuntResult;
 pub use shrink::Shrinker;
 pub use story::{Line, story, system};
 pub use trial::{Failure, Finding, Judgement, judge};
+
+#[doc(hidden)]
+pub use self::compat::{Fixed, Outcome};

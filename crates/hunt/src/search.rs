@@ -10,7 +10,7 @@ use crate::trial::Finding;
 
 /// What came of a hunt.
 #[derive(Clone, Debug, Default)]
-pub struct Outcome {
+pub struct HuntResult {
     /// The runs up to the first failure, or all of them.
     pub tally: Tally,
     /// The first failure, not yet shrunk.
@@ -29,14 +29,14 @@ struct Shared {
 impl Hunt {
     /// Tries so many runs, and stops at the first failure. After each run on the calling thread, `goes_on` gets the number of
     /// runs so far, and can stop the hunt. Unless it does, the outcome does not depend on `threads`.
-    pub fn search(&self, runs: u64, threads: usize, goes_on: &mut dyn FnMut(u64) -> bool) -> Outcome {
+    pub fn search(&self, runs: u64, threads: usize, goes_on: &mut dyn FnMut(u64) -> bool) -> HuntResult {
         let shared = Shared {
             next_block: AtomicU64::new(0),
             failed_block: AtomicU64::new(u64::MAX),
             runs: AtomicU64::new(0),
             is_stopped: AtomicBool::new(false),
         };
-        let blocks: BTreeMap<u64, Outcome> = thread::scope(|scope| {
+        let blocks: BTreeMap<u64, HuntResult> = thread::scope(|scope| {
             let others: Vec<_> =
                 (1..threads).map(|_| scope.spawn(|| self.work(runs, &shared, &mut |_| true))).collect();
             let mut blocks = self.work(runs, &shared, goes_on);
@@ -45,11 +45,11 @@ impl Hunt {
             }
             blocks
         });
-        let mut all = Outcome::default();
-        for Outcome { tally, finding } in blocks.into_values() {
+        let mut all = HuntResult::default();
+        for HuntResult { tally, finding } in blocks.into_values() {
             all.tally.add(&tally);
             if finding.is_some() {
-                return Outcome { finding, ..all };
+                return HuntResult { finding, ..all };
             }
         }
         all
@@ -61,7 +61,7 @@ impl Hunt {
         runs: u64,
         shared: &Shared,
         goes_on: &mut dyn FnMut(u64) -> bool,
-    ) -> BTreeMap<u64, Outcome> {
+    ) -> BTreeMap<u64, HuntResult> {
         let mut outcomes = BTreeMap::new();
         loop {
             let number = shared.next_block.fetch_add(1, Relaxed);
@@ -80,7 +80,7 @@ impl Hunt {
             if finding.is_some() {
                 shared.failed_block.fetch_min(number, Relaxed);
             }
-            outcomes.insert(number, Outcome { tally: block.tally().clone(), finding });
+            outcomes.insert(number, HuntResult { tally: block.tally().clone(), finding });
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Judges service during faults and after healing.
 
-use lightcone_check::{Outcome, runs};
+use lightcone_check::{OpStatus, runs};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::{Hazards, Promises};
@@ -141,7 +141,7 @@ fn is_served(session: &dyn Session, client: NodeId, since: Ns) -> bool {
             .filter(|&(_, _, ended)| ended.is_some_and(|ended| ended > since));
         late.filter_map(|(call, ..)| session.op(call.id))
     };
-    let is_ok = |answer: &Option<String>| runs::outcome(answer.as_deref()) == Outcome::Ok;
+    let is_ok = |answer: &Option<String>| runs::outcome(answer.as_deref()) == OpStatus::Ok;
     let others_write = || {
         let mut all = clients(session.trace()).flat_map(answers);
         all.any(|(op, answer)| is_ok(&answer) && (op.contains("append ") || op.contains("w ")))

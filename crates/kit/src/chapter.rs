@@ -16,6 +16,9 @@ use lightcone_sim::validate::BadScenario;
 
 use crate::model::{Model, Searched};
 
+#[doc(hidden)]
+pub use crate::compat::chapter::*;
+
 /// Lists a chapter's protocols, one a line:
 ///
 /// ```text
@@ -32,7 +35,7 @@ use crate::model::{Model, Searched};
 macro_rules! chapter {
     ($($chunk:ident $(+ $connections:ident)?: $protocol:ty $(=> $explored:ident)?,)*) => {
         /// The protocols of this chapter, in the order in which they are offered.
-        pub fn protocols() -> Vec<$crate::chapter::Listed> {
+        pub fn protocols() -> Vec<$crate::chapter::ChapterEntry> {
             const { &[$($crate::listed!($chunk, $protocol $(, $connections)?)),*] }.to_vec()
         }
 
@@ -70,7 +73,7 @@ impl<P: Protocol> Registered for P {}
 
 /// A line of a chapter's list.
 #[derive(Clone, Copy, Debug)]
-pub struct Listed {
+pub struct ChapterEntry {
     /// The protocol; only its names, if its code is in a chunk.
     pub entry: ProtocolEntry,
     /// The name of its chunk.
@@ -109,17 +112,17 @@ impl From<wasm_split_helpers::SplitLoaderError> for NotFetched {
     }
 }
 
-/// The [`Listed`] of one line.
+/// The [`ChapterEntry`] of one line.
 #[cfg(not(feature = "split"))]
 #[doc(hidden)]
 #[macro_export]
 macro_rules! listed {
     ($chunk:ident, $($protocol:tt)*) => {
-        $crate::chapter::Listed { entry: $crate::entry!($($protocol)*), chunk: stringify!($chunk), fetch: None }
+        $crate::chapter::ChapterEntry { entry: $crate::entry!($($protocol)*), chunk: stringify!($chunk), fetch: None }
     };
 }
 
-/// The [`Listed`] of one line. What is reached only through the function with the chunk's name lies in that chunk.
+/// The [`ChapterEntry`] of one line. What is reached only through the function with the chunk's name lies in that chunk.
 #[cfg(feature = "split")]
 #[doc(hidden)]
 #[macro_export]
@@ -127,7 +130,7 @@ macro_rules! listed {
     ($chunk:ident, $protocol:ty $(, $connections:ident)?) => {{
         use lightcone_sim::protocol::Protocol;
         use lightcone_sim::registry::ProtocolEntry;
-        use $crate::chapter::{Listed, NotFetched, wasm_split_helpers};
+        use $crate::chapter::{ChapterEntry, NotFetched, wasm_split_helpers};
 
         #[wasm_split_helpers::wasm_split($chunk, fallible, wasm_split_path = wasm_split_helpers)]
         fn $chunk() -> Result<&'static ProtocolEntry, NotFetched> {
@@ -135,7 +138,7 @@ macro_rules! listed {
         }
 
         let names = ProtocolEntry::elsewhere(<$protocol>::NAME, <$protocol>::TITLE, <$protocol>::CHAPTER);
-        Listed {
+        ChapterEntry {
             entry: ProtocolEntry { summary: <$protocol>::SUMMARY, ..names },
             chunk: stringify!($chunk),
             fetch: Some(|| Box::pin($chunk())),

@@ -16,6 +16,9 @@ use crate::replicated::{Index, Log, Machine, command_text};
 use crate::stack::Stack;
 use crate::words::JoinOr;
 
+#[doc(hidden)]
+pub use crate::compat::one_log::*;
+
 /// All servers execute the same operations in the same order.
 pub const ONE_ORDER: &str = "one order";
 /// What a leader has executed is in the log of every later leader.
@@ -23,7 +26,7 @@ pub const NOTHING_LOST: &str = "nothing executed is lost";
 
 /// What a server shows of the log.
 #[derive(Clone, Copy, Debug)]
-pub struct Shown<'a> {
+pub struct LogState<'a> {
     /// All that it has, executed or not.
     pub log: &'a Log,
     /// How far it has executed the log.
@@ -35,7 +38,7 @@ pub struct Shown<'a> {
 /// A protocol whose servers share one log.
 pub trait OneLog: Protocol {
     /// What a server shows; `None`: it is down, or a client.
-    fn shown<'a>(state: Option<&'a Self::State>, stable: &'a Self::Stable) -> Option<Shown<'a>>;
+    fn shown<'a>(state: Option<&'a Self::State>, stable: &'a Self::Stable) -> Option<LogState<'a>>;
 }
 
 /// Both monitors.
@@ -96,7 +99,7 @@ impl<P: OneLog> Monitor<P> for NothingLost {
     }
 
     fn observe(&mut self, seen: Seen<'_, P>, report: &mut Report<'_>) {
-        let Some(Shown { log, executed, leads: Some(epoch) }) = P::shown(seen.state, seen.stable) else {
+        let Some(LogState { log, executed, leads: Some(epoch) }) = P::shown(seen.state, seen.stable) else {
             return;
         };
         let mut earlier = self.executed.iter().take_while(|(other, _)| **other < epoch);
@@ -139,7 +142,7 @@ pub fn milestones<P: OneLog>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
 pub fn nothing_lost<P: OneLog>(world: &World<'_, P>) -> Result<(), Broken> {
     let executed = || world.milestones.iter().filter(|milestone| milestone.property == NOTHING_LOST);
     for (leader, local) in &world.nodes {
-        let Some(Shown { log, leads: Some(epoch), .. }) = P::shown(local.state.as_ref(), &local.stable)
+        let Some(LogState { log, leads: Some(epoch), .. }) = P::shown(local.state.as_ref(), &local.stable)
         else {
             continue;
         };
@@ -167,8 +170,8 @@ pub fn items(log: &Log, executed: Index, before: u64, count: u64) -> Vec<LogItem
 }
 
 /// A stretch of a server's log.
-pub fn view(shown: Option<Shown<'_>>, before: u64, count: u64) -> LogView {
-    let Some(Shown { log, executed, .. }) = shown else {
+pub fn view(shown: Option<LogState<'_>>, before: u64, count: u64) -> LogView {
+    let Some(LogState { log, executed, .. }) = shown else {
         return LogView { shared: Some(SharedUpTo::default()), ..LogView::default() };
     };
     let shared = Some(SharedUpTo { committed: executed.0, applied: executed.0 });

@@ -5,7 +5,7 @@
 //! each node that it forwards to. What comes to a full queue is dropped (tail drop), and nobody is told.
 
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::layer::{Beside, Layer, Meaning, joined};
+use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::promise::Promises;
@@ -142,7 +142,7 @@ impl<P: Protocol> Layer<P> for Switched<P> {
 }
 
 impl<P: Protocol> Protocol for Switched<P> {
-    type Params = Beside<Options, P::Params>;
+    type Params = LayerParams<Options, P::Params>;
     type State = Port<P::State, P::Msg>;
     type Stable = P::Stable;
     type Msg = Packet<P::Msg>;

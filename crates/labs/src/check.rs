@@ -13,7 +13,7 @@ use crate::scene::Scenes;
 
 /// What was checked, claim by claim.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Checked {
+pub struct CheckReport {
     /// The claims, in order.
     pub claims: Vec<Claim>,
 }
@@ -31,7 +31,7 @@ pub struct Claim {
     pub holds: bool,
 }
 
-impl Checked {
+impl CheckReport {
     /// Whether every claim holds.
     pub fn holds(&self) -> bool {
         self.claims.iter().all(|claim| claim.holds)
@@ -41,19 +41,19 @@ impl Checked {
 /// Runs all that a lab would show, and holds its claims against it: `shows` blocks, the one right choice of each
 /// prediction, moments and events that it points at, and for each task that it is not done before the reader begins and
 /// that its solution does it.
-pub fn check(lab: &Lab, registry: &[ProtocolEntry]) -> Checked {
+pub fn check(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
     checked(lab, registry, false)
 }
 
 /// As [`check`], and also whether each step is a good scene: its focus is in frame and not crowded, its labels can be read, its
 /// answer is not visible when it is asked, and its challenge opens in time.
-pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> Checked {
+pub fn check_strictly(lab: &Lab, registry: &[ProtocolEntry]) -> CheckReport {
     checked(lab, registry, true)
 }
 
-fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> Checked {
+fn checked(lab: &Lab, registry: &[ProtocolEntry], is_strict: bool) -> CheckReport {
     let scenes = Scenes::new(lab, registry);
-    let mut checked = Checked::default();
+    let mut checked = CheckReport::default();
     for (place, step) in lab.steps.iter().enumerate() {
         let mut say = |holds, text: String| {
             checked.claims.push(Claim { step: step.title.clone(), line: step.line, text, holds });

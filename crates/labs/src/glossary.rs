@@ -49,7 +49,7 @@ impl Term {
 
 /// The terms that a step is the first to use, by the part of it in which they stand.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Explained {
+pub struct NewTerms {
     /// In what introduces the lab, before its first step.
     pub lead: Vec<&'static Term>,
     /// In what the step tells.
@@ -63,7 +63,7 @@ pub struct Explained {
 }
 
 /// The terms that are to be explained in a step, counted from 0.
-pub fn explained(lab: &Lab, step: usize) -> Explained {
+pub fn explained(lab: &Lab, step: usize) -> NewTerms {
     let mut open: Vec<&'static Term> = glossary().iter().collect();
     let mut take = |texts: Vec<&str>| -> Vec<&'static Term> {
         let (found, rest) =
@@ -72,9 +72,9 @@ pub fn explained(lab: &Lab, step: usize) -> Explained {
         found
     };
     let lead = take(marked(lab.lead()).chain(texts(&lab.intro)).collect());
-    let mut explained = Explained::default();
+    let mut explained = NewTerms::default();
     for of in lab.steps.iter().take(step + 1) {
-        explained = Explained {
+        explained = NewTerms {
             lead: Vec::new(),
             prose: take(texts(&of.prose)),
             question: take(of.prediction.iter().flat_map(|asks| marked(&asks.question)).collect()),
@@ -82,7 +82,7 @@ pub fn explained(lab: &Lab, step: usize) -> Explained {
             after: take(texts(&of.after)),
         };
     }
-    Explained { lead: if step == 0 { lead } else { Vec::new() }, ..explained }
+    NewTerms { lead: if step == 0 { lead } else { Vec::new() }, ..explained }
 }
 
 /// The parts of a short text between its signs for code and emphasis.

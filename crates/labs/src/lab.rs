@@ -96,7 +96,7 @@ pub struct Step {
 
 impl Step {
     /// How its answer and its solution are looked at.
-    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome> {
+    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &AnswerView> {
         let answer = self.prediction.iter().map(|prediction| &prediction.outcome);
         answer.chain(self.task.iter().map(|task| &task.outcome))
     }
@@ -132,7 +132,7 @@ pub struct Look {
 /// What to look at once a question is answered or a solution is shown. What is absent follows from the run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[non_exhaustive]
-pub struct Outcome {
+pub struct AnswerView {
     /// The subjects that the picture is about.
     pub focus: Vec<String>,
     /// The pictures of the nodes' state; `None`: those of the step.
@@ -196,7 +196,7 @@ pub struct Prediction {
     /// Whether it asks the reader to read the picture, in which the answer is therefore visible.
     pub reading: bool,
     /// The scene of the answer.
-    pub outcome: Outcome,
+    pub outcome: AnswerView,
 }
 
 /// One answer to a [`Prediction`].
@@ -240,7 +240,7 @@ pub struct Task {
     /// What to tell a reader who has acted too late.
     pub late: Option<String>,
     /// The scene of the solution.
-    pub outcome: Outcome,
+    pub outcome: AnswerView,
 }
 
 /// A likely way to fail at a [`Task`].

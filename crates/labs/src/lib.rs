@@ -18,6 +18,7 @@ mod causal;
 mod changes;
 mod chart;
 mod check;
+mod compat;
 mod control;
 mod error;
 mod evidence;
@@ -52,12 +53,12 @@ pub use catalog::{CHAPTERS, course};
 #[cfg(feature = "texts")]
 pub use catalog::{catalog, find};
 pub use chart::StepChart;
-pub use check::{Checked, Claim, check, check_strictly, right};
+pub use check::{CheckReport, Claim, check, check_strictly, right};
 pub use control::{Control, Report, Setting};
 pub use error::BadLab;
-pub use glossary::{Explained, Term, explained, glossary};
+pub use glossary::{NewTerms, Term, explained, glossary};
 pub use judge::{Judge, end};
-pub use lab::{Choice, Lab, Look, Miss, Outcome, Prediction, Selection, Step, Task, TaskKind};
+pub use lab::{AnswerView, Choice, Lab, Look, Miss, Prediction, Selection, Step, Task, TaskKind};
 pub use lessons::{Lesson, OFFERED, Stop, lessons};
 pub use measure::{Calls, Measure};
 pub use place::Place;
@@ -69,8 +70,11 @@ pub use read::read;
 pub use scene::{Room, Scene, Scenes};
 pub use search::{find_labs, find_lessons, find_protocols};
 pub use summary::{Outline, Summary};
-pub use table::{Asks, Case, Cell, Row, Table};
+pub use table::{Case, Cell, CellQuery, Row, Table};
 pub use world::moment_of;
+
+#[doc(hidden)]
+pub use self::compat::{Asks, Checked, Explained, Outcome};
 
 /// The version of the lab format that this release reads.
 pub const FORMAT: u32 = 1;

@@ -94,7 +94,7 @@ fn subjects(list: &str) -> Vec<String> {
 }
 
 /// What is being put together: blocks, or the inlines of one.
-enum Open {
+enum OpenElement {
     Blocks(Vec<Block>),
     Items { ordered: bool, items: Vec<Vec<Block>> },
     Inlines(Vec<Inline>),
@@ -103,18 +103,18 @@ enum Open {
 
 /// Builds prose from the events of a Markdown parser.
 pub(crate) struct Builder {
-    open: Vec<Open>,
+    open: Vec<OpenElement>,
 }
 
 impl Builder {
     pub fn new() -> Builder {
-        Builder { open: vec![Open::Blocks(Vec::new())] }
+        Builder { open: vec![OpenElement::Blocks(Vec::new())] }
     }
 
     /// What has been read since the last call.
     pub fn take(&mut self) -> Vec<Block> {
-        match std::mem::replace(&mut self.open, vec![Open::Blocks(Vec::new())]).pop() {
-            Some(Open::Blocks(blocks)) => blocks,
+        match std::mem::replace(&mut self.open, vec![OpenElement::Blocks(Vec::new())]).pop() {
+            Some(OpenElement::Blocks(blocks)) => blocks,
             _ => Vec::new(),
         }
     }
@@ -135,17 +135,17 @@ impl Builder {
 
     fn begin(&mut self, tag: Tag<'_>) -> Result<(), TextError> {
         self.open.push(match tag {
-            Tag::List(first) => Open::Items { ordered: first.is_some(), items: Vec::new() },
-            Tag::Item | Tag::BlockQuote(_) => Open::Blocks(Vec::new()),
+            Tag::List(first) => OpenElement::Items { ordered: first.is_some(), items: Vec::new() },
+            Tag::Item | Tag::BlockQuote(_) => OpenElement::Blocks(Vec::new()),
             Tag::Paragraph
             | Tag::Heading { .. }
             | Tag::CodeBlock(_)
             | Tag::Emphasis
             | Tag::Strong
-            | Tag::HtmlBlock => Open::Inlines(Vec::new()),
+            | Tag::HtmlBlock => OpenElement::Inlines(Vec::new()),
             Tag::Link { dest_url, .. } => {
                 let target = Target::parse(&dest_url).map_err(TextError::new)?;
-                Open::Link(target, Vec::new())
+                OpenElement::Link(target, Vec::new())
             }
             other => return Err(TextError::new(format!("labs have no {}", kind_of(&other)))),
         });
@@ -154,20 +154,22 @@ impl Builder {
 
     fn end(&mut self, tag: TagEnd) {
         match (tag, self.open.pop()) {
-            (TagEnd::Paragraph | TagEnd::HtmlBlock, Some(Open::Inlines(content))) => {
+            (TagEnd::Paragraph | TagEnd::HtmlBlock, Some(OpenElement::Inlines(content))) => {
                 self.block(Block::Paragraph(content))
             }
-            (TagEnd::Heading(_), Some(Open::Inlines(content))) => self.block(Block::Heading(content)),
-            (TagEnd::CodeBlock, Some(Open::Inlines(content))) => self.block(Block::Code(plain(&content))),
-            (TagEnd::Emphasis, Some(Open::Inlines(content))) => self.inline(Inline::Emphasis(content)),
-            (TagEnd::Strong, Some(Open::Inlines(content))) => self.inline(Inline::Strong(content)),
-            (TagEnd::Link, Some(Open::Link(to, content))) => self.inline(Inline::Link { to, content }),
-            (TagEnd::BlockQuote(_), Some(Open::Blocks(blocks))) => self.block(Block::Quote(blocks)),
-            (TagEnd::List(_), Some(Open::Items { ordered, items })) => {
+            (TagEnd::Heading(_), Some(OpenElement::Inlines(content))) => self.block(Block::Heading(content)),
+            (TagEnd::CodeBlock, Some(OpenElement::Inlines(content))) => {
+                self.block(Block::Code(plain(&content)))
+            }
+            (TagEnd::Emphasis, Some(OpenElement::Inlines(content))) => self.inline(Inline::Emphasis(content)),
+            (TagEnd::Strong, Some(OpenElement::Inlines(content))) => self.inline(Inline::Strong(content)),
+            (TagEnd::Link, Some(OpenElement::Link(to, content))) => self.inline(Inline::Link { to, content }),
+            (TagEnd::BlockQuote(_), Some(OpenElement::Blocks(blocks))) => self.block(Block::Quote(blocks)),
+            (TagEnd::List(_), Some(OpenElement::Items { ordered, items })) => {
                 self.block(Block::List { ordered, items })
             }
-            (TagEnd::Item, Some(Open::Blocks(blocks))) => {
-                if let Some(Open::Items { items, .. }) = self.open.last_mut() {
+            (TagEnd::Item, Some(OpenElement::Blocks(blocks))) => {
+                if let Some(OpenElement::Items { items, .. }) = self.open.last_mut() {
                     items.push(blocks);
                 }
             }
@@ -177,19 +179,21 @@ impl Builder {
     }
 
     fn block(&mut self, block: Block) {
-        if let Some(Open::Blocks(blocks)) = self.open.last_mut() {
+        if let Some(OpenElement::Blocks(blocks)) = self.open.last_mut() {
             blocks.push(block);
         }
     }
 
     fn inline(&mut self, inline: Inline) {
         match self.open.last_mut() {
-            Some(Open::Inlines(content) | Open::Link(_, content)) => match (content.last_mut(), inline) {
-                (Some(Inline::Text(before)), Inline::Text(more)) => before.push_str(&more),
-                (_, inline) => content.push(inline),
-            },
+            Some(OpenElement::Inlines(content) | OpenElement::Link(_, content)) => {
+                match (content.last_mut(), inline) {
+                    (Some(Inline::Text(before)), Inline::Text(more)) => before.push_str(&more),
+                    (_, inline) => content.push(inline),
+                }
+            }
             // A tight list has text with no paragraph around it.
-            Some(Open::Blocks(blocks)) => match (blocks.last_mut(), inline) {
+            Some(OpenElement::Blocks(blocks)) => match (blocks.last_mut(), inline) {
                 (Some(Block::Paragraph(content)), inline) => content.push(inline),
                 (_, inline) => blocks.push(Block::Paragraph(vec![inline])),
             },

@@ -20,11 +20,11 @@ const KEPT: usize = 32;
 /// A number and its unit.
 pub(crate) type Number = (f64, &'static str);
 /// What a run says of a query, with one request of that kind.
-type Found = Result<(Number, Option<Example>), String>;
+type QueryResult = Result<(Number, Option<Example>), String>;
 
 thread_local! {
     /// Choices, scenes and feedback ask for the same number of a long run many times.
-    static RESULTS: RefCell<Vec<(Scenario, Query, Found)>> = const { RefCell::new(Vec::new()) };
+    static RESULTS: RefCell<Vec<(Scenario, Query, QueryResult)>> = const { RefCell::new(Vec::new()) };
 }
 
 /// A quantity of a step's run, or of longer runs like it.
@@ -103,7 +103,7 @@ impl Serialize for Quantity {
     }
 }
 
-fn found(scenario: &Scenario, query: &Query, registry: &[ProtocolEntry]) -> Found {
+fn found(scenario: &Scenario, query: &Query, registry: &[ProtocolEntry]) -> QueryResult {
     remembered(scenario, query, || {
         let session = (protocol_of(scenario, registry)?.start)(scenario.clone());
         session.and_then(|session| Measured::of(&*session)).map_err(|bad| bad.to_string())
@@ -115,7 +115,7 @@ pub(crate) fn remembered(
     scenario: &Scenario,
     query: &Query,
     start: impl FnOnce() -> Result<Measured, String>,
-) -> Found {
+) -> QueryResult {
     RESULTS.with_borrow_mut(|results| {
         if let Some((.., found)) = results.iter().find(|known| (&known.0, &known.1) == (scenario, query)) {
             return found.clone();
@@ -127,7 +127,7 @@ pub(crate) fn remembered(
     })
 }
 
-fn measured(run: Measured, query: &Query) -> Found {
+fn measured(run: Measured, query: &Query) -> QueryResult {
     query.check(run.scenario())?;
     let readings = Recorder::whole(run, std::slice::from_ref(query))?;
     let found = readings.series[0].first().and_then(|series| {

@@ -13,7 +13,7 @@ use crate::chart::StepChart;
 use crate::control::Control;
 use crate::error::{BadLab, TextError, instead};
 use crate::head::{ControlBlock, Head, LookBlock, PredictionBlock, ShowsBlock, TableBlock, TaskBlock};
-use crate::lab::{Choice, Lab, Look, Outcome, Prediction, Step, Task, TaskKind};
+use crate::lab::{AnswerView, Choice, Lab, Look, Prediction, Step, Task, TaskKind};
 use crate::measure::Measure;
 use crate::panels::PANELS;
 use crate::practice::{ExerciseBlock, Practice};
@@ -271,7 +271,7 @@ impl<'a> Reader<'a> {
         }
         let PredictionBlock { question, reading, focus, state, from, at, .. } = block;
         let keeps_choice_order = block.ordered.unwrap_or_else(|| shuffle::look_ordered(&choices));
-        let outcome = Outcome { focus, state, from, at, keeps_choice_order };
+        let outcome = AnswerView { focus, state, from, at, keeps_choice_order };
         let prediction = Prediction { question, choices, reading, outcome };
         match self.step() {
             Some(Step { prediction: Some(_), .. }) => {
@@ -324,7 +324,7 @@ impl<'a> Reader<'a> {
         }
         let entries = scenario::entries(&solution, &self.scenario);
         let solution = entries.map_err(|error| error.near(source, "solution"))?;
-        let outcome = Outcome { focus, state, from, at, ..Outcome::default() };
+        let outcome = AnswerView { focus, state, from, at, ..AnswerView::default() };
         match self.step() {
             Some(Step { task: Some(_), .. }) => {
                 Err(TextError::new("a step has one action or challenge at most"))

@@ -16,7 +16,7 @@ use lightcone_sim::time::Ns;
 use crate::beats::Beat;
 use crate::evidence::{Fact, with_causes};
 use crate::judge::{Judge, end};
-use crate::lab::{Choice, Lab, Look, Outcome, Selection, Step};
+use crate::lab::{AnswerView, Choice, Lab, Look, Selection, Step};
 use crate::predicate::Predicate;
 use crate::quantity::request;
 use crate::runs::{Runs, with};
@@ -258,7 +258,7 @@ impl<'a> Scenes<'a> {
         step: usize,
         more: &[Entry],
         when: &Predicate,
-        outcome: &Outcome,
+        outcome: &AnswerView,
     ) -> Result<Scene, String> {
         let given = self.lab.scenario_of(step);
         let opening = self.opening(step, given, false)?;

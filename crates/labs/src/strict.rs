@@ -17,7 +17,7 @@ use crate::scene::{Room, SHOWS, Scene, Scenes, within};
 const NAMED_FLAWS: usize = 3;
 
 /// The scenes of a step, each with the block that sets it.
-type Named = Vec<(&'static str, Scene)>;
+type NamedScenes = Vec<(&'static str, Scene)>;
 
 impl Scenes<'_> {
     /// What is wrong with a step's scenes, a sentence each.
@@ -51,7 +51,7 @@ impl Scenes<'_> {
     }
 
     /// A scene that cannot be made is left out: the check of the step's claims tells why.
-    fn named(&self, place: usize) -> Named {
+    fn named(&self, place: usize) -> NamedScenes {
         let step = &self.lab.steps[place];
         let named = |beat| match beat {
             Beat::Answer => Some(("the answer", beat)),
@@ -63,7 +63,7 @@ impl Scenes<'_> {
     }
 
     /// Links in a step's text whose subjects are in none of its scenes.
-    fn dead_phrases(&self, place: usize, scenes: &Named) -> Vec<String> {
+    fn dead_phrases(&self, place: usize, scenes: &NamedScenes) -> Vec<String> {
         let step = &self.lab.steps[place];
         let intro = self.lab.intro.iter().filter(|_| place == 0);
         let blocks = intro.chain(&step.prose).chain(&step.after);

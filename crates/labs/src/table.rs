@@ -58,12 +58,12 @@ pub struct Case {
     /// The run's scenario.
     pub scenario: Scenario,
     /// What is asked at its end.
-    pub asks: Asks,
+    pub asks: CellQuery,
 }
 
 /// What is asked of a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub enum Asks {
+pub enum CellQuery {
     /// Whether this is so.
     When(Predicate),
     /// How much this is.
@@ -121,7 +121,7 @@ impl Table {
         type Answer = Result<String, String>;
         let unit = self.curve.as_ref()?;
         let xs: Vec<f64> = self.columns.iter().map(|name| name.parse().ok()).collect::<Option<_>>()?;
-        let Asks::Share(measure) = &self.rows.first()?.cells.first()?.cases.first()?.asks else {
+        let CellQuery::Share(measure) = &self.rows.first()?.cells.first()?.cases.first()?.asks else {
             return None;
         };
         let line = |(hue, (row, answers)): (usize, (&Row, &[Answer]))| {
@@ -152,12 +152,12 @@ impl Table {
 fn cases(column: &ColumnBlock, row: &Scenario, entry: &ProtocolEntry) -> Result<Vec<Case>, TextError> {
     let scenario = changed(row, &column.scenario, entry)?;
     match (&column.when, &column.measure, &column.cases[..]) {
-        (Some(when), None, []) => Ok(vec![Case { scenario, asks: Asks::When(when.clone()) }]),
-        (None, Some(measure), []) => Ok(vec![Case { scenario, asks: Asks::Share(measure.clone()) }]),
+        (Some(when), None, []) => Ok(vec![Case { scenario, asks: CellQuery::When(when.clone()) }]),
+        (None, Some(measure), []) => Ok(vec![Case { scenario, asks: CellQuery::Share(measure.clone()) }]),
         (None, None, cases @ [_, ..]) => {
             let case = |case: &crate::head::CaseBlock| {
                 let scenario = changed(&scenario, &case.scenario, entry)?;
-                Ok(Case { scenario, asks: Asks::When(case.when.clone()) })
+                Ok(Case { scenario, asks: CellQuery::When(case.when.clone()) })
             };
             cases.iter().map(case).collect()
         }
@@ -195,7 +195,7 @@ impl Cell {
     pub fn answer(&self, registry: &[ProtocolEntry]) -> Result<String, String> {
         let mut truths = Vec::new();
         for case in &self.cases {
-            if let Asks::Share(measure) = &case.asks
+            if let CellQuery::Share(measure) = &case.asks
                 && let Some(number) = measure.untraced(&case.scenario, registry)
             {
                 return Ok(measure.in_words(number?.0));
@@ -206,10 +206,10 @@ impl Cell {
                 run(entry.ok_or_else(|| format!("there is no protocol `{name}`"))?, &case.scenario)?;
             let now = end(&*session);
             match &case.asks {
-                Asks::When(when) => {
+                CellQuery::When(when) => {
                     truths.push(Judge::new(&*session, &case.scenario.script).holds(when, now))
                 }
-                Asks::Share(measure) => {
+                CellQuery::Share(measure) => {
                     let number = measure.of(&*session, now).ok_or("there are no such calls")?;
                     return Ok(measure.in_words(number));
                 }

@@ -139,13 +139,13 @@ pub(crate) struct Flags {
     #[command(flatten)]
     _ignored: Ignored,
     #[command(flatten)]
-    pub own: Own,
+    pub own: ExtraFlags,
 }
 
 /// The flags that Maelstrom lacks.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Only in Lightcone")]
-pub(crate) struct Own {
+pub(crate) struct ExtraFlags {
     /// Fill in the flags of a challenge of Gossip Glomers, and say whether its marks are met.
     #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(CHALLENGES.map(|(name, _)| name)))]
     pub challenge: Option<String>,

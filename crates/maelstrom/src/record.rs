@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -207,9 +207,9 @@ pub struct Entry {
     pub time: Nanos,
     /// `:process`; `None` is `:nemesis`.
     pub process: Option<u64>,
-    /// `:type`: `None` is `:invoke`, and [`Outcome::Unknown`] is `:info`. The nemesis writes two `:info` entries an action.
+    /// `:type`: `None` is `:invoke`, and [`OpStatus::Unknown`] is `:info`. The nemesis writes two `:info` entries an action.
     #[serde(with = "saved::outcome")]
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<OpStatus>,
     /// `:f`, without the colon.
     #[serde(deserialize_with = "saved::word")]
     pub f: Word,

@@ -61,26 +61,26 @@ pub(crate) fn word<'de, D: Deserializer<'de>>(from: D) -> Result<&'static str, D
 
 /// An outcome as Jepsen's `:type`.
 pub(crate) mod outcome {
-    use lightcone_check::Outcome;
+    use lightcone_check::OpStatus;
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serializer};
 
-    pub fn name(outcome: Option<Outcome>) -> &'static str {
+    pub fn name(outcome: Option<OpStatus>) -> &'static str {
         match outcome {
             None => ":invoke",
-            Some(Outcome::Ok) => ":ok",
-            Some(Outcome::Fail) => ":fail",
-            Some(Outcome::Unknown) => ":info",
+            Some(OpStatus::Ok) => ":ok",
+            Some(OpStatus::Fail) => ":fail",
+            Some(OpStatus::Unknown) => ":info",
         }
     }
 
-    pub fn serialize<S: Serializer>(outcome: &Option<Outcome>, to: S) -> Result<S::Ok, S::Error> {
+    pub fn serialize<S: Serializer>(outcome: &Option<OpStatus>, to: S) -> Result<S::Ok, S::Error> {
         to.serialize_str(name(*outcome))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Outcome>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<OpStatus>, D::Error> {
         let text = String::deserialize(from)?;
-        let all = [None, Some(Outcome::Ok), Some(Outcome::Fail), Some(Outcome::Unknown)];
+        let all = [None, Some(OpStatus::Ok), Some(OpStatus::Fail), Some(OpStatus::Unknown)];
         all.into_iter()
             .find(|&outcome| name(outcome) == text)
             .ok_or_else(|| D::Error::custom("unknown outcome"))

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{Gauge, Outcome, Served};
+use lightcone_sim::numbers::{CallResult, Gauge, Served};
 use lightcone_sim::session::Progress;
 use lightcone_sim::time::Ns;
 
@@ -210,7 +210,7 @@ impl Recorder {
     }
 }
 
-fn at_client(call: Call, now: Ns, outcome: Option<Outcome>) -> Request {
+fn at_client(call: Call, now: Ns, outcome: Option<CallResult>) -> Request {
     let example = Example { call: Some(call.id), from: call.at, to: now };
     Request { example, server: None, class: Some(call.class), waited: Ns::ZERO, worked: Ns::ZERO, outcome }
 }
@@ -238,7 +238,7 @@ impl Observer for Counters {
         }
     }
 
-    fn ended(&mut self, call: Call, now: Ns, outcome: Outcome) {
+    fn ended(&mut self, call: Call, now: Ns, outcome: CallResult) {
         self.add(&at_client(call, now, Some(outcome)));
     }
 
@@ -258,7 +258,7 @@ impl Observer for Counters {
             self.served(
                 node,
                 now,
-                Served { outcome: Outcome { error: Some("down"), ..span.outcome }, ..span },
+                Served { outcome: CallResult { error: Some("down"), ..span.outcome }, ..span },
             );
         }
     }

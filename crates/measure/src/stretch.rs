@@ -5,7 +5,7 @@
 use lightcone_diagram::chart::Cause;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{Outcome, Served};
+use lightcone_sim::numbers::{CallResult, Served};
 use lightcone_sim::pauses;
 use lightcone_sim::recorded::{self, Detail, LoggedEvent, Recording};
 use lightcone_sim::scenario::Scenario;
@@ -18,10 +18,10 @@ const OTHERS: usize = 300;
 /// The stretch of a run around a point's cause, while it is computed.
 pub struct Stretch {
     run: Measured,
-    kept: Kept,
+    collector: SpanCollector,
 }
 
-struct Kept {
+struct SpanCollector {
     cause: Cause,
     spans: Vec<Span>,
     /// What nodes did for other calls meanwhile.
@@ -45,7 +45,7 @@ impl Span {
         Span { node, from, lasted, words: words.to_owned(), failed: false, parent: None, is_other: false }
     }
 
-    fn ended(self, Outcome { error, .. }: Outcome) -> Span {
+    fn ended(self, CallResult { error, .. }: CallResult) -> Span {
         let words = error.map(|error| format!("{}: {error}", self.words)).unwrap_or(self.words);
         Span { words, failed: error.is_some(), ..self }
     }
@@ -55,8 +55,8 @@ fn call_span(id: OpId, from: Ns, to: Ns) -> Span {
     Span::new(id.client, from, to.since(from), &format!("call {id}"))
 }
 
-impl Observer for Kept {
-    fn ended(&mut self, call: Call, now: Ns, outcome: Outcome) {
+impl Observer for SpanCollector {
+    fn ended(&mut self, call: Call, now: Ns, outcome: CallResult) {
         let span = || call_span(call.id, call.at, now).ended(outcome);
         if Some(call.id) == self.cause.call {
             self.spans.push(span());
@@ -84,12 +84,12 @@ impl Observer for Kept {
 impl Stretch {
     /// Begins with a run in which nothing has happened yet.
     pub fn new(run: Measured, cause: Cause) -> Stretch {
-        Stretch { run, kept: Kept { cause, spans: Vec::new(), others: Vec::new() } }
+        Stretch { run, collector: SpanCollector { cause, spans: Vec::new(), others: Vec::new() } }
     }
 
     /// Computes at most so many more events, and says whether the stretch has ended.
     pub fn advance(&mut self, max_events: u64) -> bool {
-        self.run.run_until(self.kept.cause.to, max_events, &mut self.kept) == Progress::Done
+        self.run.run_until(self.collector.cause.to, max_events, &mut self.collector) == Progress::Done
     }
 
     /// How many events there have been.
@@ -99,12 +99,12 @@ impl Stretch {
 
     /// The scenario that opens the stretch. It has the request, and what its servers did for others meanwhile.
     pub fn recording(mut self) -> Result<Scenario, String> {
-        let call = self.kept.cause.call;
+        let call = self.collector.cause.call;
         for node in self.run.scenario().node_set().iter() {
             let own = self.run.unfinished(node).into_iter().filter(|span| span.call == call);
-            own.for_each(|span| self.kept.served(node, self.run.reached(), span));
+            own.for_each(|span| self.collector.served(node, self.run.reached(), span));
         }
-        let Kept { cause, mut spans, mut others } = self.kept;
+        let SpanCollector { cause, mut spans, mut others } = self.collector;
         let open = self.run.open().find(|call| Some(call.id) == cause.call);
         spans.extend(open.map(|call| call_span(call.id, call.at, cause.to)));
         others.retain(|other| cause.call.is_none() || spans.iter().any(|span| span.node == other.node));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::measured::Measured;
-use lightcone_sim::numbers::Outcome;
+use lightcone_sim::numbers::CallResult;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
@@ -28,7 +28,7 @@ pub(crate) struct Request {
     pub waited: Ns,
     pub worked: Ns,
     /// `None`: it has not ended.
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<CallResult>,
 }
 
 /// The line that something counts for.

@@ -1,4 +1,4 @@
 //! Released names. Our own code does not use them.
 
 #[doc(hidden)]
-pub use crate::{Query as Asked, RunQuestion as Asking};
+pub use crate::{Capabilities as Askable, Query as Asked, RunQuestion as Asking};

@@ -1,7 +1,7 @@
 //! Questions about a scenario that is being looked at: from its beginning, or from where its run has come to.
 
 use lightcone_explore::{AnyStart, Budgets, Limits, Network, Strategy, Watched};
-use lightcone_kit::model::{OfRuns, Setup};
+use lightcone_kit::model::{ScenarioSearch, Setup};
 use lightcone_sim::chance::Chance;
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::NodeId;
@@ -48,7 +48,7 @@ impl RunQuestion {
 
 /// What can be asked of the scenarios of a protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Askable {
+pub struct Capabilities {
     /// The properties that are watched.
     pub properties: &'static [&'static str],
     /// Whether clients' calls can be held to an object: [`LINEARIZABLE`], from the start on.
@@ -65,19 +65,19 @@ pub struct Askable {
 }
 
 /// The protocols whose scenarios can be searched.
-fn searchable() -> impl Iterator<Item = (&'static Model, &'static OfRuns)> {
+fn searchable() -> impl Iterator<Item = (&'static Model, &'static ScenarioSearch)> {
     all().iter().filter_map(|model| Some((model, model.of_runs.as_ref()?)))
 }
 
-fn find(protocol: &str) -> Option<(&'static Model, &'static OfRuns)> {
+fn find(protocol: &str) -> Option<(&'static Model, &'static ScenarioSearch)> {
     searchable().find(|(model, _)| model.name == protocol)
 }
 
 /// What can be asked of the scenarios of a protocol; `None`: it cannot be gone through.
-pub fn askable(protocol: &str) -> Option<Askable> {
-    let (model, &OfRuns { properties, has_object, timers, calls, grows, .. }) = find(protocol)?;
+pub fn askable(protocol: &str) -> Option<Capabilities> {
+    let (model, &ScenarioSearch { properties, has_object, timers, calls, grows, .. }) = find(protocol)?;
     let timers = timers.or(u8::try_from(model.usual("timeouts")).ok().filter(|&most| most > 0));
-    Some(Askable { properties, has_object, network: model.network, timers, calls, grows })
+    Some(Capabilities { properties, has_object, network: model.network, timers, calls, grows })
 }
 
 /// Whether a protocol keeps its promises only if messages arrive in time, so that [`ask_synchronous`] is the fair question.

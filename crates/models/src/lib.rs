@@ -12,7 +12,7 @@ use std::sync::LazyLock;
 pub use lightcone_kit::model::{Exploring, FAULTS, Model, Query, Question, Setting, Settings};
 
 pub use self::compat::*;
-pub use self::from_run::{Askable, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
+pub use self::from_run::{Capabilities, RunQuestion, ask, ask_synchronous, askable, assumes_synchrony, few};
 pub use self::written::ask_written;
 
 /// Every model, in the order in which it is offered.

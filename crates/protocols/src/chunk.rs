@@ -5,7 +5,7 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use lightcone_kit::chapter::Listed;
+use lightcone_kit::chapter::ChapterEntry;
 pub use lightcone_kit::chapter::{Fetching, NotFetched};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::recorded;
@@ -24,7 +24,7 @@ struct Chunk {
 /// The chunk of a protocol; `None`: its code is part of the program.
 fn chunk(protocol: &str) -> Option<&'static Chunk> {
     static CHUNKS: LazyLock<Vec<Chunk>> = LazyLock::new(|| {
-        let chunk = |line: Listed| {
+        let chunk = |line: ChapterEntry| {
             Some(Chunk { protocol: line.entry.name, fetch: line.fetch?, here: OnceLock::new() })
         };
         crate::listed().into_iter().chain([RECORDED, SKETCH]).filter_map(chunk).collect()
@@ -68,7 +68,7 @@ async fn load(chunk: Option<&'static Chunk>) -> Result<(), NotFetched> {
 }
 
 /// The protocol's entry before any chunk has been loaded.
-pub(crate) fn first_view(line: Listed) -> ProtocolEntry {
+pub(crate) fn first_view(line: ChapterEntry) -> ProtocolEntry {
     #[cfg(feature = "split")]
     if line.entry.name == Raft::NAME {
         const MISSING: &ProtocolEntry = &ProtocolEntry::elsewhere("", "", "");
@@ -88,11 +88,12 @@ pub(crate) fn first_view(line: Listed) -> ProtocolEntry {
 
 /// The entry that runs recordings. It is found by name like a protocol, but is in no list.
 #[cfg(not(feature = "split"))]
-pub(crate) const RECORDED: Listed = Listed { entry: recorded::ENTRY, chunk: "run_log", fetch: None };
+pub(crate) const RECORDED: ChapterEntry =
+    ChapterEntry { entry: recorded::ENTRY, chunk: "run_log", fetch: None };
 
 /// The same, in a chunk.
 #[cfg(feature = "split")]
-pub(crate) const RECORDED: Listed = Listed {
+pub(crate) const RECORDED: ChapterEntry = ChapterEntry {
     entry: ProtocolEntry::elsewhere(recorded::NAME, "Recorded run", ""),
     chunk: "run_log",
     fetch: Some(|| Box::pin(run_log())),
@@ -106,11 +107,12 @@ fn run_log() -> Result<&'static ProtocolEntry, NotFetched> {
 
 /// The entry that runs sketches. It is in no list either.
 #[cfg(not(feature = "split"))]
-pub(crate) const SKETCH: Listed = Listed { entry: lightcone_sketch::ENTRY, chunk: "run_sketch", fetch: None };
+pub(crate) const SKETCH: ChapterEntry =
+    ChapterEntry { entry: lightcone_sketch::ENTRY, chunk: "run_sketch", fetch: None };
 
 /// The same, in a chunk.
 #[cfg(feature = "split")]
-pub(crate) const SKETCH: Listed = Listed {
+pub(crate) const SKETCH: ChapterEntry = ChapterEntry {
     entry: ProtocolEntry::elsewhere(recorded::SKETCH, "Sketch", ""),
     chunk: "run_sketch",
     fetch: Some(|| Box::pin(run_sketch())),

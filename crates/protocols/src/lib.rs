@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use lightcone_kit::chapter::Listed;
+use lightcone_kit::chapter::ChapterEntry;
 use lightcone_kit::model::Model;
 use lightcone_sim::registry::ProtocolEntry;
 
@@ -59,7 +59,7 @@ macro_rules! of_all_chapters {
 }
 
 /// The lines of all chapters' lists.
-pub fn listed() -> Vec<Listed> {
+pub fn listed() -> Vec<ChapterEntry> {
     of_all_chapters!(protocols)
 }
 

@@ -39,7 +39,7 @@ impl std::fmt::Debug for Film {
 
 /// The part of a frame that differs from the one before.
 #[derive(Clone, Copy)]
-struct Changed {
+struct DirtyRect {
     left: usize,
     top: usize,
     right: usize,
@@ -85,7 +85,7 @@ impl Film {
 
     fn write(&mut self, frame: &[u8], delay: u16) -> Result<(), gif::EncodingError> {
         let width = usize::from(self.width);
-        let Changed { left, top, right, bottom } = changed(&self.before, frame, width);
+        let DirtyRect { left, top, right, bottom } = changed(&self.before, frame, width);
         let mut buffer = Vec::with_capacity((right - left) * (bottom - top));
         let is_first = self.before.len() != frame.len();
         for y in top..bottom {
@@ -157,12 +157,12 @@ fn too_large() -> gif::EncodingError {
 }
 
 /// The least rectangle with all that differs; a px of it where nothing does.
-fn changed(before: &[u8], frame: &[u8], width: usize) -> Changed {
+fn changed(before: &[u8], frame: &[u8], width: usize) -> DirtyRect {
     let height = frame.len() / 4 / width.max(1);
     if before.len() != frame.len() {
-        return Changed { left: 0, top: 0, right: width, bottom: height };
+        return DirtyRect { left: 0, top: 0, right: width, bottom: height };
     }
-    let mut bounds = Changed { left: width, top: height, right: 0, bottom: 0 };
+    let mut bounds = DirtyRect { left: width, top: height, right: 0, bottom: 0 };
     let rows = std::iter::zip(before.chunks_exact(width * 4), frame.chunks_exact(width * 4));
     for (y, (old, new)) in rows.enumerate().filter(|(_, (old, new))| old != new) {
         let differs = |x: &usize| old[x * 4..x * 4 + 4] != new[x * 4..x * 4 + 4];
@@ -171,5 +171,5 @@ fn changed(before: &[u8], frame: &[u8], width: usize) -> Changed {
         bounds.right = (bounds.right..width).rfind(differs).map_or(bounds.right, |x| x + 1);
         (bounds.top, bounds.bottom) = (bounds.top.min(y), y + 1);
     }
-    if bounds.bottom == 0 { Changed { left: 0, top: 0, right: 1, bottom: 1 } } else { bounds }
+    if bounds.bottom == 0 { DirtyRect { left: 0, top: 0, right: 1, bottom: 1 } } else { bounds }
 }

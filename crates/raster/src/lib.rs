@@ -9,13 +9,19 @@
 //! assert!(painter.pdf(svg).unwrap().starts_with(b"%PDF"));
 //! ```
 
+#[cfg(feature = "svg")]
+mod compat;
 pub mod film;
+#[cfg(feature = "svg")]
+mod frame_painter;
 #[cfg(feature = "svg")]
 mod pages;
 #[cfg(feature = "svg")]
 mod paint;
-#[cfg(feature = "svg")]
-mod reel;
 
 #[cfg(feature = "svg")]
-pub use paint::{Bad, Painter};
+pub use paint::{PaintError, Painter};
+
+#[cfg(feature = "svg")]
+#[doc(hidden)]
+pub use self::compat::Bad;

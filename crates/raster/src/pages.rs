@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use pdf_writer::{Content, Finish, Name, Pdf, Rect, Ref};
 use svg2pdf::ConversionOptions;
 
-use crate::paint::{Bad, Painter};
+use crate::paint::{PaintError, Painter};
 
 /// A px is a 96th of an inch, a point a 72nd.
 const POINTS_PER_PX: f32 = 0.75;
@@ -16,7 +16,11 @@ impl Painter {
     ///
     /// # Errors
     /// If a picture is no SVG.
-    pub fn pdf_pages(&self, size: (f32, f32), pages: &[Vec<(String, [f32; 4])>]) -> Result<Vec<u8>, Bad> {
+    pub fn pdf_pages(
+        &self,
+        size: (f32, f32),
+        pages: &[Vec<(String, [f32; 4])>],
+    ) -> Result<Vec<u8>, PaintError> {
         let (mut pdf, mut next) = (Pdf::new(), Ref::new(1));
         let (catalog, root) = (next.bump(), next.bump());
         let mut kids = Vec::new();
@@ -25,7 +29,7 @@ impl Painter {
             for (svg, [left, top, width, height]) in pictures {
                 let tree = self.tree(svg)?;
                 let (chunk, object) = svg2pdf::to_chunk(&tree, ConversionOptions::default())
-                    .map_err(|error| Bad::Written(error.to_string()))?;
+                    .map_err(|error| PaintError::Written(error.to_string()))?;
                 let mut ids = BTreeMap::new();
                 pdf.extend(&chunk.renumber(|old| *ids.entry(old).or_insert_with(|| next.bump())));
                 let scale = (width / tree.size().width()).min(height / tree.size().height());

@@ -9,7 +9,7 @@ use resvg::usvg::{Options, Tree, fontdb::Database};
 use svg2pdf::{ConversionOptions, PageOptions};
 
 use crate::film::Film;
-use crate::reel::{Reel, without_clip};
+use crate::frame_painter::{FramePainter, without_clip};
 
 const REGULAR: &[u8] = include_bytes!("../fonts/DejaVuSans.ttf");
 const BOLD: &[u8] = include_bytes!("../fonts/DejaVuSans-Bold.ttf");
@@ -25,7 +25,7 @@ const DPI: f32 = 96.0;
 
 /// Why a picture could not be drawn.
 #[derive(Debug)]
-pub enum Bad {
+pub enum PaintError {
     /// It is no SVG that can be read.
     Svg(resvg::usvg::Error),
     /// It would have more px than are drawn: so many wide and high.
@@ -34,21 +34,21 @@ pub enum Bad {
     Written(String),
 }
 
-impl fmt::Display for Bad {
+impl fmt::Display for PaintError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Bad::Svg(error) => write!(f, "it is no SVG that can be drawn: {error}"),
-            Bad::Large(width, height) => write!(
+            PaintError::Svg(error) => write!(f, "it is no SVG that can be drawn: {error}"),
+            PaintError::Large(width, height) => write!(
                 f,
                 "it would be {width} × {height} px, and at most {MOST_PX} a side and {} million in all are drawn",
                 MOST_PX_IN_ALL / 1e6
             ),
-            Bad::Written(why) => write!(f, "it could not be written: {why}"),
+            PaintError::Written(why) => write!(f, "it could not be written: {why}"),
         }
     }
 }
 
-impl std::error::Error for Bad {}
+impl std::error::Error for PaintError {}
 
 /// Draws SVG with the fonts that its texts need.
 #[derive(Debug)]
@@ -72,39 +72,39 @@ impl Painter {
         Painter { options }
     }
 
-    pub(crate) fn tree(&self, svg: &str) -> Result<Tree, Bad> {
+    pub(crate) fn tree(&self, svg: &str) -> Result<Tree, PaintError> {
         // A machine's own fonts come before ours in the list of the diagram; whether they are there must not matter.
         let svg = svg.replace("font-family: system-ui, ", "font-family: \"DejaVu Sans\", system-ui, ");
-        Tree::from_str(&svg, &self.options).map_err(Bad::Svg)
+        Tree::from_str(&svg, &self.options).map_err(PaintError::Svg)
     }
 
     /// As PNG, with so many px for each px of the picture.
     ///
     /// # Errors
     /// If it is no SVG, or too large.
-    pub fn png(&self, svg: &str, density: f32) -> Result<Vec<u8>, Bad> {
+    pub fn png(&self, svg: &str, density: f32) -> Result<Vec<u8>, PaintError> {
         let drawn = self.pixels(svg, density)?;
-        drawn.encode_png().map_err(|error| Bad::Written(error.to_string()))
+        drawn.encode_png().map_err(|error| PaintError::Written(error.to_string()))
     }
 
     /// As a PDF of one page, with vectors and real text.
     ///
     /// # Errors
     /// If it is no SVG.
-    pub fn pdf(&self, svg: &str) -> Result<Vec<u8>, Bad> {
+    pub fn pdf(&self, svg: &str) -> Result<Vec<u8>, PaintError> {
         let tree = self.tree(svg)?;
         svg2pdf::to_pdf(&tree, ConversionOptions::default(), PageOptions { dpi: DPI })
-            .map_err(|error| Bad::Written(error.to_string()))
+            .map_err(|error| PaintError::Written(error.to_string()))
     }
 
     /// As an animated GIF. All pictures are of one size.
     ///
     /// # Errors
     /// If there is none, one is no SVG, or they are too large.
-    pub fn gif(&self, svgs: &[String], density: f32, frames_per_s: u32) -> Result<Vec<u8>, Bad> {
-        let written = |error: gif::EncodingError| Bad::Written(error.to_string());
+    pub fn gif(&self, svgs: &[String], density: f32, frames_per_s: u32) -> Result<Vec<u8>, PaintError> {
+        let written = |error: gif::EncodingError| PaintError::Written(error.to_string());
         let (Some(first), Some(last)) = (svgs.first(), svgs.last()) else {
-            return Err(Bad::Written("there is no picture".to_owned()));
+            return Err(PaintError::Written("there is no picture".to_owned()));
         };
         let end = self.pixels(&without_clip(last), density)?;
         let size = (end.width(), end.height());
@@ -112,10 +112,10 @@ impl Painter {
         thread::scope(|scope| {
             // One thread paints what each picture changes, while this one chooses the colours and writes the frames.
             scope.spawn(move || {
-                let mut reel = Reel::new(self, &without_clip(first), density, size);
+                let mut frame_painter = FramePainter::new(self, &without_clip(first), density, size);
                 let mut between = svgs[..svgs.len() - 1].iter().skip(1);
                 // Sending fails once nobody waits for frames.
-                between.try_for_each(|svg| sender.send(reel.next(&without_clip(svg))))
+                between.try_for_each(|svg| sender.send(frame_painter.next(&without_clip(svg))))
             });
             // Half-way there are faint colours that the end lacks.
             let middle = self.pixels(&without_clip(&svgs[svgs.len() / 2]), density)?;
@@ -134,13 +134,13 @@ impl Painter {
         })
     }
 
-    pub(crate) fn pixels(&self, svg: &str, density: f32) -> Result<Pixmap, Bad> {
+    pub(crate) fn pixels(&self, svg: &str, density: f32) -> Result<Pixmap, PaintError> {
         let tree = self.tree(svg)?;
         let [width, height] =
             [tree.size().width(), tree.size().height()].map(|side| (side * density).ceil().max(1.0));
         let fits = width.max(height) <= MOST_PX && width * height <= MOST_PX_IN_ALL;
         let drawn = if fits { Pixmap::new(width as u32, height as u32) } else { None };
-        let mut drawn = drawn.ok_or(Bad::Large(width, height))?;
+        let mut drawn = drawn.ok_or(PaintError::Large(width, height))?;
         resvg::render(&tree, Transform::from_scale(density, density), &mut drawn.as_mut());
         Ok(drawn)
     }

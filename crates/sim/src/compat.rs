@@ -20,7 +20,35 @@ pub mod scenario {
 }
 
 pub mod single_step {
-    pub use crate::single_step::Trigger as Told;
+    pub use crate::single_step::{StepResult as Done, Trigger as Told};
+}
+
+pub mod logical {
+    pub use crate::causality::logical::LogicalClocks as Ghosts;
+}
+
+pub mod current {
+    pub use crate::current::GlobalState as Here;
+}
+
+pub mod layer {
+    pub use crate::layer::{InnerEffect as Done, LayerParams as Beside};
+}
+
+pub mod numbers {
+    pub use crate::numbers::CallResult as Outcome;
+}
+
+pub mod faults {
+    pub use crate::faults::RandomFaultKind as What;
+}
+
+pub mod session {
+    pub use crate::session::{EventExplanation as Explained, PendingItem as PendingWhat};
+}
+
+pub mod compare {
+    pub use crate::compare::Divergence as Parting;
 }
 
 impl Trace {

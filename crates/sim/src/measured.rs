@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::engine::{Engine, Factory, Untraced};
 use crate::ids::{NodeId, OpId};
-use crate::numbers::{Gauge, Outcome, Served};
+use crate::numbers::{CallResult, Gauge, Served};
 use crate::scenario::{Action, Scenario};
 use crate::session::{Progress, Session};
 use crate::time::Ns;
@@ -33,7 +33,7 @@ pub trait Observer {
     fn begun(&mut self, _call: Call) {}
 
     /// A call returned.
-    fn ended(&mut self, _call: Call, _now: Ns, _outcome: Outcome) {}
+    fn ended(&mut self, _call: Call, _now: Ns, _outcome: CallResult) {}
 
     /// A node finished a request.
     fn served(&mut self, _node: NodeId, _now: Ns, _served: Served) {}
@@ -191,7 +191,7 @@ impl Calls {
 
 /// Where an operation is written.
 #[derive(Clone, Copy)]
-pub(crate) enum Written<'a> {
+pub(crate) enum OpOrigin<'a> {
     /// At this place of the workload.
     Workload(usize),
     /// In the script, with these words.
@@ -205,11 +205,11 @@ pub(crate) struct Watch<'a> {
 }
 
 impl Watch<'_> {
-    pub fn begin(&mut self, id: OpId, at: Ns, written: Written<'_>) {
+    pub fn begin(&mut self, id: OpId, at: Ns, written: OpOrigin<'_>) {
         let Calls { classes, of_workload, open } = self.calls;
         let class = match written {
-            Written::Workload(place) => of_workload[place],
-            Written::Script(op) => classes.iter().position(|class| class == first_word(op)).unwrap_or(0),
+            OpOrigin::Workload(place) => of_workload[place],
+            OpOrigin::Script(op) => classes.iter().position(|class| class == first_word(op)).unwrap_or(0),
         };
         let call = Call { id, at, class };
         open.insert(id, call);
@@ -217,7 +217,7 @@ impl Watch<'_> {
     }
 
     /// Returns whether the call was under way.
-    pub fn end(&mut self, id: OpId, now: Ns, outcome: Outcome) -> bool {
+    pub fn end(&mut self, id: OpId, now: Ns, outcome: CallResult) -> bool {
         self.calls.open.remove(&id).map(|call| self.observer.ended(call, now, outcome)).is_some()
     }
 }

@@ -6,6 +6,9 @@
 use crate::order::Key;
 use crate::scenario::Scenario;
 
+#[doc(hidden)]
+pub use self::ReuseBug as Slip;
+
 /// A way to break the light-cone law.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flaw {
@@ -34,7 +37,7 @@ impl Flaw {
 
 /// A way to take over too much, or the wrong thing, of a run before an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Slip {
+pub enum ReuseBug {
     /// The loop goes on a snapshot too late.
     TooLate,
     /// It goes on from the time of the edited entry, whatever was decided before.
@@ -45,9 +48,10 @@ pub enum Slip {
     MonitorsAfresh,
 }
 
-impl Slip {
+impl ReuseBug {
     /// All of them.
-    pub const ALL: [Slip; 4] = [Slip::TooLate, Slip::FromTheEntry, Slip::FatesStay, Slip::MonitorsAfresh];
+    pub const ALL: [ReuseBug; 4] =
+        [ReuseBug::TooLate, ReuseBug::FromTheEntry, ReuseBug::FatesStay, ReuseBug::MonitorsAfresh];
 }
 
 /// What the script asks for, in the order of the list for the engine that queues it so.

@@ -15,7 +15,7 @@ use crate::promise::Promises;
 use crate::protocol::any::{cast, cast_some};
 use crate::protocol::{LogView, MsgView, Protocol, Status};
 use crate::scenario::Scenario;
-use crate::session::{Explained, NodeView, Pending, Progress, Session};
+use crate::session::{EventExplanation, NodeView, Pending, Progress, Session};
 use crate::time::Ns;
 use crate::trace::Trace;
 use crate::validate::BadScenario;
@@ -50,8 +50,8 @@ impl<P: Protocol> Run<P> {
 
     /// The same, done wrong; `None` if there is nothing to do wrong.
     #[cfg(feature = "planted")]
-    pub fn resumed_wrongly(&self, scenario: &Scenario, slip: crate::planted::Slip) -> Option<Run<P>> {
-        self.engine.resumed_wrongly(scenario, slip).map(Run::of)
+    pub fn resumed_wrongly(&self, scenario: &Scenario, bug: crate::planted::ReuseBug) -> Option<Run<P>> {
+        self.engine.resumed_wrongly(scenario, bug).map(Run::of)
     }
 
     /// The scenario.
@@ -174,7 +174,7 @@ impl<P: Protocol> Session for Run<P> {
         self.engine.pending(now)
     }
 
-    fn explain(&self, event: EventId) -> Option<Explained> {
+    fn explain(&self, event: EventId) -> Option<EventExplanation> {
         self.engine.explain(event)
     }
 

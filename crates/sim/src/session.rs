@@ -13,6 +13,9 @@ use crate::scenario::Scenario;
 use crate::time::{LocalNs, Ns};
 use crate::trace::{Instant, Trace};
 
+#[doc(hidden)]
+pub use crate::compat::session::*;
+
 /// One run of one scenario, whatever its protocol.
 pub trait Session {
     /// The scenario.
@@ -62,7 +65,7 @@ pub trait Session {
     fn pending(&self, now: Key) -> Vec<Pending>;
 
     /// What an event did and why.
-    fn explain(&self, event: EventId) -> Option<Explained>;
+    fn explain(&self, event: EventId) -> Option<EventExplanation>;
 
     /// What a log says of an event; `None` in a run of ours, which tells of an event by its cause.
     fn words(&self, _event: EventId) -> Option<&str> {
@@ -202,7 +205,7 @@ pub struct NodeView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pending {
     /// What.
-    pub what: PendingWhat,
+    pub what: PendingItem,
     /// When, if nobody touches anything; `None`: it waits for the person.
     pub due: Option<Instant>,
     /// Whether it will be lost on the way: dropped by chance or cut.
@@ -217,7 +220,7 @@ pub struct Pending {
 
 /// A message or a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum PendingWhat {
+pub enum PendingItem {
     /// A message under way.
     Message {
         /// Which.
@@ -231,7 +234,7 @@ pub enum PendingWhat {
 
 /// An event told to a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Explained {
+pub struct EventExplanation {
     /// A few words: `got vote? 2 from D`.
     pub title: String,
     /// What came in, as a sentence; empty if the title says all.

@@ -35,17 +35,17 @@ fn relation(one: &History, other: &History) -> Relation {
 }
 
 /// Processes that come and go, with their stamps and what they really know; and all stamps that ever were.
-struct Society {
+struct Population {
     alive: Vec<(Stamp, History)>,
     messages: Vec<(Stamp, History)>,
     ever: Vec<(Stamp, History)>,
     events: u32,
 }
 
-impl Society {
-    fn new() -> Society {
+impl Population {
+    fn new() -> Population {
         let first = (Stamp::seed(), History::new());
-        Society { alive: vec![first], messages: Vec::new(), ever: Vec::new(), events: 0 }
+        Population { alive: vec![first], messages: Vec::new(), ever: Vec::new(), events: 0 }
     }
 
     fn event(&mut self, who: usize) {
@@ -96,23 +96,23 @@ fn interval_tree_clocks_order_exactly_as_what_is_known_does() {
     let (mut compared, mut concurrent) = (0_u64, 0_u64);
     for seed in 0..3_000 {
         let mut dice = Dice::new(seed);
-        let mut society = Society::new();
+        let mut population = Population::new();
         for _ in 0..10 + dice.roll(30) {
-            society.step(&mut dice);
+            population.step(&mut dice);
         }
-        for (place, (stamp, history)) in society.ever.iter().enumerate() {
+        for (place, (stamp, history)) in population.ever.iter().enumerate() {
             assert!(stamp.is_normal(), "{stamp} is not in normal form");
             // Every stamp with some of all others, those of the dead and of earlier times included.
             for _ in 0..4 {
-                let (other, its) = &society.ever[dice.roll(society.ever.len())];
+                let (other, its) = &population.ever[dice.roll(population.ever.len())];
                 let is = stamp.compare(other);
                 assert_eq!(is, relation(history, its), "of seed {seed}, stamp {place}: {stamp} and {other}");
                 compared += 1;
                 concurrent += u64::from(is == Relation::Concurrent);
             }
         }
-        for (place, (stamp, _)) in society.alive.iter().enumerate() {
-            assert!(society.alive[..place].iter().all(|(other, _)| !stamp.id().overlaps(other.id())));
+        for (place, (stamp, _)) in population.alive.iter().enumerate() {
+            assert!(population.alive[..place].iter().all(|(other, _)| !stamp.id().overlaps(other.id())));
         }
     }
     assert!(compared > 100_000 && concurrent * 10 > compared, "{concurrent} of {compared} are concurrent");
@@ -122,9 +122,9 @@ fn interval_tree_clocks_order_exactly_as_what_is_known_does() {
 fn when_all_have_gone_into_one_the_stamp_is_simple_again() {
     for seed in 0..500 {
         let mut dice = Dice::new(seed);
-        let mut society = Society::new();
-        (0..40).for_each(|_| society.step(&mut dice));
-        let all = society.alive.iter().map(|(stamp, _)| stamp.clone());
+        let mut population = Population::new();
+        (0..40).for_each(|_| population.step(&mut dice));
+        let all = population.alive.iter().map(|(stamp, _)| stamp.clone());
         let last = all.reduce(|one, other| one.join(&other)).expect("somebody is left").event();
         assert_eq!((last.id().size(), last.events().size()), (1, 1), "{last}");
     }

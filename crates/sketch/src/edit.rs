@@ -26,7 +26,7 @@ pub enum Tool {
 
 /// A text after a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Drawn {
+pub struct EditedText {
     /// The whole text. It has no errors.
     pub text: String,
     /// The line that was added or changed, from 1; `None` after erasing.
@@ -37,7 +37,7 @@ pub struct Drawn {
 const NEW: usize = usize::MAX;
 
 /// The text after a stroke, or why the stroke is refused. Mermaid and PlantUML become a sketch.
-pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<Drawn, String> {
+pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<EditedText, String> {
     change(text, |sketch| {
         if from.lane.max(to.lane) >= sketch.nodes.len() {
             return Err("the sketch has no such node".to_owned());
@@ -58,7 +58,7 @@ pub fn draw(text: &str, tool: Tool, from: Point, to: Point) -> Result<Drawn, Str
 }
 
 /// The text with one more node, named by the next free letter.
-pub fn add_node(text: &str) -> Result<Drawn, String> {
+pub fn add_node(text: &str) -> Result<EditedText, String> {
     change(text, |sketch| {
         let last = sketch.nodes.last().and_then(|name| name.parse().ok()).filter(char::is_ascii_uppercase);
         let mut letters = (last.unwrap_or('A')..='Z').chain('A'..='Z').map(String::from);
@@ -74,7 +74,7 @@ pub fn add_node(text: &str) -> Result<Drawn, String> {
 }
 
 /// The text with other clocks: `lamport`, `vector`, or empty for none.
-pub fn set_clocks(text: &str, clocks: &'static str) -> Result<Drawn, String> {
+pub fn set_clocks(text: &str, clocks: &'static str) -> Result<EditedText, String> {
     change(text, |sketch| {
         sketch.clocks = clocks;
         Ok(())
@@ -228,7 +228,7 @@ fn erase(sketch: &mut Sketch, from: Point, to: Point) -> Result<Vec<Item>, Strin
 }
 
 /// Applies a change to the sketch in a text, and rewrites as few lines as it can.
-fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> Result<Drawn, String> {
+fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> Result<EditedText, String> {
     let read = |text: &str| Sketch::read(text).map_err(|bad| format!("mend the text first: {bad}"));
     let text = match foreign::has_diagram(text) {
         true => read(text)?.to_text(),
@@ -248,7 +248,7 @@ fn change(text: &str, apply: impl FnOnce(&mut Sketch) -> Result<(), String>) -> 
     }
     let sketch = Sketch::read(&text_after).map_err(|bad| bad.text)?;
     let changed = after.items.iter().position(|item| !before.items.contains(item));
-    Ok(Drawn { text: text_after, line: changed.and_then(|place| Some(sketch.items.get(place)?.0)) })
+    Ok(EditedText { text: text_after, line: changed.and_then(|place| Some(sketch.items.get(place)?.0)) })
 }
 
 fn rewrite(text: &str, before: &Sketch, after: &Sketch, is_whole: bool) -> String {

@@ -9,6 +9,7 @@
 //! [`Sketch::read`] reads that text, and the sequence diagrams of Mermaid and PlantUML. [`ENTRY`] runs a scenario that holds
 //! such a text, so clocks, cones, pictures and exports need no code here. [`draw`] turns a stroke of a pen into another text.
 
+mod compat;
 mod edit;
 mod foreign;
 mod model;
@@ -23,9 +24,12 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
-pub use self::edit::{Drawn, Tool, add_node, draw, set_clocks};
+pub use self::edit::{EditedText, Tool, add_node, draw, set_clocks};
 pub use self::foreign::{choose_diagram, diagrams};
 pub use self::model::{Diagram, Item, Point, Remark, Sketch, Time};
+
+#[doc(hidden)]
+pub use self::compat::Drawn;
 
 /// The version of the text format. A text with a later one is refused.
 pub const VERSION: u32 = 1;

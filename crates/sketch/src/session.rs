@@ -11,7 +11,7 @@ use lightcone_sim::protocol::{LogView, MsgView, View};
 use lightcone_sim::recorded::TraceBuilder;
 use lightcone_sim::scenario::{Action, Entry, Scenario};
 use lightcone_sim::session::{
-    Condition, CutLine, Explained, NodeView, Pending, PendingWhat, Progress, Session,
+    Condition, CutLine, EventExplanation, NodeView, Pending, PendingItem, Progress, Session,
 };
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{CutSpan, Fate, FateKind, Trace};
@@ -258,7 +258,7 @@ impl Session for Playback {
         let under_way = self.trace().messages().filter(|(_, message)| message.is_under_way(now.instant()));
         let mut pending: Vec<Pending> = under_way
             .map(|(id, message)| Pending {
-                what: PendingWhat::Message { id, to: message.to },
+                what: PendingItem::Message { id, to: message.to },
                 due: Some(message.fate.at),
                 doomed: !matches!(message.fate.kind, FateKind::InFlight | FateKind::Delivered),
                 label: self.message(id).map(|view| view.label).unwrap_or_default(),
@@ -270,9 +270,12 @@ impl Session for Playback {
         pending
     }
 
-    fn explain(&self, event: EventId) -> Option<Explained> {
+    fn explain(&self, event: EventId) -> Option<EventExplanation> {
         let (at, words) = self.event(event)?;
-        Some(Explained { title: format!("{}: {words}", self.sketch.nodes[at.lane]), ..Explained::default() })
+        Some(EventExplanation {
+            title: format!("{}: {words}", self.sketch.nodes[at.lane]),
+            ..EventExplanation::default()
+        })
     }
 
     fn words(&self, event: EventId) -> Option<&str> {

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use lightcone_check::{Data, History, Operation, Outcome};
+use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
@@ -66,7 +66,7 @@ pub fn history(load: Load) -> History {
                 key: None,
                 asked: Value::Null,
                 told: Value::Array(steps),
-                outcome: Outcome::Ok,
+                outcome: OpStatus::Ok,
                 began: at as u32,
                 ended: None,
             });

@@ -1,6 +1,6 @@
 //! Long histories of texts by key, as a linearizable store answers them.
 
-use lightcone_check::{History, Operation, Outcome};
+use lightcone_check::{History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ pub fn history(operations: usize, clients: usize, keys: usize, seed: u64) -> His
                     key: Some(key.to_string().into()),
                     asked: if f == "get" { Value::Null } else { json!(format!("{at};")) },
                     told: Value::Null,
-                    outcome: Outcome::Ok,
+                    outcome: OpStatus::Ok,
                     began: at,
                     ended: None,
                 });

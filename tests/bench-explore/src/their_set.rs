@@ -4,9 +4,9 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use lightcone_sim::single_step::{Answers, Done, Local, Trigger, step};
 use lightcone_sim::explored::Explored;
 use lightcone_sim::protocol::Effect;
+use lightcone_sim::single_step::{Answers, Local, StepResult, Trigger, step};
 use stateright::util::HashableHashSet;
 use stateright::{Checker, Expectation, Model, Property};
 
@@ -101,7 +101,7 @@ impl<P: Explored> System<P> {
         sent: &mut HashableHashSet<Letter<P>>,
     ) {
         let nodes = self.0.nodes;
-        let Done { effects, .. } =
+        let StepResult { effects, .. } =
             step(&self.0.protocol, nodes, nodes.at(place), local, told, Answers::default(), None);
         for effect in effects {
             if let Effect::Send { to, msg } = effect

@@ -6,10 +6,10 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use lightcone_explore::Network;
-use lightcone_sim::single_step::{Answers, Done, Local, Trigger, step};
 use lightcone_sim::explored::Explored;
 use lightcone_sim::ids::{EntryId, NodeId, Nodes, OpId, OpSource};
 use lightcone_sim::protocol::Effect;
+use lightcone_sim::single_step::{Answers, Local, StepResult, Trigger, step};
 use stateright::actor::{Actor, ActorModel, Id, Network as TheirNetwork, Out, model_timeout};
 use stateright::{Checker, Expectation, Model};
 
@@ -114,8 +114,15 @@ impl<P: Explored> Node<P> {
     }
 
     /// Takes a step, and tells Stateright what came of it. `set` are the timers that it knows to be set.
-    fn step(&self, id: Id, local: &mut Local<P>, told: Trigger<'_, P>, set: &[P::Timer], out: &mut Out<Self>) {
-        let Done { effects, .. } =
+    fn step(
+        &self,
+        id: Id,
+        local: &mut Local<P>,
+        told: Trigger<'_, P>,
+        set: &[P::Timer],
+        out: &mut Out<Self>,
+    ) {
+        let StepResult { effects, .. } =
             step(&*self.protocol, self.nodes, self.me(id), local, told, Answers::default(), None);
         for effect in effects {
             if let Effect::Send { to, msg } = effect

@@ -7,7 +7,7 @@
 
 use std::time::Instant;
 
-use lightcone_hunt::{Fixed, Hunt, count_faults, judge};
+use lightcone_hunt::{FixedParts, Hunt, count_faults, judge};
 use lightcone_sim::chance::Chance;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::registry::ProtocolEntry;
@@ -67,7 +67,7 @@ fn main() {
             }
             let mut scenario = (entry.scenario)(None);
             scenario.params.insert("variant".to_owned(), variant.as_str().into());
-            let fixed = Fixed { params: vec!["variant".to_owned()], ..Fixed::default() };
+            let fixed = FixedParts { params: vec!["variant".to_owned()], ..FixedParts::default() };
             let hunt =
                 Hunt::new(entry, scenario.clone(), fixed).expect("a variant runs in the usual scenario");
             let begin = Instant::now();

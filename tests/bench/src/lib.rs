@@ -2,7 +2,7 @@
 
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::Cursor;
-use lightcone_sim::faults::{Fault, What};
+use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::{EntryId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::run::Run;
@@ -76,11 +76,11 @@ pub fn every_model() -> Scenario {
     scenario.faults = vec![
         // A server that comes back executes its whole log again, which is Raft's work and grows with the run: with a crash
         // a minute that would be half of what is measured.
-        fault(What::Crash, 600),
-        fault(What::Pause, 30),
-        fault(What::Cut, 60),
-        fault(What::Clock, 30),
-        fault(What::Byzantine, 120),
+        fault(RandomFaultKind::Crash, 600),
+        fault(RandomFaultKind::Pause, 30),
+        fault(RandomFaultKind::Cut, 60),
+        fault(RandomFaultKind::Clock, 30),
+        fault(RandomFaultKind::Byzantine, 120),
     ];
     scenario.push(Ns::s(1), Action::Slow { node: NodeId::server(4), step: Ns::us(200) });
     scenario

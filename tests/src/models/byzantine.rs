@@ -1,6 +1,6 @@
 //! Lies and chance: nodes that are byzantine, messages that are rewritten or corrupted, and random faults with rates.
 
-use lightcone_sim::faults::{Fault, What};
+use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::scenario::{Action, Entry, How, LinkSpec, Scenario};
 use lightcone_sim::session::Session;
@@ -34,7 +34,14 @@ pub fn add_settings(rng: &mut SplitMix64, scenario: &mut Scenario) {
         }
     }
     if one_in(rng, 2) {
-        for what in [What::Crash, What::Amnesia, What::Pause, What::Cut, What::Clock, What::Byzantine] {
+        for what in [
+            RandomFaultKind::Crash,
+            RandomFaultKind::Amnesia,
+            RandomFaultKind::Pause,
+            RandomFaultKind::Cut,
+            RandomFaultKind::Clock,
+            RandomFaultKind::Byzantine,
+        ] {
             if one_in(rng, 2) {
                 let every = Ns::ms(200 + below(rng, 3_000));
                 let min = Ns::ms(below(rng, 50));

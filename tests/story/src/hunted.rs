@@ -1,6 +1,6 @@
 //! Hunts of a fixed number of runs.
 
-use lightcone_hunt::{Finding, Fixed, Hunt, judge, story};
+use lightcone_hunt::{Finding, FixedParts, Hunt, judge, story};
 use lightcone_sim::promise::Guarantee;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -10,7 +10,7 @@ use crate::seeds;
 /// A hunt that keeps these parameters of a scenario.
 pub fn hunt_of(entry: &ProtocolEntry, scenario: Scenario, params: &[&str]) -> Hunt {
     let params = params.iter().map(|&name| name.to_owned()).collect();
-    Hunt::new(entry, scenario, Fixed { params, ..Fixed::default() }).unwrap()
+    Hunt::new(entry, scenario, FixedParts { params, ..FixedParts::default() }).unwrap()
 }
 
 /// The first run of a hunt that breaks this promise.

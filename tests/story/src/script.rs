@@ -4,7 +4,7 @@ use lightcone_sim::ids::{MsgId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::PendingWhat;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
@@ -56,7 +56,7 @@ impl Script {
     pub fn fire(&mut self, at: u64, node: NodeId, purpose: &str) {
         let pending = self.play(at).session().pending(Key::end_of(Ns::ms(at)));
         let timer = pending.into_iter().find_map(|one| match one.what {
-            PendingWhat::Timer(timer) if timer.node == node && one.label.contains(purpose) => Some(timer),
+            PendingItem::Timer(timer) if timer.node == node && one.label.contains(purpose) => Some(timer),
             _ => None,
         });
         let timer = timer.unwrap_or_else(|| panic!("at {at} ms, {node} has no timer `{purpose}`"));
@@ -78,7 +78,7 @@ impl Script {
         let is_of_kind = |id| story.session().message(id).is_some_and(|view| view.kind == kind);
         let pending = story.session().pending(Key::end_of(Ns::ms(at)));
         let message = pending.into_iter().find_map(|one| match one.what {
-            PendingWhat::Message { id, to: receiver }
+            PendingItem::Message { id, to: receiver }
                 if (id.node, receiver) == (from, to) && is_of_kind(id) =>
             {
                 Some(id)

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lightcone_protocols::find;
-use lightcone_sim::faults::{Fault, What};
+use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -108,10 +108,10 @@ fn lies_and_random_faults_keep_the_law_and_runs_go_on_after_an_edit() {
     assert!(census.cones[&Share::Partial] * 3 >= census.cones.values().sum::<u64>());
 }
 
-fn faulty(what: What, every: Ns) -> Scenario {
+fn faulty(what: RandomFaultKind, every: Ns) -> Scenario {
     let mut scenario = (find("gossip").expect("it is registered").scenario)(None);
     let (min, max) = (Ns::ms(1), Some(Ns::ms(3)));
-    let step = if what == What::Slow { Ns::us(1) } else { Ns::ZERO };
+    let step = if what == RandomFaultKind::Slow { Ns::us(1) } else { Ns::ZERO };
     scenario.faults.push(Fault { what, every, min, max, step });
     scenario
 }
@@ -127,17 +127,17 @@ fn chances(run: &dyn Session) -> Vec<(NodeId, EventKind, Key)> {
 #[test]
 fn random_faults_come_at_their_rates() {
     for (what, kind) in [
-        (What::Crash, EventKind::Crash),
-        (What::Amnesia, EventKind::Amnesia),
-        (What::Pause, EventKind::Pause),
-        (What::Suspend, EventKind::Pause),
-        (What::Slow, EventKind::Slow),
-        (What::Clock, EventKind::Clock),
-        (What::Cut, EventKind::Cut),
-        (What::Byzantine, EventKind::Byzantine),
+        (RandomFaultKind::Crash, EventKind::Crash),
+        (RandomFaultKind::Amnesia, EventKind::Amnesia),
+        (RandomFaultKind::Pause, EventKind::Pause),
+        (RandomFaultKind::Suspend, EventKind::Pause),
+        (RandomFaultKind::Slow, EventKind::Slow),
+        (RandomFaultKind::Clock, EventKind::Clock),
+        (RandomFaultKind::Cut, EventKind::Cut),
+        (RandomFaultKind::Byzantine, EventKind::Byzantine),
     ] {
         let mut scenario = faulty(what, Ns::s(2));
-        let places = if what == What::Cut { 30.0 } else { 6.0 };
+        let places = if what == RandomFaultKind::Cut { 30.0 } else { 6.0 };
         let mut count = 0;
         let mut at_each = BTreeMap::new();
         for seed in 0..40 {
@@ -159,9 +159,9 @@ fn random_faults_come_at_their_rates() {
 fn what_a_person_does_at_one_node_changes_no_random_fault_elsewhere() {
     let (a, b) = (NodeId::server(0), NodeId::server(1));
     for seed in 0..20 {
-        let mut scenario = faulty(What::Crash, Ns::ms(700));
+        let mut scenario = faulty(RandomFaultKind::Crash, Ns::ms(700));
         let max = Some(Ns::ms(50));
-        scenario.faults.extend([What::Pause, What::Cut].map(|what| Fault {
+        scenario.faults.extend([RandomFaultKind::Pause, RandomFaultKind::Cut].map(|what| Fault {
             what,
             every: Ns::s(3),
             min: Ns::ZERO,
@@ -194,16 +194,16 @@ fn rates_and_lies_that_make_no_sense_are_refused_with_a_reason() {
     };
     let fault = |what, every, min, max| Fault { what, every, min, max, step: Ns::ZERO };
     for (fault, reason) in [
-        (fault(What::Crash, Ns::ZERO, Ns::ZERO, None), "every"),
-        (fault(What::Crash, Ns::s(1), Ns::s(2), Some(Ns::s(1))), "min"),
-        (fault(What::Clock, Ns::s(1), Ns::ZERO, None), "a clock fault needs `max`"),
+        (fault(RandomFaultKind::Crash, Ns::ZERO, Ns::ZERO, None), "every"),
+        (fault(RandomFaultKind::Crash, Ns::s(1), Ns::s(2), Some(Ns::s(1))), "min"),
+        (fault(RandomFaultKind::Clock, Ns::s(1), Ns::ZERO, None), "a clock fault needs `max`"),
     ] {
         let said = refused(&|scenario| scenario.faults.push(fault.clone()));
         assert!(said.contains(reason), "{said}");
     }
     let often = |scenario: &mut Scenario| {
         scenario.until = Ns::s(3_600);
-        scenario.faults.push(fault(What::Cut, Ns::ms(1), Ns::ZERO, None));
+        scenario.faults.push(fault(RandomFaultKind::Cut, Ns::ms(1), Ns::ZERO, None));
     };
     assert!(refused(&often).contains("too many"));
     assert!(refused(&|scenario| scenario.network.corrupt_ppm = 1_000_001).contains("corrupt_ppm"));

@@ -2,7 +2,7 @@
 //! events, with an edge along each line and one for each message that was handled.
 
 use lightcone_protocols::all;
-use lightcone_sim::causality::logical::Ghosts;
+use lightcone_sim::causality::logical::LogicalClocks;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::{Progress, Session};
@@ -250,7 +250,7 @@ fn what_is_not_in_a_run_has_no_past_and_no_future() {
 fn every_clock_that_can_be_shown_tells_the_same_order() {
     every_run(|run, seed| {
         let trace = run.trace();
-        let mut ghosts = Ghosts::new();
+        let mut ghosts = LogicalClocks::new();
         let ids: Vec<EventId> = trace.order().iter().copied().take(MOST / 2).collect();
         // Asked for in any order, they are the same.
         if let Some(&last) = ids.last() {
@@ -282,7 +282,7 @@ fn clocks_are_told_as_their_papers_write_them() {
     let entry = all().iter().find(|entry| entry.name == "generals").expect("it is there");
     let mut run = (entry.start)((entry.scenario)(None)).expect("its own scenario");
     run.run_until(run.scenario().until, 100);
-    let mut ghosts = Ghosts::new();
+    let mut ghosts = LogicalClocks::new();
     let told = ghosts.of(run.trace(), run.trace().order()[0]).expect("a boot ticks").to_string();
     assert_eq!(told, "Lamport 1\nvector {A:1}\ndotted (A:1){}\ninterval tree ((1,0),(0,1,0))");
 }

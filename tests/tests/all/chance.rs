@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use lightcone_protocols::find;
-use lightcone_sim::faults::{Fault, What};
+use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
@@ -110,7 +110,7 @@ fn gossip(fault: Fault) -> (&'static ProtocolEntry, Scenario) {
     (entry, scenario)
 }
 
-fn fault(what: What, step: Ns) -> Fault {
+fn fault(what: RandomFaultKind, step: Ns) -> Fault {
     Fault { what, every: Ns::s(2), min: Ns::ms(100), max: Some(Ns::ms(300)), step }
 }
 
@@ -152,7 +152,7 @@ fn lines(run: &dyn Session) -> Vec<(NodeId, EventKind, Ns, u64, i64)> {
 #[test]
 fn chance_does_what_the_same_entries_of_a_script_do() {
     let step = Ns::ms(12);
-    for (what, step, least) in [(What::Suspend, Ns::ZERO, 20), (What::Slow, step, 20)] {
+    for (what, step, least) in [(RandomFaultKind::Suspend, Ns::ZERO, 20), (RandomFaultKind::Slow, step, 20)] {
         for seed in 0..10 {
             let (_, mut scenario) = gossip(fault(what, step));
             scenario.seed = seed;
@@ -167,7 +167,7 @@ fn chance_does_what_the_same_entries_of_a_script_do() {
 
 #[test]
 fn a_suspended_machine_loses_the_time_for_which_it_stood() {
-    let (_, scenario) = gossip(fault(What::Suspend, Ns::ZERO));
+    let (_, scenario) = gossip(fault(RandomFaultKind::Suspend, Ns::ZERO));
     let run = run(&scenario);
     let (mut suspensions, end) = (0, scenario.until);
     for (node, lane) in run.trace().lanes().filter(|(node, _)| !node.is_client()) {
@@ -188,7 +188,7 @@ fn a_suspended_machine_loses_the_time_for_which_it_stood() {
 /// A slowdown never wakes a suspended machine, whatever its source.
 #[test]
 fn a_suspended_machine_that_is_slow_stays_suspended() {
-    let (_, mut scenario) = gossip(fault(What::Slow, Ns::ms(5)));
+    let (_, mut scenario) = gossip(fault(RandomFaultKind::Slow, Ns::ms(5)));
     scenario.faults.clear();
     let node = NodeId::server(1);
     scenario.push(Ns::s(1), Action::Pause { node, vm: true });
@@ -203,9 +203,9 @@ fn a_suspended_machine_that_is_slow_stays_suspended() {
 #[test]
 fn a_step_is_of_what_is_slow_alone() {
     for (what, step, said) in [
-        (What::Slow, Ns::ZERO, "`slow` needs a `step`"),
-        (What::Suspend, Ns::ms(1), "`slow` needs a `step`"),
-        (What::Slow, Ns::s(3_601), "step is"),
+        (RandomFaultKind::Slow, Ns::ZERO, "`slow` needs a `step`"),
+        (RandomFaultKind::Suspend, Ns::ms(1), "`slow` needs a `step`"),
+        (RandomFaultKind::Slow, Ns::s(3_601), "step is"),
     ] {
         let (entry, scenario) = gossip(fault(what, step));
         let refused = (entry.start)(scenario).err().map(|bad| bad.to_string()).unwrap_or_default();

@@ -1,9 +1,9 @@
 //! A run that is only measured has the events of a traced one: the same calls end at the same times in the same way.
 
-use lightcone_sim::faults::What;
+use lightcone_sim::faults::RandomFaultKind;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{Outcome, Served};
+use lightcone_sim::numbers::{CallResult, Served};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario, WorkloadMode};
 use lightcone_sim::session::Progress;
@@ -18,7 +18,7 @@ const SCENARIOS: u64 = 700;
 #[derive(Debug, Default, PartialEq)]
 struct Observed {
     begun: Vec<Call>,
-    ended: Vec<(Call, Ns, Outcome)>,
+    ended: Vec<(Call, Ns, CallResult)>,
     served: Vec<(NodeId, Ns, Served)>,
 }
 
@@ -27,7 +27,7 @@ impl Observer for Observed {
         self.begun.push(call);
     }
 
-    fn ended(&mut self, call: Call, now: Ns, outcome: Outcome) {
+    fn ended(&mut self, call: Call, now: Ns, outcome: CallResult) {
         self.ended.push((call, now, outcome));
     }
 
@@ -61,7 +61,7 @@ fn hostile(entry: &ProtocolEntry, seed: u64, number: u64) -> Scenario {
     offered::add_entries(number, &mut scenario);
     if !number.is_multiple_of(4) {
         scenario.script.retain(|entry| !["slow-disk", "byzantine", "rewrite"].contains(&entry.action.name()));
-        scenario.faults.retain(|fault| !matches!(fault.what, What::Byzantine));
+        scenario.faults.retain(|fault| !matches!(fault.what, RandomFaultKind::Byzantine));
         scenario.network.corrupt_ppm = 0;
         scenario.network.links.iter_mut().for_each(|link| link.corrupt_ppm = None);
     }

@@ -7,7 +7,7 @@ use lightcone_protocols::find;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::planted::Slip;
+use lightcone_sim::planted::ReuseBug;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, KINDS, Scenario};
@@ -233,7 +233,7 @@ fn what_is_taken_over_is_what_would_be_computed() {
 }
 
 /// The first of so many edits by which it is seen that a run was taken over wrongly.
-fn caught(slip: Slip, edits: u64) -> Option<u64> {
+fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
     let entry = find("raft").expect("raft is registered");
     let is_caught = |&seed: &u64| {
         let mut random = Random::new(seed);
@@ -243,7 +243,7 @@ fn caught(slip: Slip, edits: u64) -> Option<u64> {
         let mut run = Run::<Raft>::start(scenario.clone()).expect("random scenarios are valid");
         run.run_until(scenario.until, 1_000_000);
         let edited = random.edit(&scenario, &run, entry.ops);
-        let Some(again) = run.resumed_wrongly(&edited, slip) else { return false };
+        let Some(again) = run.resumed_wrongly(&edited, bug) else { return false };
         let again = computed(Box::new(again));
         difference(&*from_beginning(entry, &edited), &*again, &mut seed.clone()).is_some()
     };
@@ -252,10 +252,10 @@ fn caught(slip: Slip, edits: u64) -> Option<u64> {
 
 #[test]
 fn whoever_takes_over_too_much_is_caught() {
-    for slip in Slip::ALL {
-        let caught = caught(slip, 150);
-        println!("{slip:?}: caught by edit {caught:?} of 150");
-        assert!(caught.is_some(), "{slip:?} was not caught");
+    for bug in ReuseBug::ALL {
+        let caught = caught(bug, 150);
+        println!("{bug:?}: caught by edit {caught:?} of 150");
+        assert!(caught.is_some(), "{bug:?} was not caught");
     }
 }
 

@@ -7,7 +7,7 @@ use lightcone_sim::Cursor;
 use lightcone_sim::order::Key;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
-use lightcone_sim::session::{PendingWhat, Progress, Session};
+use lightcone_sim::session::{PendingItem, Progress, Session};
 use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 use lightcone_tests::models::{chance, offered};
@@ -55,7 +55,7 @@ fn check<P: Registered>(seed: u64) -> usize {
         let pending = run.pending(*now);
         for (node, was) in run.trace().nodes().iter().zip(nodes) {
             let timers = pending.iter().filter_map(|pending| match pending.what {
-                PendingWhat::Timer(id) if id.node == node => run.timer_for(id),
+                PendingItem::Timer(id) if id.node == node => run.timer_for(id),
                 _ => None,
             });
             let timers: Vec<_> = timers.collect();

@@ -2,6 +2,7 @@
 
 pub mod broadcast;
 pub mod calm;
+mod compat;
 pub mod crdt;
 pub mod epidemic;
 pub mod gossip;

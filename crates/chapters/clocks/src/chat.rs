@@ -31,17 +31,17 @@ params! {
 }
 
 /// Which line: its writer's n-th, counted from 1.
-type Which = (NodeId, u32);
+type LineId = (NodeId, u32);
 
 /// A line of the chat.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Line {
     /// Which it is.
-    which: Which,
+    which: LineId,
     /// What it says.
     text: String,
     /// The question that it answers.
-    answers: Option<Which>,
+    answers: Option<LineId>,
 }
 
 /// What friends send.
@@ -58,7 +58,7 @@ impl Protocol for Chat {
     type State = ();
     type Stable = List<Line>; // The lines that a friend has on the screen, oldest first. A phone keeps them.
     type Msg = Msg;
-    type Timer = Which; // Thinking about this question.
+    type Timer = LineId; // Thinking about this question.
     type Op = String; // A person types something.
     type Ret = &'static str;
     const NAME: &'static str = "chat";
@@ -148,7 +148,7 @@ impl Protocol for Chat {
         MsgView { kind, label, sentence, epoch: None, routine: false }
     }
 
-    fn describe_timer(&self, (asker, _): &Which) -> String {
+    fn describe_timer(&self, (asker, _): &LineId) -> String {
         format!("thinking about what {asker} asked")
     }
 
@@ -178,7 +178,7 @@ impl Chat {
 }
 
 /// Shows a line of one's own, and sends it to all others.
-fn write(text: String, answers: Option<Which>, ctx: &mut Ctx<'_, Chat>) {
+fn write(text: String, answers: Option<LineId>, ctx: &mut Ctx<'_, Chat>) {
     let me = ctx.me();
     let own = ctx.stable().iter().filter(|line| line.which.0 == me).count() as u32;
     let line = Line { which: (me, own + 1), text, answers };
@@ -192,7 +192,7 @@ fn write(text: String, answers: Option<Which>, ctx: &mut Ctx<'_, Chat>) {
 #[derive(Clone, Debug, Default)]
 struct QuestionFirst {
     /// Where each line was written.
-    written: Map<Which, EventId>,
+    written: Map<LineId, EventId>,
     /// How many lines each friend had on the screen.
     shown: Map<NodeId, usize>,
 }

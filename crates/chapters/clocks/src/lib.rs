@@ -3,6 +3,7 @@
 pub mod bank;
 pub mod berkeley;
 pub mod chat;
+mod compat;
 pub mod cristian;
 pub mod itc;
 pub mod last_write_wins;

@@ -5,13 +5,39 @@ pub mod isolation {
 }
 
 pub mod isolation_messages {
-    pub use lightcone_kit::txn::outcome::{Did, Outcome, Request, Ret, Txn, Why, listed, shown};
+    pub use lightcone_kit::txn::outcome::{
+        AbortReason as Why, ActionResult as Did, Request, Ret, Txn, TxnOutcome as Outcome, listed, shown,
+    };
 }
 
 pub mod hat {
-    pub use lightcone_kit::txn::whole::{self as language, Did, Ret};
+    pub use lightcone_kit::txn::whole::{self as language, ActionResult as Did, Ret};
 }
 
 pub mod causal_replica {
     pub use crate::causal::replica::WaitingRequest as Asked;
+}
+
+pub mod isolation_levels {
+    pub use crate::isolation::levels::LockRequest as Need;
+}
+
+pub mod isolation_monitors {
+    pub use crate::isolation::monitors::ConstraintHolds as Kept;
+}
+
+pub mod isolation_store {
+    pub use crate::isolation::store::OpenTxn as Open;
+}
+
+pub mod search {
+    pub use crate::search::PartialResult as Gathered;
+}
+
+pub mod session {
+    pub use crate::session::RequestId as Which;
+}
+
+pub mod session_client {
+    pub use crate::session::client::CompletedOp as Done;
 }

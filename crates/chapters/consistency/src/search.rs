@@ -24,6 +24,9 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::search::*;
+
 /// Who asks the shards.
 pub const AGGREGATOR: NodeId = NodeId::server(0);
 /// How much longer than the deadline a client waits before it gives up.
@@ -151,7 +154,7 @@ pub enum Timer {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// Of the aggregator: the searches under way.
-    Aggregator(Map<OpId, Gathered>),
+    Aggregator(Map<OpId, PartialResult>),
     /// A shard has only its documents.
     Shard,
     /// Of a client.
@@ -160,7 +163,7 @@ pub enum State {
 
 /// What has come of one search so far.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Gathered {
+pub struct PartialResult {
     client: NodeId,
     shards: Set<NodeId>,
     found: u32,
@@ -269,7 +272,7 @@ impl Protocol for Search {
     fn view(&self, state: &State, (): &()) -> View {
         match state {
             State::Aggregator(searches) => {
-                let add_search = |view: View, (op, gathered): (&OpId, &Gathered)| {
+                let add_search = |view: View, (op, gathered): (&OpId, &PartialResult)| {
                     view.field(
                         "search",
                         format!("{op}: {} shards, {}", gathered.shards.len(), gathered.found),
@@ -326,7 +329,10 @@ impl Protocol for Search {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Search>>> {
-        vec![Box::new(Wish::new("full harvest", harvested)), Box::new(Wish::new("full yield", answered))]
+        vec![
+            Box::new(SearchGuarantee::new("full harvest", harvested)),
+            Box::new(SearchGuarantee::new("full yield", answered)),
+        ]
     }
 
     fn promises(&self) -> Promises {
@@ -348,14 +354,14 @@ fn hits(shard: NodeId, shards: usize, query: &Query) -> u32 {
 impl Search {
     fn on_aggregator(
         &self,
-        searches: &mut Map<OpId, Gathered>,
+        searches: &mut Map<OpId, PartialResult>,
         event: Event<'_, Search>,
         ctx: &mut Ctx<'_, Search>,
     ) {
         let shards = ctx.server_count() as u16 - 1;
         match event {
             Event::Message { from, msg: Msg::Ask(op, query) } if !searches.contains_key(op) => {
-                searches.insert(*op, Gathered { client: from, shards: Set::new(), found: 0 });
+                searches.insert(*op, PartialResult { client: from, shards: Set::new(), found: 0 });
                 for shard in ctx.peers() {
                     ctx.send(shard, Msg::Look(*op, query.clone()));
                 }
@@ -426,7 +432,7 @@ impl Client {
 
 /// What every client would have, of every search. When a shard is late, one of the two wishes is not granted.
 #[derive(Clone, Debug)]
-struct Wish {
+struct SearchGuarantee {
     name: &'static str,
     /// Why this answer does not grant it.
     denied: fn(Ret) -> Option<String>,
@@ -434,9 +440,9 @@ struct Wish {
     over: Map<NodeId, u32>,
 }
 
-impl Wish {
-    fn new(name: &'static str, denied: fn(Ret) -> Option<String>) -> Wish {
-        Wish { name, denied, over: Map::new() }
+impl SearchGuarantee {
+    fn new(name: &'static str, denied: fn(Ret) -> Option<String>) -> SearchGuarantee {
+        SearchGuarantee { name, denied, over: Map::new() }
     }
 }
 
@@ -459,7 +465,7 @@ fn answered(ret: Ret) -> Option<String> {
     }
 }
 
-impl Monitor<Search> for Wish {
+impl Monitor<Search> for SearchGuarantee {
     fn name(&self) -> &'static str {
         self.name
     }

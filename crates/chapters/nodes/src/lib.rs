@@ -1,5 +1,6 @@
 //! Chapter 1: what nodes and networks do, and what they do wrong.
 
+mod compat;
 pub mod counter;
 pub mod floodmin;
 pub mod metrics;

@@ -31,6 +31,9 @@ use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::transfer::*;
+
 /// The protocol.
 #[derive(Debug)]
 pub struct Transfer {
@@ -170,7 +173,7 @@ pub struct Client {
 
 /// What is on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Books {
+pub struct Ledger {
     /// A client's last serial number.
     serial: u32,
     /// What the bank has carried out.
@@ -185,7 +188,7 @@ impl Transfer {
     fn next(&self, client: &mut Client, ctx: &mut Ctx<'_, Transfer>) {
         let Some(call) = client.calls.start_next() else { return };
         let Pay { account, amount } = call.op;
-        ctx.persist(|books| books.serial += 1);
+        ctx.persist(|ledger| ledger.serial += 1);
         client.order = Some(Order { serial: ctx.stable().serial, account, amount });
         self.ask(client, ctx);
     }
@@ -252,9 +255,9 @@ impl Transfer {
             false => {
                 let Order { account, amount, .. } = order;
                 ctx.note(|| format!("{me} pays {amount} to account {account}."));
-                ctx.persist(|books| {
-                    books.paid.insert((from, serial), order);
-                    books.last = Some((from, order));
+                ctx.persist(|ledger| {
+                    ledger.paid.insert((from, serial), order);
+                    ledger.last = Some((from, order));
                 });
             }
         }
@@ -265,7 +268,7 @@ impl Transfer {
 impl Protocol for Transfer {
     type Params = Params;
     type State = Option<Client>; // The bank has only its books.
-    type Stable = Books;
+    type Stable = Ledger;
     type Msg = Msg;
     type Timer = (); // A client's patience.
     type Op = Pay;
@@ -308,7 +311,7 @@ impl Protocol for Transfer {
         }
     }
 
-    fn status(&self, state: &Option<Client>, _: &Books) -> Status {
+    fn status(&self, state: &Option<Client>, _: &Ledger) -> Status {
         let (role, weight) = match state {
             None => ("bank", Weight::Thick),
             Some(Client { order: Some(_), .. }) => ("waits", Weight::Dashed),
@@ -317,11 +320,11 @@ impl Protocol for Transfer {
         Status { role, weight, epoch: None }
     }
 
-    fn view(&self, state: &Option<Client>, books: &Books) -> View {
+    fn view(&self, state: &Option<Client>, ledger: &Ledger) -> View {
         let Some(client) = state else {
-            let total: u64 = books.paid.values().map(|order| u64::from(order.amount)).sum();
+            let total: u64 = ledger.paid.values().map(|order| u64::from(order.amount)).sum();
             let mut view = View::default().durable("paid in all", total);
-            for (place, ((from, serial), order)) in (1..).zip(books.paid.iter()) {
+            for (place, ((from, serial), order)) in (1..).zip(ledger.paid.iter()) {
                 let text = format!("{from}, {serial}: {} to {}", order.amount, order.account);
                 view.log.push(LogItem { index: place, epoch: None, text, committed: true });
             }
@@ -333,15 +336,15 @@ impl Protocol for Transfer {
         View::default()
             .field("order under way", order)
             .field("waiting behind it", client.calls.waiting())
-            .durable("last serial number", books.serial)
+            .durable("last serial number", ledger.serial)
     }
 
-    fn pictures(&self, state: Option<&Option<Client>>, books: &Books) -> Vec<Picture> {
+    fn pictures(&self, state: Option<&Option<Client>>, ledger: &Ledger) -> Vec<Picture> {
         if matches!(state, Some(Some(_))) {
             return Vec::new();
         }
         let paid =
-            books.paid.values().map(|order| Item::new(format!("{} to {}", order.amount, order.account)));
+            ledger.paid.values().map(|order| Item::new(format!("{} to {}", order.amount, order.account)));
         vec![Picture::set("paid", paid)]
     }
 

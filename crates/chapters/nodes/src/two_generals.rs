@@ -284,7 +284,7 @@ impl Protocol for TwoGenerals {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoGenerals>>> {
-        vec![Box::new(Together::default()), Box::new(ToSomeEnd::default())]
+        vec![Box::new(Agreement::default()), Box::new(Validity::default())]
     }
 
     fn promises(&self) -> Promises {
@@ -298,12 +298,12 @@ const NONTRIVIALITY: &str = "nontriviality";
 
 /// Invariants: both attack, or neither.
 #[derive(Clone, Debug, Default)]
-struct Together {
+struct Agreement {
     first: Option<(Decision, EventId)>,
     broken: bool,
 }
 
-impl Monitor<TwoGenerals> for Together {
+impl Monitor<TwoGenerals> for Agreement {
     fn name(&self) -> &'static str {
         AGREEMENT
     }
@@ -323,12 +323,12 @@ impl Monitor<TwoGenerals> for Together {
 
 /// And what they do has something to do with the plan.
 #[derive(Clone, Debug, Default)]
-struct ToSomeEnd {
+struct Validity {
     generals: Map<NodeId, General>,
     is_broken: bool,
 }
 
-impl Monitor<TwoGenerals> for ToSomeEnd {
+impl Monitor<TwoGenerals> for Validity {
     fn name(&self) -> &'static str {
         NONTRIVIALITY
     }

@@ -16,13 +16,16 @@ use lightcone_sim::single_step::Local;
 use crate::invariant::Invariant;
 use crate::{AT_ONCE, NoParams, Rules, SOON, bits, enable, names, quiet, set};
 
+#[doc(hidden)]
+pub use crate::compat::echo::*;
+
 /// The specification. A is the initiator.
 #[derive(Debug)]
 pub struct Echo;
 
 /// Where a process stands in its program (`pc`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum At {
+pub enum ProgramCounter {
     /// Before its first step.
     N0,
     /// It receives.
@@ -39,7 +42,7 @@ pub enum At {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     /// Where it stands.
-    pub at: At,
+    pub at: ProgramCounter,
     /// From whom the wave came.
     pub parent: Option<NodeId>,
     /// Whose parent it is, one bit each.
@@ -87,10 +90,10 @@ impl Echo {
 /// What a process does next by itself, if anything.
 fn enabled(state: &State, servers: usize) -> Rules<Echo> {
     match state.at {
-        At::N0 => vec![((), SOON)],
-        At::N1 if usize::from(state.rcvd) + 1 >= servers => vec![((), AT_ONCE)],
-        At::N2 => vec![((), AT_ONCE)],
-        At::N1 | At::Done | At::Idle => Vec::new(),
+        ProgramCounter::N0 => vec![((), SOON)],
+        ProgramCounter::N1 if usize::from(state.rcvd) + 1 >= servers => vec![((), AT_ONCE)],
+        ProgramCounter::N2 => vec![((), AT_ONCE)],
+        ProgramCounter::N1 | ProgramCounter::Done | ProgramCounter::Idle => Vec::new(),
     }
 }
 
@@ -120,7 +123,7 @@ impl Protocol for Echo {
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Echo>) -> State {
-        let at = if ctx.me().is_client() { At::Idle } else { At::N0 };
+        let at = if ctx.me().is_client() { ProgramCounter::Idle } else { ProgramCounter::N0 };
         let state = State { at, parent: None, children: 0, rcvd: 0, waiting: Vec::new() };
         enable(ctx, &Vec::new(), enabled(&state, ctx.server_count()));
         state
@@ -130,10 +133,10 @@ impl Protocol for Echo {
         let me = ctx.me();
         let was = set(enabled(state, ctx.server_count()), &event);
         match (event, state.at) {
-            (Event::Message { from, msg }, At::N0) => state.waiting.push((from, *msg)),
+            (Event::Message { from, msg }, ProgramCounter::N0) => state.waiting.push((from, *msg)),
             (Event::Message { from, msg }, _) => self.receive(state, from, *msg, ctx),
-            (Event::Timer(()), At::N0) => {
-                state.at = At::N1;
+            (Event::Timer(()), ProgramCounter::N0) => {
+                state.at = ProgramCounter::N1;
                 if ctx.me() == ROOT {
                     ctx.note(|| format!("{me} is the initiator, and sends the wave to all its neighbours."));
                     for peer in ctx.peers() {
@@ -144,9 +147,9 @@ impl Protocol for Echo {
                     self.receive(state, from, kind, ctx);
                 }
             }
-            (Event::Timer(()), At::N1) => state.at = At::N2,
+            (Event::Timer(()), ProgramCounter::N1) => state.at = ProgramCounter::N2,
             (Event::Timer(()), _) => {
-                state.at = At::Done;
+                state.at = ProgramCounter::Done;
                 if let Some(parent) = state.parent {
                     ctx.note(|| format!("{me} has heard from all its neighbours, and tells its parent."));
                     ctx.send(parent, Kind::C);
@@ -159,8 +162,8 @@ impl Protocol for Echo {
 
     fn status(&self, state: &State, (): &()) -> Status {
         let (role, weight) = match state.at {
-            At::Done => ("done", Weight::Thick),
-            At::Idle => ("client", Weight::Thin),
+            ProgramCounter::Done => ("done", Weight::Thick),
+            ProgramCounter::Idle => ("client", Weight::Thin),
             _ if state.rcvd > 0 => ("reached", Weight::Dashed),
             _ => ("quiet", Weight::Thin),
         };
@@ -175,7 +178,7 @@ impl Protocol for Echo {
     }
 
     fn pictures(&self, state: Option<&State>, (): &()) -> Vec<Picture> {
-        let Some(state) = state.filter(|state| state.at != At::Idle) else { return Vec::new() };
+        let Some(state) = state.filter(|state| state.at != ProgramCounter::Idle) else { return Vec::new() };
         let children = bits(state.children).map(|child| Item::new(NodeId::server(child)));
         vec![Picture::set("parent", state.parent.map(Item::new)), Picture::set("children", children)]
     }
@@ -227,7 +230,7 @@ impl Explored for Echo {
     }
 
     fn takes(&self, _me: NodeId, local: &Local<Echo>, _msg: &Kind) -> bool {
-        local.state.as_ref().is_none_or(|state| state.at == At::N1)
+        local.state.as_ref().is_none_or(|state| state.at == ProgramCounter::N1)
     }
 
     fn interchangeable(&self, nodes: Nodes) -> Result<Vec<Vec<NodeId>>, &'static str> {

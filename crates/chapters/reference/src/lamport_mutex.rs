@@ -5,7 +5,7 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_kit::params;
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::explored::{Broken, Explored, World};
@@ -317,10 +317,10 @@ impl Searched for LamportMutex {
     const MODEL: Model = Model {
         network: Network::Fifo,
         settings: &[("nodes", "processes", 3), ("max_clock", "no clock goes beyond this", 6)],
-        of_runs: Some(OfRuns {
+        of_runs: Some(ScenarioSearch {
             grows: true,
             few: |few| _ = few.params.insert("max_clock".to_owned(), 4.into()),
-            ..OfRuns::usual::<LamportMutex>()
+            ..ScenarioSearch::usual::<LamportMutex>()
         }),
         ..Model::new::<LamportMutex>(ask)
     };

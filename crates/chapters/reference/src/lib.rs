@@ -5,6 +5,7 @@
 //! exploration at any moment. How long that while is, no specification says: see [`Pace`].
 
 pub mod chang_roberts;
+mod compat;
 pub mod echo;
 mod invariant;
 pub mod lamport_mutex;
@@ -153,13 +154,13 @@ impl RmState {
 pub const CONSISTENCY: &str = "consistency";
 
 /// A specification with resource managers, which must be consistent.
-trait Managed: Protocol {
+trait HasManagers: Protocol {
     /// What a node has come to, if it is a resource manager.
     fn manager(state: &Self::State) -> Option<RmState>;
 }
 
 /// The explorer's milestone for a resource manager's decision.
-fn decided<P: Managed>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
+fn decided<P: HasManagers>(me: NodeId, local: &Local<P>) -> Vec<Milestone> {
     let manager = local.state.as_ref().and_then(P::manager);
     manager.and_then(|state| state.milestone(me)).into_iter().collect_vec()
 }
@@ -170,7 +171,7 @@ struct Consistent {
     decided: Vec<(NodeId, RmState, EventId)>,
 }
 
-impl<P: Managed> Monitor<P> for Consistent {
+impl<P: HasManagers> Monitor<P> for Consistent {
     fn name(&self) -> &'static str {
         CONSISTENCY
     }

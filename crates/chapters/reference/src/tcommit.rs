@@ -19,7 +19,7 @@ use lightcone_sim::single_step::Local;
 use lightcone_sim::time::Ns;
 
 use crate::{
-    CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,
+    CONSISTENCY, Consistent, HasManagers, LATER, NoParams, RmState, Rules, SOON, decided, enable, quiet, set,
 };
 
 /// The specification.
@@ -199,7 +199,7 @@ impl Protocol for TCommit {
     }
 }
 
-impl Managed for TCommit {
+impl HasManagers for TCommit {
     fn manager(state: &Manager) -> Option<RmState> {
         state.mine()
     }

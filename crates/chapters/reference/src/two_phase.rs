@@ -17,8 +17,8 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::single_step::Local;
 
 use crate::{
-    CONSISTENCY, Consistent, LATER, Managed, NoParams, RmState, Rules, SOON, bits, decided, enable, names,
-    quiet, set,
+    CONSISTENCY, Consistent, HasManagers, LATER, NoParams, RmState, Rules, SOON, bits, decided, enable,
+    names, quiet, set,
 };
 
 /// The specification.
@@ -234,7 +234,7 @@ impl Protocol for TwoPhase {
     }
 }
 
-impl Managed for TwoPhase {
+impl HasManagers for TwoPhase {
     fn manager(state: &State) -> Option<RmState> {
         if let State::Rm(state) = state { Some(*state) } else { None }
     }

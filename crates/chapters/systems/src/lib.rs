@@ -2,6 +2,7 @@
 
 pub mod cache;
 mod captions;
+mod compat;
 pub mod failover;
 pub mod index;
 pub mod kafka;

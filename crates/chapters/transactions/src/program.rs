@@ -3,8 +3,8 @@
 //! The program says what it needs next, and the protocol around it gets that. So this part knows no messages.
 
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::{How, Op};
-use lightcone_kit::txn::outcome::{Outcome, Request, Ret};
+use lightcone_kit::txn::language::{Op, ReadMode};
+use lightcone_kit::txn::outcome::{Request, Ret, TxnOutcome};
 use lightcone_kit::txn::progress::{self, Progress};
 use lightcone_sim::protocol::{Ctx, Protocol};
 use lightcone_sim::sorted::Map;
@@ -40,7 +40,7 @@ impl Program {
     }
 
     /// The result for its client when it ends.
-    pub fn end(self, outcome: &Outcome) -> Ret {
+    pub fn end(self, outcome: &TxnOutcome) -> Ret {
         self.progress.end(outcome)
     }
 
@@ -82,7 +82,7 @@ impl Program {
             Request::Read(how, items) => {
                 let own = self.writes.iter().filter(|(key, _)| items.has(key));
                 seen.extend(own.filter_map(|(key, value)| Some((key.clone(), value.clone()?))));
-                if let (How::ForUpdate, Items::One(key)) = (how, items) {
+                if let (ReadMode::ForUpdate, Items::One(key)) = (how, items) {
                     self.writes.get_or_insert(key.clone(), seen.get(key).cloned());
                 }
             }

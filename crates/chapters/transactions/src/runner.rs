@@ -6,14 +6,14 @@
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::items::{Items, Seen};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Ret, Why, shown};
+use lightcone_kit::txn::outcome::{AbortReason, Ret, TxnOutcome, shown};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Protocol, Status, View, Weight};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::groups::Grouped;
-use crate::groups::asking::{self, Asking, GroupMsg};
+use crate::groups::asking::{self, GroupMsg, PendingRequests};
 use crate::program::{Next, Program};
 
 /// A client's memory, but for what its protocol adds.
@@ -30,7 +30,7 @@ pub struct Runner<Q> {
     /// Which of its transactions it is, from 1.
     pub txn: u32,
     /// What it has asked, and whom.
-    pub asking: Asking<Q>,
+    pub asking: PendingRequests<Q>,
     /// What this round has read so far.
     pub seen: Seen,
 }
@@ -55,7 +55,7 @@ impl<Q> Runner<Q> {
             program: None,
             phase: Phase::Think,
             txn: 0,
-            asking: Asking::default(),
+            asking: PendingRequests::default(),
             seen: Seen::default(),
         }
     }
@@ -132,7 +132,7 @@ where
     /// It ends without any effect.
     fn gives_up(&mut self);
     /// It has ended.
-    fn ended(&mut self, outcome: &Outcome);
+    fn ended(&mut self, outcome: &TxnOutcome);
 
     /// Somebody wants a transaction.
     fn submit(&mut self, id: OpId, op: Op, at: Option<NodeId>) {
@@ -169,7 +169,7 @@ where
                 runner.phase = Phase::Think;
                 self.time(Timer::Think, Some(span));
             }
-            Next::GiveUp => self.give_up(Why::Wanted),
+            Next::GiveUp => self.give_up(AbortReason::Wanted),
             Next::Commit => {
                 runner.phase = Phase::Commit;
                 self.commits();
@@ -248,7 +248,7 @@ where
         let runner = self.parts().runner;
         let (Some(call), Some(program)) = (runner.calls.current(), &mut runner.program) else { return };
         if program.is_over(&call.op) {
-            return self.end(&Outcome::Committed);
+            return self.end(&TxnOutcome::Committed);
         }
         let mut program = std::mem::take(program);
         program.writes = Map::default();
@@ -257,13 +257,13 @@ where
     }
 
     /// It has no effect.
-    fn give_up(&mut self, why: Why) {
+    fn give_up(&mut self, why: AbortReason) {
         self.gives_up();
-        self.end(&Outcome::Aborted(why));
+        self.end(&TxnOutcome::Aborted(why));
     }
 
     /// Replies to the caller.
-    fn end(&mut self, outcome: &Outcome) {
+    fn end(&mut self, outcome: &TxnOutcome) {
         self.forget();
         self.ended(outcome);
         let Parts { runner, ctx, .. } = self.parts();

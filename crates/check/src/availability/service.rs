@@ -6,7 +6,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-use crate::history::Outcome;
+use crate::history::OpStatus;
 use crate::runs::RunHistory;
 
 /// The response that a client received.
@@ -54,13 +54,13 @@ pub fn calls(session: &dyn Session, run: &RunHistory, window: Range<Ns>) -> Vec<
             continue;
         }
         let answer = match operation.outcome {
-            Outcome::Ok => Some(Answer::Done),
-            Outcome::Fail => {
+            OpStatus::Ok => Some(Answer::Done),
+            OpStatus::Fail => {
                 let is_result =
                     session.op(id).and_then(|(_, ret)| ret).is_some_and(|ret| ret.starts_with("failed"));
                 Some(if is_result { Answer::Done } else { Answer::Refused })
             }
-            Outcome::Unknown => None,
+            OpStatus::Unknown => None,
         };
         let end = operation.ended.and_then(time).unwrap_or(session.trace().reached());
         let harvest = if answer == Some(Answer::Done) { share(&operation.told) } else { 0.0 };

@@ -8,9 +8,9 @@
 //! against linearizability may start at an *anchor*: an operation after which the state is known. Operations that had ended
 //! before it began cannot matter, and are left out.
 
-use super::must::{Link, Must, must};
+use super::constraints::{Constraints, Link, constraints};
 use super::search::{Call, Search, SearchResult};
-use super::sequential::Leaves;
+use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 use crate::judge::Budget;
 
@@ -38,10 +38,12 @@ impl Trial<'_> {
         // No trial may eat up all that is left.
         let share = self.budget.steps / 8 + 1;
         let mut mine = Budget { steps: share, ..self.budget };
-        let must = must(self.steps, self.calls, self.begin, required, &mut mine);
-        let found = match must {
-            Must::Circle(..) => SearchResult::None,
-            must => Search::new(self.steps, self.calls, self.begin, required).with(must).run(&mut mine),
+        let constraints = constraints(self.steps, self.calls, self.begin, required, &mut mine);
+        let found = match constraints {
+            Constraints::Circle(..) => SearchResult::None,
+            constraints => {
+                Search::new(self.steps, self.calls, self.begin, required).with(constraints).run(&mut mine)
+            }
         };
         self.budget.steps -= share - mine.steps;
         found == SearchResult::None
@@ -49,7 +51,8 @@ impl Trial<'_> {
 
     /// Calls that are impossible together by what was read, if that shows it.
     fn core(&mut self, required: &[bool]) -> Option<Vec<bool>> {
-        let Must::Circle(_, reasons) = must(self.steps, self.calls, self.begin, required, &mut self.budget)
+        let Constraints::Circle(_, reasons) =
+            constraints(self.steps, self.calls, self.begin, required, &mut self.budget)
         else {
             return None;
         };
@@ -135,8 +138,8 @@ pub(super) fn smallest(
         required = core;
     }
     required = trial.shrink(required);
-    let circle = match must(trial.steps, calls, begin, &required, &mut whole.clone()) {
-        Must::Circle(circle, _) => circle,
+    let circle = match constraints(trial.steps, calls, begin, &required, &mut whole.clone()) {
+        Constraints::Circle(circle, _) => circle,
         _ => Vec::new(),
     };
     Smallest { left: left(&required), circle }
@@ -171,16 +174,15 @@ pub(super) fn anchored(
 }
 
 fn is_write(steps: &dyn Steps, call: &Call) -> bool {
-    call.with_answer.is_some_and(|call| matches!(steps.fact(call).leaves, Leaves::This(_)))
+    call.with_answer.is_some_and(|call| matches!(steps.fact(call).leaves, StateAfter::This(_)))
 }
 
 /// The anchors to try, each with the state after it: the latest write before `last`, then writes and reads backwards.
 fn anchors(steps: &dyn Steps, calls: &[Call], last: &Call) -> Vec<(u32, u32)> {
     let earlier = calls.iter().enumerate().rev().filter(|(_, call)| call.ended < last.began);
     let all = earlier.filter_map(|(at, call)| match steps.fact(call.with_answer?) {
-        Fact { leaves: Leaves::This(state), .. } | Fact { leaves: Leaves::Same, needs: Some(state) } => {
-            Some((at as u32, state))
-        }
+        Fact { leaves: StateAfter::This(state), .. }
+        | Fact { leaves: StateAfter::Same, needs: Some(state) } => Some((at as u32, state)),
         _ => None,
     });
     let write = all.clone().find(|&(at, _)| is_write(steps, &calls[at as usize]));

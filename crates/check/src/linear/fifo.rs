@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use super::must::{Node, Reason};
-use super::sequential::Leaves;
+use super::constraints::{Node, Reason};
+use super::sequential::StateAfter;
 
 /// Nodes by their chain, in order.
 type Chains = BTreeMap<usize, Vec<usize>>;
@@ -34,17 +34,17 @@ pub(super) struct Fifo {
 
 impl Fifo {
     /// `leaves` tells of a node its object and what it leaves, if that is clear.
-    pub fn new(nodes: &[Node], leaves: impl Fn(&Node) -> (u32, Option<Leaves<u32>>)) -> Fifo {
+    pub fn new(nodes: &[Node], leaves: impl Fn(&Node) -> (u32, Option<StateAfter<u32>>)) -> Fifo {
         let mut fifo = Fifo::default();
         for (number, node) in nodes.iter().enumerate() {
-            let (object, Some(Leaves::Out(_))) = leaves(node) else { continue };
+            let (object, Some(StateAfter::Out(_))) = leaves(node) else { continue };
             if let Some(Some(came)) = node.read_from {
                 fifo.out.insert(came, number);
                 fifo.queues.entry(object).or_default().outs.entry(node.chain).or_default().push(number);
             }
         }
         for (number, node) in nodes.iter().enumerate() {
-            let (object, Some(Leaves::In(_))) = leaves(node) else { continue };
+            let (object, Some(StateAfter::In(_))) = leaves(node) else { continue };
             let queue = fifo.queues.entry(object).or_default();
             if fifo.out.contains_key(&number) {
                 queue.ins.entry(node.chain).or_default().push(number);

@@ -15,9 +15,9 @@
 //!
 //! [`judge`] knows the types of [`Data`]; [`hold`] takes any [`Sequential`] type.
 
+mod constraints;
 mod evidence;
 mod fifo;
-mod must;
 mod needs;
 pub mod objects;
 mod parts;
@@ -27,7 +27,7 @@ mod story;
 mod table;
 mod visited;
 
-pub use sequential::{Answer, Hint, Leaves, Sequential};
+pub use sequential::{Answer, Hint, Sequential, StateAfter};
 
 use serde_json::Value;
 
@@ -36,11 +36,14 @@ use crate::judge::{BadHistory, Budget, Question, Report};
 use crate::model::{Data, Model};
 use crate::value::Numerals;
 use crate::verdict::{Point, Verdict};
-use must::{Must, must};
+use constraints::{Constraints, constraints};
 use objects::{Consensus, ExactCounter, FailedCas, MultiRegister, Mutex, Queue, Register, Set, Stack, Texts};
 use parts::Parts;
 use search::{Call, Search, SearchResult};
 use table::Steps;
+
+#[doc(hidden)]
+pub use crate::compat::linear::*;
 
 /// Whether this module judges a model.
 pub fn judges(model: Model) -> bool {
@@ -261,9 +264,9 @@ fn find(steps: &mut dyn Steps, calls: &[Call], begin: &[u32], budget: &mut Budge
     if found != SearchResult::TooLong {
         return found;
     }
-    match must(steps, calls, begin, &required, budget) {
-        Must::Circle(..) => SearchResult::None,
-        must => Search::new(steps, calls, begin, &required).with(must).run(budget),
+    match constraints(steps, calls, begin, &required, budget) {
+        Constraints::Circle(..) => SearchResult::None,
+        constraints => Search::new(steps, calls, begin, &required).with(constraints).run(budget),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::search::{Call, Spare};
-use super::sequential::Leaves;
+use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 
 /// Nothing.
@@ -19,14 +19,14 @@ pub(super) const UNSEEN: u32 = u32::MAX - 1;
 
 /// How often a state of an object is still needed, and how many calls can still bring it about.
 #[derive(Clone, Copy, Default)]
-struct Spot {
+struct StateDemand {
     needed: u32,
     makers: u32,
 }
 
 /// What a call does to these counts.
 #[derive(Clone, Copy)]
-struct Touch {
+struct CallEffect {
     needs: u32,
     makes: u32,
     /// What it leaves, if that does not depend on what there was.
@@ -53,9 +53,9 @@ struct ObjectState {
 
 /// What is still needed. Calls are named by their places, spares by theirs after all calls.
 pub(super) struct Needs {
-    spots: Vec<Spot>,
+    spots: Vec<StateDemand>,
     objects: Vec<ObjectState>,
-    touches: Vec<Touch>,
+    touches: Vec<CallEffect>,
     /// By call, its object.
     owners: Vec<u32>,
     /// By spot of an object that grows, the calls that leave something from which its state can grow.
@@ -97,13 +97,13 @@ impl Needs {
             let Some(fact) = fact else { continue };
             let object = &mut objects[object as usize];
             match fact.leaves {
-                Leaves::Any | Leaves::In(_) | Leaves::Out(_) => {
+                StateAfter::Any | StateAfter::In(_) | StateAfter::Out(_) => {
                     (object.now, object.grows, object.is_plain) = (NONE, false, false)
                 }
-                Leaves::More => object.now = NONE,
-                Leaves::Maybe(_) => object.is_plain = false,
-                Leaves::Same => object.is_plain &= fact.needs.is_some(),
-                Leaves::This(_) => {}
+                StateAfter::More => object.now = NONE,
+                StateAfter::Maybe(_) => object.is_plain = false,
+                StateAfter::Same => object.is_plain &= fact.needs.is_some(),
+                StateAfter::This(_) => {}
             }
         }
         let owners = facts.iter().map(|&(object, ..)| object).collect();
@@ -133,20 +133,25 @@ impl Needs {
                 kept.wanted.push((state, number));
             }
             // Where more is left than one can name, somebody may always make a state.
-            self.spots.push(Spot { needed: 0, makers: u32::from(is_open) });
+            self.spots.push(StateDemand { needed: 0, makers: u32::from(is_open) });
             number
         })
     }
 
-    fn touch(&mut self, object: u32, fact: Option<Fact>, numbers: &mut BTreeMap<(u32, u32), u32>) -> Touch {
+    fn touch(
+        &mut self,
+        object: u32,
+        fact: Option<Fact>,
+        numbers: &mut BTreeMap<(u32, u32), u32>,
+    ) -> CallEffect {
         let needs = fact.and_then(|fact| fact.needs);
         let makes = match fact.map(|fact| fact.leaves) {
-            Some(Leaves::This(state) | Leaves::Maybe(state)) => Some(state),
+            Some(StateAfter::This(state) | StateAfter::Maybe(state)) => Some(state),
             _ => None,
         };
         let is_open = self.objects[object as usize].now == NONE;
         let mut spot = |state: Option<u32>| state.map_or(NONE, |state| self.spot(object, state, numbers));
-        Touch { needs: spot(needs), makes: spot(makes.filter(|_| !is_open)), resets: makes, left: 0 }
+        CallEffect { needs: spot(needs), makes: spot(makes.filter(|_| !is_open)), resets: makes, left: 0 }
     }
 
     /// Adds to the counts of a call; [`u32::MAX`] takes one away.
@@ -201,7 +206,7 @@ impl Needs {
         for object in self.objects.iter().filter(|object| object.now != NONE) {
             is_there[object.now as usize] = true;
         }
-        let missing = |((spot, &is_there), used): ((&Spot, &bool), u32)| {
+        let missing = |((spot, &is_there), used): ((&StateDemand, &bool), u32)| {
             used.max(spot.needed.min(1)) > spot.makers + u32::from(is_there)
         };
         self.spots.iter().zip(&is_there).zip(used).any(missing)

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::search::{Call, NEVER};
 use super::sequential::{Answer, Sequential};
 use super::table::Table;
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::judge::BadHistory;
 use crate::model::Model;
 
@@ -79,7 +79,7 @@ impl<'a, S: Sequential> Parts<'a, S> {
     pub fn forget(&mut self) -> Result<(), BadHistory> {
         for call in self.calls.iter_mut().filter(|call| call.with_answer.is_some()) {
             let operation = &self.history.operations[call.operation as usize];
-            if operation.outcome == Outcome::Ok {
+            if operation.outcome == OpStatus::Ok {
                 let without_answer = self.object.call(&operation.f, &operation.asked, Answer::Unknown);
                 let without_answer =
                     without_answer.map_err(|text| BadHistory { index: Some(operation.index), text })?;
@@ -96,10 +96,10 @@ impl<'a, S: Sequential> Parts<'a, S> {
             Ok(self.object.call(f, argument, answer)?.map(|call| self.table.call(call)))
         };
         Ok(match operation.outcome {
-            Outcome::Ok => [call(Answer::Told(result))?, None],
+            OpStatus::Ok => [call(Answer::Told(result))?, None],
             // With an error nothing was compared.
-            Outcome::Fail => [call(Answer::Failed)?.filter(|_| result.is_null()), None],
-            Outcome::Unknown => [None, call(Answer::Unknown)?],
+            OpStatus::Fail => [call(Answer::Failed)?.filter(|_| result.is_null()), None],
+            OpStatus::Unknown => [None, call(Answer::Unknown)?],
         })
     }
 

@@ -13,9 +13,9 @@
 
 use std::collections::BTreeMap;
 
-use super::must::Must;
+use super::constraints::Constraints;
 use super::needs::{Needs, UNSEEN};
-use super::sequential::Leaves;
+use super::sequential::StateAfter;
 use super::table::{Fact, Steps};
 use super::visited::Visited;
 use crate::judge::Budget;
@@ -168,9 +168,9 @@ impl<'a> Search<'a> {
     }
 
     /// Takes into account what must come before what, and which writes the texts that were read have grown from.
-    pub fn with(mut self, must: Must) -> Search<'a> {
+    pub fn with(mut self, constraints: Constraints) -> Search<'a> {
         self.needs.find_sources(self.steps);
-        if let Must::Order(first) = must {
+        if let Constraints::Order(first) = constraints {
             self.first = first;
         }
         self
@@ -283,7 +283,7 @@ impl<'a> Search<'a> {
             }
             let state = self.state(object);
             let Some(next) = self.step(object, state, with_answer) else { continue };
-            if next == state && self.steps.fact(with_answer).leaves == Leaves::Same {
+            if next == state && self.steps.fact(with_answer).leaves == StateAfter::Same {
                 moves.truncate(start);
                 moves.push(Move { which: chain as u32, next });
                 return;
@@ -327,7 +327,7 @@ impl<'a> Search<'a> {
         let next = match state {
             UNSEEN => match self.steps.fact(call) {
                 Fact { needs: Some(_), .. } => return None,
-                Fact { leaves: Leaves::This(written), .. } => written,
+                Fact { leaves: StateAfter::This(written), .. } => written,
                 _ => UNSEEN,
             },
             _ => self.steps.step(state, call)?,

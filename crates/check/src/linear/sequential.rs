@@ -8,7 +8,7 @@ use serde_json::Value;
 ///
 /// ```
 /// use lightcone_check::linear::{Answer, Sequential, hold};
-/// use lightcone_check::{Budget, History, Model, Operation, Outcome};
+/// use lightcone_check::{Budget, History, Model, OpStatus, Operation};
 /// use serde_json::Value;
 ///
 /// /// A machine at the baker's: each `take` gets the next number.
@@ -44,7 +44,7 @@ use serde_json::Value;
 ///     key: None,
 ///     asked: Value::Null,
 ///     told: 1.into(),
-///     outcome: Outcome::Ok,
+///     outcome: OpStatus::Ok,
 ///     began,
 ///     ended: Some(began + 1),
 /// };
@@ -78,7 +78,7 @@ pub trait Sequential {
         Hint::default()
     }
 
-    /// Whether calls with [`Leaves::More`] can lead from one state to another: whether a text can grow into another. It makes
+    /// Whether calls with [`StateAfter::More`] can lead from one state to another: whether a text can grow into another. It makes
     /// judging faster and changes no verdict.
     fn leads(&self, _from: &Self::State, _to: &Self::State) -> bool {
         true
@@ -107,12 +107,12 @@ pub struct Hint<S> {
     /// The only state in which it can have returned what it did.
     pub needs: Option<S>,
     /// What it leaves.
-    pub leaves: Leaves<S>,
+    pub leaves: StateAfter<S>,
 }
 
 /// What a call leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Leaves<S> {
+pub enum StateAfter<S> {
     /// That depends.
     Any,
     /// What there was and something more; it can always be done.
@@ -132,6 +132,6 @@ pub enum Leaves<S> {
 
 impl<S> Default for Hint<S> {
     fn default() -> Hint<S> {
-        Hint { needs: None, leaves: Leaves::Any }
+        Hint { needs: None, leaves: StateAfter::Any }
     }
 }

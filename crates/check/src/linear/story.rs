@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
+use super::constraints::{Link, Reason};
 use super::evidence::Smallest;
-use super::must::{Link, Reason};
 use super::search::Call;
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::model::Model;
 use crate::value::Notation;
 use crate::verdict::{Edge, Evidence, Relation};
@@ -53,7 +53,7 @@ struct Story<'a> {
 
 /// Whether an operation returned what a register or text holds.
 fn is_read(operation: &Operation) -> bool {
-    matches!(&*operation.f, "read" | "get") && operation.outcome == Outcome::Ok && !operation.told.is_array()
+    matches!(&*operation.f, "read" | "get") && operation.outcome == OpStatus::Ok && !operation.told.is_array()
 }
 
 /// What an operation leaves in a register if it takes effect.
@@ -70,7 +70,7 @@ fn value_after(operation: &Operation) -> Option<&Value> {
     if is_read(operation) {
         Some(&operation.told)
     } else {
-        written(operation).filter(|_| operation.outcome == Outcome::Ok)
+        written(operation).filter(|_| operation.outcome == OpStatus::Ok)
     }
 }
 
@@ -128,7 +128,7 @@ impl Story<'_> {
             return None;
         }
         let (client, found) = (self.history.client(read), self.found(read));
-        let has = |outcome| self.writers(read).any(|write| (write.outcome == Outcome::Fail) == outcome);
+        let has = |outcome| self.writers(read).any(|write| (write.outcome == OpStatus::Fail) == outcome);
         Some(if self.was_appended_to(read) {
             (
                 "unwritten-read",
@@ -148,7 +148,7 @@ impl Story<'_> {
         let (&read, others) = self.witnesses.split_last()?;
         let shows_it = |one: &Operation| {
             is_read(one) && one.told == read.told
-                || one.outcome == Outcome::Ok && written(one).is_some_and(|value| *value == read.told)
+                || one.outcome == OpStatus::Ok && written(one).is_some_and(|value| *value == read.told)
         };
         let mut differ = others.iter().filter(|one| !shows_it(one));
         let (Some(&newer), None) = (differ.next(), differ.next()) else { return None };
@@ -166,7 +166,7 @@ impl Story<'_> {
         let (name, after) = match &*newer.f {
             "write" | "put" => ("stale-read", format!("{whose} write of {argument} had ended")),
             "append" => ("stale-read", format!("{who} had appended {argument}")),
-            "cas" if newer.outcome == Outcome::Ok => {
+            "cas" if newer.outcome == OpStatus::Ok => {
                 let [from, to] =
                     [0, 1].map(|at| newer.asked.get(at).map(|value| self.shown(value)).unwrap_or_default());
                 ("stale-read", format!("{who} had changed {object} from {from} to {to}"))
@@ -209,7 +209,7 @@ impl Story<'_> {
             return None;
         }
         let earlier = self.history.operations.iter().filter(|one| one.key == last.key && one.is_before(last));
-        let latest = earlier.filter(|one| one.outcome == Outcome::Ok).max_by_key(|one| one.began);
+        let latest = earlier.filter(|one| one.outcome == OpStatus::Ok).max_by_key(|one| one.began);
         let needed = if is_read(last) { Some(&last.told) } else { last.asked.get(0) };
         let value = latest.and_then(value_after).filter(|&value| Some(value) != needed);
         let value = value.map(|value| format!(": the last known value was {}", self.shown(value)));
@@ -229,7 +229,7 @@ impl Story<'_> {
 
     /// Two that both changed the same value.
     fn same_change(&self) -> Option<Phenomenon> {
-        let changes = |one: &&&Operation| one.f == "cas" && one.outcome == Outcome::Ok;
+        let changes = |one: &&&Operation| one.f == "cas" && one.outcome == OpStatus::Ok;
         let changed: Vec<&&Operation> = self.witnesses.iter().filter(changes).collect();
         let [one, other] = changed[..] else { return None };
         let from = one.asked.get(0)?;
@@ -326,7 +326,7 @@ impl Story<'_> {
             ("write" | "put", _) => format!("{client} wrote {} to {object}", argument()),
             ("append", _) => format!("{client} appended {} to {object}", argument()),
             ("cas", outcome) => {
-                let did = if outcome == Outcome::Ok { "changed" } else { "could not change" };
+                let did = if outcome == OpStatus::Ok { "changed" } else { "could not change" };
                 let value =
                     |at: usize| operation.asked.get(at).map(|value| self.shown(value)).unwrap_or_default();
                 format!("{client} {did} {object} from {} to {}", value(0), value(1))

@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, Hash};
 use foldhash::quality::FixedState;
 use hashbrown::HashTable;
 
-use super::sequential::{Leaves, Sequential};
+use super::sequential::{Sequential, StateAfter};
 
 /// Any fixed number: what is found does not depend on it.
 const SEED: u64 = 0x51_7c_c1_b7_27_22_0a_95;
@@ -51,7 +51,7 @@ impl<T: Hash + Eq> Interner<T> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Fact {
     pub needs: Option<u32>,
-    pub leaves: Leaves<u32>,
+    pub leaves: StateAfter<u32>,
 }
 
 /// A sequential type, seen from the search: numbers only.
@@ -107,13 +107,13 @@ impl<'a, S: Sequential> Table<'a, S> {
         if is_new {
             let needs = hint.needs.map(|state| self.state(state));
             let leaves = match hint.leaves {
-                Leaves::Any => Leaves::Any,
-                Leaves::In(state) => Leaves::In(self.state(state)),
-                Leaves::Out(state) => Leaves::Out(state.map(|state| self.state(state))),
-                Leaves::More => Leaves::More,
-                Leaves::Same => Leaves::Same,
-                Leaves::This(state) => Leaves::This(self.state(state)),
-                Leaves::Maybe(state) => Leaves::Maybe(self.state(state)),
+                StateAfter::Any => StateAfter::Any,
+                StateAfter::In(state) => StateAfter::In(self.state(state)),
+                StateAfter::Out(state) => StateAfter::Out(state.map(|state| self.state(state))),
+                StateAfter::More => StateAfter::More,
+                StateAfter::Same => StateAfter::Same,
+                StateAfter::This(state) => StateAfter::This(self.state(state)),
+                StateAfter::Maybe(state) => StateAfter::Maybe(self.state(state)),
             };
             self.facts.push(Fact { needs, leaves });
         }

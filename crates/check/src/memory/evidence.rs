@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::judge::Budget;
 use crate::value::Notation;
 use crate::verdict::{Edge, Evidence, Relation};
@@ -28,7 +28,7 @@ pub(super) fn of(
     let registers = smallest(registers, rule, operations);
     let place = |operation: u32| registers.accesses[operation as usize].place;
     let operations = registers.accesses.iter().map(|access| access.place).collect();
-    let words = Words { history, notation: Notation::of(history) };
+    let words = OpFormatter { history, notation: Notation::of(history) };
     let options = registers.sources();
     if let Some((read, _)) = registers.reads().find(|&(read, _)| options[read as usize].is_empty()) {
         let text = words.thin_air(place(read));
@@ -108,12 +108,12 @@ fn together(mut circle: Vec<Step>) -> Vec<Step> {
 }
 
 /// Says what operations did. They are places in the history.
-struct Words<'a> {
+struct OpFormatter<'a> {
     history: &'a History,
     notation: Notation,
 }
 
-impl Words<'_> {
+impl OpFormatter<'_> {
     fn operation(&self, place: u32) -> &Operation {
         &self.history.operations[place as usize]
     }
@@ -151,7 +151,7 @@ impl Words<'_> {
         let failed = self.history.operations.iter().any(|write| {
             let read = self.operation(read);
             writes(write) == Some(true)
-                && write.outcome == Outcome::Fail
+                && write.outcome == OpStatus::Fail
                 && write.key == read.key
                 && write.asked == read.told
         });

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::judge::BadHistory;
 
 /// A write that took effect or may have, or a read that was answered.
@@ -62,8 +62,8 @@ impl Registers {
         let mut registers = Registers { processes: history.processes.len(), ..Registers::default() };
         for (place, operation) in history.operations.iter().enumerate() {
             let is_write = writes(operation) == Some(true);
-            let is_known = operation.outcome == Outcome::Ok;
-            if operation.outcome == Outcome::Fail || !(is_write || is_known) {
+            let is_known = operation.outcome == OpStatus::Ok;
+            if operation.outcome == OpStatus::Fail || !(is_write || is_known) {
                 continue;
             }
             let name = operation.key.as_deref();
@@ -155,7 +155,7 @@ fn check(history: &History) -> Result<(), BadHistory> {
             );
         }
         began = Some(operation.began);
-        if operation.outcome == Outcome::Ok && operation.ended.is_none_or(|ended| ended <= operation.began) {
+        if operation.outcome == OpStatus::Ok && operation.ended.is_none_or(|ended| ended <= operation.began) {
             return bad("it was answered, so it has an end after its beginning".to_owned());
         }
         let clients = history.processes.len();

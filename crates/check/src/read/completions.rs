@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{Fault, File};
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 
 /// Gives each operation the earliest beginning that it can have had: when its client's last one had ended.
 ///
@@ -34,7 +34,7 @@ pub(super) fn begin(file: &mut File, faults: &mut [Fault]) {
         before.push(history.times.len() as u32);
         let Some(place) = place else { continue };
         let operation = &mut history.operations[place];
-        operation.ended = (operation.outcome != Outcome::Unknown).then_some(history.times.len() as u32);
+        operation.ended = (operation.outcome != OpStatus::Unknown).then_some(history.times.len() as u32);
         history.times.push(time);
         next[place].into_iter().for_each(|next| begins(history, next));
     }

@@ -6,14 +6,14 @@
 
 use serde_json::{Map, Number, Value};
 
-use super::gather::Gather;
+use super::builder::HistoryBuilder;
 use super::{BadFile, MAP_VALUES, MAX_VALUES, atoms, cut_note, is_one_record, newlines, shown};
 
 /// How deep values may stand in one another: as deep as in JSON.
 const MAX_DEPTH: u32 = 127;
 
 /// Reads events, one after another or all in one vector or list. Returns a warning if the text is cut short.
-pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
+pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
     let mut reader = Reader::new(text, 1);
     reader.skip();
     let open = reader.peek().filter(|byte| b"[(".contains(byte));
@@ -24,8 +24,8 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
         let (line, record) = (reader.line(), reader.rest());
         match reader.value(0) {
             Ok(Some(Value::Object(fields))) => {
-                gather.spend(line, std::mem::take(&mut reader.values).saturating_sub(MAP_VALUES))?;
-                gather.event(line, plain_fields(fields))?;
+                builder.spend(line, std::mem::take(&mut reader.values).saturating_sub(MAP_VALUES))?;
+                builder.event(line, plain_fields(fields))?;
             }
             Ok(Some(mut other)) => {
                 atoms::plain(&mut other);
@@ -36,14 +36,14 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
                 return Err(BadFile::at(line, text));
             }
             Ok(None) => break,
-            Err(_) if reader.rest().is_empty() && gather.has_events() && is_one_record(record) => {
+            Err(_) if reader.rest().is_empty() && builder.has_events() && is_one_record(record) => {
                 return Ok(Some(cut_note(line)));
             }
             Err(bad) => return Err(bad),
         }
     }
     if let Some(open) = open {
-        if reader.rest().is_empty() && gather.has_events() {
+        if reader.rest().is_empty() && builder.has_events() {
             return Ok(Some(super::open_note(open, opened)));
         }
         reader.close(open, opened)?;

@@ -4,19 +4,19 @@
 
 use serde_json::{Map, Value};
 
+use super::builder::HistoryBuilder;
 use super::edn::Reader;
-use super::gather::Gather;
 use super::{BadFile, atoms, cut_note, shown};
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// Reads the operations of a log, and says how many lines hold none, and whether the last is cut short.
-pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Vec<String>, BadFile> {
+pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Vec<String>, BadFile> {
     let (mut operations, mut others) = (0u32, 0u32);
     let (mut first, mut is_maelstrom, mut is_recovering) = (None, false, false);
     let (mut second_test, mut cut, mut have_values) = (None, None, true);
     let unfinished = (!text.ends_with('\n')).then(|| 1 + super::newlines(text.as_bytes()));
-    gather.is_bare_log = true;
+    builder.is_bare_log = true;
     for (line, number) in text.lines().zip(1..) {
         if line.trim().is_empty() {
             continue;
@@ -42,7 +42,7 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Vec<String>, BadFi
         }
         operations += 1;
         have_values &= has_value;
-        gather.is_bare_log &= line[..from].trim().is_empty();
+        builder.is_bare_log &= line[..from].trim().is_empty();
         let (mut fields, values) = read?;
         // A number or a word does not show where it ends. People leave out the last line end too, so the line counts.
         let has_open_end =
@@ -53,8 +53,8 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Vec<String>, BadFi
         if is_recovering && fields.get("f").is_some_and(|f| f == "read") {
             fields.insert("final?".to_owned(), true.into());
         }
-        gather.spend(number, values)?;
-        gather.event(number, fields)?;
+        builder.spend(number, values)?;
+        builder.event(number, fields)?;
     }
     let left_out = match first {
         Some((number, line)) if operations == 0 => {

@@ -4,7 +4,7 @@ use ecow::EcoString;
 use serde_json::{Map, Value};
 
 use super::shown;
-use crate::history::Outcome;
+use crate::history::OpStatus;
 
 /// An operation begins or ends, or somebody does something to the system from outside.
 pub(super) struct Event {
@@ -27,7 +27,7 @@ pub(super) struct Event {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Begins,
-    Ends(Outcome),
+    Ends(OpStatus),
 }
 
 impl Event {
@@ -47,9 +47,9 @@ impl Event {
         let kind = fields.get("type").and_then(Value::as_str).map(|kind| kind.trim().to_ascii_lowercase());
         let kind = match kind.as_deref().map(|kind| kind.trim_start_matches(':')) {
             Some("invoke") => Kind::Begins,
-            Some("ok") => Kind::Ends(Outcome::Ok),
-            Some("fail") => Kind::Ends(Outcome::Fail),
-            Some("info") => Kind::Ends(Outcome::Unknown),
+            Some("ok") => Kind::Ends(OpStatus::Ok),
+            Some("fail") => Kind::Ends(OpStatus::Fail),
+            Some("info") => Kind::Ends(OpStatus::Unknown),
             _ => {
                 return Err(format!(
                     "`type` is {}; it must be invoke, ok, fail or info",
@@ -90,7 +90,7 @@ impl Event {
     /// Whether this is done by a client: one has a number, or begins something and hears what became of it.
     pub(super) fn is_of_client(&self) -> bool {
         let is_number = self.process.bytes().all(|byte| byte.is_ascii_digit());
-        is_number || self.process != "nemesis" && self.kind != Kind::Ends(Outcome::Unknown)
+        is_number || self.process != "nemesis" && self.kind != Kind::Ends(OpStatus::Unknown)
     }
 }
 

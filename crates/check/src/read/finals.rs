@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::history::{FINAL, History, Operation, Outcome};
+use crate::history::{FINAL, History, OpStatus, Operation};
 
 /// Maelstrom waits 10 s before its final reads. So long a silence, in ns, counts as that.
 const RECOVERY: u64 = 9_000_000_000;
@@ -59,7 +59,7 @@ fn closing_reads(history: &History, is_bare_log: bool) -> Option<Vec<usize>> {
     let mut last: BTreeMap<u32, usize> =
         operations.iter().enumerate().map(|(place, operation)| (operation.process, place)).collect();
     // After an unknown outcome a client goes on as another process.
-    last.retain(|_, place| operations[*place].outcome != Outcome::Unknown);
+    last.retain(|_, place| operations[*place].outcome != OpStatus::Unknown);
     let first = last.values().map(|&place| operations[place].began).min()?;
     let is_closing = |place: usize, operation: &Operation| {
         operation.f == "read"

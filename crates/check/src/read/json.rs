@@ -5,16 +5,16 @@ use std::ops::Range;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
-use super::gather::Gather;
+use super::builder::HistoryBuilder;
 use super::{BadFile, MAP_VALUES, cut_note, is_one_record, newlines, open_note, shown};
 
 /// What an event looks like, for those whose event does not.
 const EXAMPLE: &str = r#"{"process":0,"type":"invoke","f":"read","value":null}"#;
 
 /// Reads events. Returns a warning if the text is cut short.
-pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
+pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
     if text.trim_start().starts_with('[') {
-        return array(text, gather);
+        return array(text, builder);
     }
     let (mut at, mut number) = (0, 1);
     while at < text.len() {
@@ -25,8 +25,8 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
             if is_open(line) {
                 end = object(&text[at..]).map_or(end, |length| at + length);
             }
-            if let Err(bad) = event(text, at..end, number, gather) {
-                return if is_cut(&text[at..], gather) { Ok(Some(cut_note(number))) } else { Err(bad) };
+            if let Err(bad) = event(text, at..end, number, builder) {
+                return if is_cut(&text[at..], builder) { Ok(Some(cut_note(number))) } else { Err(bad) };
             }
         }
         number += newlines(&text.as_bytes()[at..end]) + 1;
@@ -36,11 +36,11 @@ pub(super) fn read(text: &str, gather: &mut Gather) -> Result<Option<String>, Ba
 }
 
 /// Whether the rest of a history is the beginning of one more event.
-fn is_cut(rest: &str, gather: &Gather) -> bool {
+fn is_cut(rest: &str, builder: &HistoryBuilder) -> bool {
     // Half a number would count as a wrong one.
     let rest = rest.trim_end().trim_end_matches(['.', 'e', 'E', '+', '-']);
     let ends_early = || serde_json::from_str::<IgnoredAny>(rest).is_err_and(|error| error.is_eof());
-    gather.has_events() && is_one_record(rest) && ends_early()
+    builder.has_events() && is_one_record(rest) && ends_early()
 }
 
 /// Whether an object begins on a line, and the line ends between two of its fields.
@@ -64,7 +64,7 @@ fn object(text: &str) -> Option<usize> {
 }
 
 /// Reads an array of events, however it is laid out.
-fn array(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
+fn array(text: &str, builder: &mut HistoryBuilder) -> Result<Option<String>, BadFile> {
     let mut at = text.len() - text.trim_start().len();
     let opened = 1 + newlines(&text.as_bytes()[..at]);
     let mut line = opened;
@@ -75,9 +75,9 @@ fn array(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
         line += newlines(&text.as_bytes()[at..begin]);
         at = begin + length(&text[begin..]);
         if begin < at
-            && let Err(bad) = event(text, begin..at, line, gather)
+            && let Err(bad) = event(text, begin..at, line, builder)
         {
-            return if is_cut(&text[begin..], gather) { Ok(Some(cut_note(line))) } else { Err(bad) };
+            return if is_cut(&text[begin..], builder) { Ok(Some(cut_note(line))) } else { Err(bad) };
         }
         line += newlines(&text.as_bytes()[begin..at]);
         match text.as_bytes().get(at) {
@@ -87,7 +87,7 @@ fn array(text: &str, gather: &mut Gather) -> Result<Option<String>, BadFile> {
                 let text = format!("`}}` stands where the `[` of line {opened} wants its `]`");
                 return Err(BadFile::at(line, text));
             }
-            None if gather.has_events() => return Ok(Some(open_note(b'[', opened))),
+            None if builder.has_events() => return Ok(Some(open_note(b'[', opened))),
             None => {
                 let text = format!("the text ends before the `[` of line {opened} has its `]`");
                 return Err(BadFile::at(line, text));
@@ -121,13 +121,13 @@ fn length(text: &str) -> usize {
 }
 
 /// Reads the event that stands at a place of a text, where it begins on this line.
-fn event(whole: &str, at: Range<usize>, line: u32, gather: &mut Gather) -> Result<(), BadFile> {
+fn event(whole: &str, at: Range<usize>, line: u32, builder: &mut HistoryBuilder) -> Result<(), BadFile> {
     let (begin, text) = (at.start, &whole[at]);
     // Before anything is made of it: what it will take.
     let count = |byte| text.bytes().filter(|&other| other == byte).count();
-    gather.spend(line, count(b',') + MAP_VALUES * count(b'{').saturating_sub(1))?;
+    builder.spend(line, count(b',') + MAP_VALUES * count(b'{').saturating_sub(1))?;
     match serde_json::from_str(text) {
-        Ok(Value::Object(fields)) => gather.event(line, fields),
+        Ok(Value::Object(fields)) => builder.event(line, fields),
         Ok(_) => {
             let text = format!("`{}` is not an object; an event is one, such as {EXAMPLE}", shown(text));
             Err(BadFile::at(line, text))

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::atoms;
 use super::event::is_transaction;
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 
 /// Takes keys out of values, if every operation has one there. Returns a warning if only some have.
 ///
@@ -48,7 +48,7 @@ fn reads_key(operation: &Operation) -> bool {
 /// Whether the key is a text or a number, and the answer has it too.
 fn repeats_plain_key(operation: &Operation) -> bool {
     let is_plain = operation.asked[0].is_string() || operation.asked[0].is_number();
-    is_plain && (operation.outcome != Outcome::Ok || answers_with_key(operation))
+    is_plain && (operation.outcome != OpStatus::Ok || answers_with_key(operation))
 }
 
 fn answers_with_key(operation: &Operation) -> bool {

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use super::value_of;
-use crate::history::{Operation, Outcome};
+use crate::history::{OpStatus, Operation};
 
 /// The steps of a transaction that touch items, as its client was asked for them: `r x, w y 2, append z 3`.
 pub(super) fn requested_steps(text: &str) -> Value {
@@ -179,7 +179,7 @@ impl<'a> Uses<'a> {
             return false;
         };
         let is_next = writer.is_before(overwriter) || values(overwriter, "r").contains(value);
-        is_next && overwriter.outcome == Outcome::Ok && overwriter.is_before(reader)
+        is_next && overwriter.outcome == OpStatus::Ok && overwriter.is_before(reader)
     }
 }
 
@@ -200,7 +200,7 @@ fn guess(operations: &mut [Operation]) {
                 return true;
             }
             let (key, added) = (step[1].to_string(), step[2].take().as_i64());
-            if operation.outcome == Outcome::Ok {
+            if operation.outcome == OpStatus::Ok {
                 return true;
             }
             let is_here = |(of, _): &&KeyValue| *of == key;
@@ -217,7 +217,7 @@ fn guess(operations: &mut [Operation]) {
             };
             let open = || unexplained.iter().copied().filter(is_here);
             let shared =
-                uses.readers.keys().filter(|_| operation.outcome == Outcome::Unknown).filter(is_here);
+                uses.readers.keys().filter(|_| operation.outcome == OpStatus::Unknown).filter(is_here);
             let found = open()
                 .filter(|value| source(value).is_some())
                 .chain(open())

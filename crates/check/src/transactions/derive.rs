@@ -169,11 +169,11 @@ impl Orders<'_> {
         // What was derived last may be part of it.
         let leaving = self.graph.leaving();
         let mut paths = Paths::new(&self.graph, &leaving, u64::MAX);
-        let mut circles: Vec<Vec<Arc>> = Vec::new();
+        let mut cycles: Vec<Vec<Arc>> = Vec::new();
         for arc in arcs {
             let way = paths.shortest(arc.to, arc.from, u32::MAX);
-            circles.extend(way.map(|(_, way)| [arc].into_iter().chain(way).collect()));
+            cycles.extend(way.map(|(_, way)| [arc].into_iter().chain(way).collect()));
         }
-        circles.into_iter().min_by_key(Vec::len).unwrap_or_default()
+        cycles.into_iter().min_by_key(Vec::len).unwrap_or_default()
     }
 }

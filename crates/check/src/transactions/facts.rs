@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::transcript::{Access, Step, Transcript};
 use super::words;
-use crate::history::{History, Outcome};
+use crate::history::{History, OpStatus};
 use crate::judge::{BadHistory, Question};
 use crate::model::Data;
 use crate::value::Notation;
@@ -149,7 +149,7 @@ impl<'a> Facts<'a> {
             history,
             notation: Notation::of(history),
             data: question.data,
-            committed: history.operations.iter().map(|operation| operation.outcome == Outcome::Ok).collect(),
+            committed: history.operations.iter().map(|operation| operation.outcome == OpStatus::Ok).collect(),
             versions: Vec::new(),
             phenomena: BTreeMap::new(),
             written: written(&steps),
@@ -160,7 +160,7 @@ impl<'a> Facts<'a> {
         for transaction in 0..facts.steps.len() as u32 {
             facts.scan(transaction, &mut reads);
         }
-        if history.operations.iter().any(|operation| operation.outcome == Outcome::Unknown) {
+        if history.operations.iter().any(|operation| operation.outcome == OpStatus::Unknown) {
             for (key, reads) in (0..).zip(&reads) {
                 facts.commit(key, reads)?;
             }
@@ -243,7 +243,7 @@ impl<'a> Facts<'a> {
         let is_less = |written: &WriteRecord<'_>| (written.key, &written.value) < (key, &value);
         let first = self.written.partition_point(is_less);
         let same = self.written[first..].iter().take_while(|it| it.key == key && it.value == value);
-        let failed = |writer: u32| self.history.operations[writer as usize].outcome == Outcome::Fail;
+        let failed = |writer: u32| self.history.operations[writer as usize].outcome == OpStatus::Fail;
         let mut found = None;
         for (at, written) in (first..).zip(same) {
             let Some(other) = found.map(|other: usize| &self.written[other]) else {
@@ -269,7 +269,7 @@ impl<'a> Facts<'a> {
             sources.written.push(found);
             match found.map(|found| self.written[found].writer as usize) {
                 None => sources.garbage = sources.garbage.or(Some(at)),
-                Some(writer) if self.history.operations[writer].outcome == Outcome::Fail => {
+                Some(writer) if self.history.operations[writer].outcome == OpStatus::Fail => {
                     sources.aborted = sources.aborted.or(Some(at));
                 }
                 _ => {}
@@ -290,7 +290,7 @@ impl<'a> Facts<'a> {
         for list in odd.chain([base]) {
             for found in self.look(key, list)?.written.into_iter().flatten() {
                 let writer = self.written[found].writer as usize;
-                self.committed[writer] |= self.history.operations[writer].outcome == Outcome::Unknown;
+                self.committed[writer] |= self.history.operations[writer].outcome == OpStatus::Unknown;
             }
         }
         Ok(())

@@ -28,12 +28,12 @@
 //! | [`orders`] | the dependencies between transactions at one level |
 //! | [`search`] | the search for an order of versions without a forbidden circle |
 //! | [`derive`] | orders of versions that follow from what is known |
-//! | [`circles`] | short circles, to be shown |
+//! | [`cycles`] | short circles, to be shown |
 //! | [`schedule`] | the order that such a search tries first |
 //! | [`visible`] | the levels that need no such search |
 //! | [`words`] | all of that in sentences |
 
-mod circles;
+mod cycles;
 mod derive;
 mod facts;
 mod graph;
@@ -278,7 +278,7 @@ impl Checker<'_> {
     /// Everything that was met: what reads show, and of circles the class that the weakest level forbids.
     fn anomalies(&self) -> Vec<&'static str> {
         let mut anomalies: Vec<&'static str> = self.facts.phenomena.keys().copied().collect();
-        let circles = || {
+        let cycles = || {
             self.answers.values().filter_map(|answer| match answer {
                 Answer::Circle(evidence) => Some(evidence),
                 _ => None,
@@ -286,11 +286,11 @@ impl Checker<'_> {
         };
         for classes in CLASSES {
             let mut met =
-                classes.iter().filter(|&&class| circles().any(|circle| circle.anomaly == Some(class)));
+                classes.iter().filter(|&&class| cycles().any(|circle| circle.anomaly == Some(class)));
             anomalies.extend(met.next());
         }
         let is = |anomaly, shape: fn(&[Edge]) -> bool| {
-            circles().any(|circle| circle.anomaly == Some(anomaly) && shape(&circle.cycle))
+            cycles().any(|circle| circle.anomaly == Some(anomaly) && shape(&circle.cycle))
         };
         anomalies.extend(is("G2-item", words::is_write_skew).then_some("write-skew"));
         anomalies.extend(is("G-nonadjacent", words::is_long_fork).then_some("long-fork"));

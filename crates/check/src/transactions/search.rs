@@ -5,7 +5,7 @@
 //! one is derived (as Cobra and PolySI do; Tan et al. 2020, Huang et al. 2023); if the order of commits that looks most
 //! natural then fits, all is well; if not, a pair on the circle that it leaves is tried both ways.
 
-use super::circles::WORK;
+use super::cycles::WORK;
 use super::derive::Reachability;
 use super::facts::Version;
 use super::graph::{Arc, Certainty, Paths, Reason};
@@ -25,7 +25,7 @@ pub(super) enum SearchResult {
 }
 
 /// One of two orders that was tried.
-struct Try {
+struct Decision {
     pair: usize,
     /// Which of the two writers came first.
     first: usize,
@@ -102,7 +102,7 @@ impl Orders<'_> {
                 "its writes can come in so many orders that {bytes} bytes do not hold them"
             ));
         }
-        let mut tries: Vec<Try> = Vec::new();
+        let mut tries: Vec<Decision> = Vec::new();
         loop {
             if let Err(Clash::OutOfBudget(why)) =
                 self.spend(u64::from(self.graph.nodes) + self.graph.arcs.len() as u64)
@@ -233,14 +233,14 @@ impl Orders<'_> {
         self.precede(key, writers[first], writers[1 - first], certainty, known);
     }
 
-    fn attempt(&mut self, tries: &mut Vec<Try>, pair: usize, first: usize, is_second: bool) {
+    fn attempt(&mut self, tries: &mut Vec<Decision>, pair: usize, first: usize, is_second: bool) {
         let (arcs, missed, settled) = (self.graph.arcs.len(), self.missed.len(), self.settled.len());
-        tries.push(Try { pair, first, is_second, arcs, missed, settled });
+        tries.push(Decision { pair, first, is_second, arcs, missed, settled });
         self.settle(pair, first, Certainty::Tried, None);
     }
 
     /// Takes back what led to a circle, and tries what is left; false if nothing is.
-    fn back(&mut self, tries: &mut Vec<Try>) -> bool {
+    fn back(&mut self, tries: &mut Vec<Decision>) -> bool {
         while let Some(last) = tries.pop() {
             self.graph.arcs.truncate(last.arcs);
             self.missed.truncate(last.missed);

@@ -6,7 +6,7 @@ use std::slice;
 use ecow::EcoString;
 use serde_json::Value;
 
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::judge::{BadHistory, Question};
 use crate::model::Data;
 
@@ -77,7 +77,7 @@ impl<'a> Reader<'a> {
     }
 
     fn operation(&mut self, operation: &'a Operation) -> Result<Vec<Step<'a>>, BadHistory> {
-        let committed = operation.outcome == Outcome::Ok;
+        let committed = operation.outcome == OpStatus::Ok;
         let writes = if self.question.data == Data::ListAppend { "append" } else { "write" };
         match (operation.f.as_str(), &operation.key) {
             ("txn", _) => {

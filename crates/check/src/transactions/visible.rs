@@ -5,7 +5,7 @@
 //! view; their read committed), has read something of at all (read atomic), or all that led to it (causal). No order needs to be
 //! tried for these: it is enough that what follows has no circle.
 
-use super::circles::{READERS, WORK};
+use super::cycles::{READERS, WORK};
 use super::facts::{Facts, Read, Version, Versions};
 use super::graph::{Arc, Certainty, Graph, OutArcs, Paths, Reach, Reason};
 use super::orders::{Level, Orders, Time};

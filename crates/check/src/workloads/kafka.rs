@@ -22,7 +22,7 @@ use ecow::EcoString;
 use serde_json::Value;
 
 use super::wrong;
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 use crate::judge::BadHistory;
 use crate::linear::objects::{shown, text, unknown, whole};
 use crate::value::{elements, identity};
@@ -70,7 +70,7 @@ fn steps(at: usize, operation: &Operation) -> Result<Vec<Step<'_>>, BadHistory> 
         "assign" | "subscribe" | "crash" | "debug-topic-partitions" => return Ok(Vec::new()),
         f => return Err(wrong(Some(operation), unknown(f, "`send`, `poll`, `assign` and `crash`"))),
     }
-    let value = if operation.outcome == Outcome::Ok { &operation.told } else { &operation.asked };
+    let value = if operation.outcome == OpStatus::Ok { &operation.told } else { &operation.asked };
     let form = || {
         let forms = r#"["send", key, [offset, message]] or ["poll", {key: [[offset, message], …]}]"#;
         wrong(Some(operation), format!("a list of {forms} is wanted, not {}", shown(value)))
@@ -186,7 +186,7 @@ impl<'h> Checker<'h> {
             };
             match self.logs[key].senders.get(&identity(polled.message)).copied() {
                 None => self.report(UNEXPECTED, &[polled.at], |checker| text(checker, "nobody sent it")),
-                Some(sender) if self.history.operations[sender].outcome == Outcome::Fail => {
+                Some(sender) if self.history.operations[sender].outcome == OpStatus::Fail => {
                     self.report("G1a", &[sender, polled.at], |checker| text(checker, "its send had failed"));
                 }
                 Some(_) => {}
@@ -203,7 +203,7 @@ impl<'h> Checker<'h> {
         let mut clients: BTreeMap<u32, (Positions<'h>, Positions<'h>)> = BTreeMap::new();
         for (operation, steps) in operations.iter().zip(steps) {
             let (sends, polls) = clients.entry(operation.process).or_default();
-            if matches!(&*operation.f, "assign" | "subscribe") && operation.outcome != Outcome::Fail {
+            if matches!(&*operation.f, "assign" | "subscribe") && operation.outcome != OpStatus::Fail {
                 let keys: Vec<_> = elements(&operation.asked).unwrap_or_default().iter().map(text).collect();
                 sends.retain(|key, _| keys.contains(key));
                 polls.retain(|key, _| keys.contains(key));
@@ -267,7 +267,7 @@ impl<'h> Checker<'h> {
     fn check_polled(&mut self, step: &Step<'h>) {
         let &Step::Send(ref key, sent) = step else { return };
         let log = &self.logs[key];
-        let is_acknowledged = self.history.operations[sent.at].outcome == Outcome::Ok;
+        let is_acknowledged = self.history.operations[sent.at].outcome == OpStatus::Ok;
         if !is_acknowledged || log.polls.contains_key(&identity(sent.message)) {
             return;
         }

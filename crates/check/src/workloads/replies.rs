@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{violated, wrong};
-use crate::history::{History, Outcome};
+use crate::history::{History, OpStatus};
 use crate::judge::BadHistory;
 use crate::linear::objects::shown;
 use crate::value::{Notation, identity};
@@ -28,10 +28,10 @@ pub(super) fn echo(history: &History) -> Result<Verdict, BadHistory> {
         let body = || reply.get("echo").or_else(|| reply.get(":echo"));
         let echoed: &Value = if *reply == operation.asked { reply } else { body().unwrap_or(reply) };
         let (anomaly, result) = match operation.outcome {
-            Outcome::Ok if *echoed == operation.asked => continue,
-            Outcome::Ok => ("wrong-echo", format!("got {} back", shown(echoed))),
-            Outcome::Fail => ("no-echo", "got an error".to_owned()),
-            Outcome::Unknown => ("no-echo", "got no valid reply".to_owned()),
+            OpStatus::Ok if *echoed == operation.asked => continue,
+            OpStatus::Ok => ("wrong-echo", format!("got {} back", shown(echoed))),
+            OpStatus::Fail => ("no-echo", "got an error".to_owned()),
+            OpStatus::Unknown => ("no-echo", "got no valid reply".to_owned()),
         };
         let text = format!("{} sent {} and {result}.", history.client(operation), shown(&operation.asked));
         return Ok(violated(anomaly, &[at], text));
@@ -44,7 +44,7 @@ pub(super) fn unique_ids(history: &History) -> Result<Verdict, BadHistory> {
     only(history, "generate")?;
     let mut owners = BTreeMap::new();
     for (at, operation) in history.operations.iter().enumerate() {
-        if operation.outcome != Outcome::Ok {
+        if operation.outcome != OpStatus::Ok {
             continue;
         }
         if let Some(first) = owners.insert(identity(&operation.told), at) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::{Data, History, Model, Operation, Outcome};
+use lightcone_check::{Data, History, Model, OpStatus, Operation};
 use serde_json::Value;
 
 /// What the objects hold: a list for each key.
@@ -21,12 +21,12 @@ pub enum Part {
 
 /// How each operation takes part. A `cas` that failed compared, unless other operations failed as well.
 pub fn parts(history: &History) -> Vec<Part> {
-    let refusals = history.operations.iter().any(|one| one.outcome == Outcome::Fail && one.f != "cas");
+    let refusals = history.operations.iter().any(|one| one.outcome == OpStatus::Fail && one.f != "cas");
     let part = |one: &Operation| match one.outcome {
-        Outcome::Ok => Part::Told,
-        Outcome::Unknown => Part::Untold,
-        Outcome::Fail if one.f == "cas" && !refusals => Part::Told,
-        Outcome::Fail => Part::Absent,
+        OpStatus::Ok => Part::Told,
+        OpStatus::Unknown => Part::Untold,
+        OpStatus::Fail if one.f == "cas" && !refusals => Part::Told,
+        OpStatus::Fail => Part::Absent,
     };
     history.operations.iter().map(part).collect()
 }
@@ -60,7 +60,7 @@ pub fn done(data: Data, contents: &mut Contents, one: &Operation, is_told: bool)
             if is_found {
                 *held = vec![one.asked[1].clone()];
             }
-            return !is_told || is_found == (one.outcome == Outcome::Ok);
+            return !is_told || is_found == (one.outcome == OpStatus::Ok);
         }
         (_, "append") => {
             let text = format!("{}{}", first.as_str().unwrap(), one.asked.as_str().unwrap());

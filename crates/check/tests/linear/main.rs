@@ -8,7 +8,7 @@ mod random;
 
 use definition::{Contents, Part, done, is_before, is_possible, parts};
 use lightcone_check::read;
-use lightcone_check::{Budget, Data, History, Model, Operation, Outcome, Point, Question, Verdict, judge};
+use lightcone_check::{Budget, Data, History, Model, OpStatus, Operation, Point, Question, Verdict, judge};
 use serde_json::{Value, json};
 
 const MODELS: [Model; 2] = [Model::Linearizable, Model::Sequential];
@@ -70,7 +70,7 @@ fn replay(history: &History, data: Data, model: Model, points: &[Point]) {
     assert!(points.is_sorted_by_key(|point| point.after));
     for (at, part) in (0..).zip(parts) {
         // What tells nothing and changes nothing has no point.
-        let is_mute = history.operations[at as usize].outcome == Outcome::Ok && data == Data::MultiRegister;
+        let is_mute = history.operations[at as usize].outcome == OpStatus::Ok && data == Data::MultiRegister;
         assert!(part != Part::Told || is_mute || done_before.contains(&at), "{at} {points:?}");
     }
 }
@@ -94,7 +94,7 @@ fn random_histories_are_judged_as_the_definitions_say() {
                     let next = evidence.cycle.iter().cycle().skip(1);
                     assert!(evidence.cycle.iter().zip(next).all(|(edge, next)| edge.to == next.from));
                     let weaker = |part: Part, outcome| match (part, outcome) {
-                        (Part::Told, Outcome::Ok) => Part::Untold,
+                        (Part::Told, OpStatus::Ok) => Part::Untold,
                         (Part::Told, _) => Part::Absent,
                         (part, _) => part,
                     };
@@ -156,7 +156,7 @@ fn one_by_one(operations: &[(&str, &str, &str, Value, Value)]) -> History {
             key: Some((*key).into()),
             asked: asked.clone(),
             told: told.clone(),
-            outcome: Outcome::Ok,
+            outcome: OpStatus::Ok,
             began,
             ended: Some(began + 1),
         });

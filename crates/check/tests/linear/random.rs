@@ -1,6 +1,6 @@
 //! Small random histories, most of them nearly right.
 
-use lightcone_check::{Data, History, Operation, Outcome};
+use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value, json};
@@ -106,7 +106,7 @@ pub fn history(data: Data, seed: u64) -> History {
         let at = history.times.len() as u32;
         if let Some(place) = open[client].take() {
             let operation = &mut history.operations[place];
-            operation.ended = Some(at).filter(|_| operation.outcome != Outcome::Unknown);
+            operation.ended = Some(at).filter(|_| operation.outcome != OpStatus::Unknown);
         } else if history.operations.len() < count {
             let (f, asked) = call(data, &mut draw);
             let key = (!keys.is_empty()).then(|| keys[draw.random_range(0..keys.len())].into());
@@ -117,12 +117,12 @@ pub fn history(data: Data, seed: u64) -> History {
                 key,
                 asked,
                 told: Value::Null,
-                outcome: Outcome::Ok,
+                outcome: OpStatus::Ok,
                 began: at,
                 ended: None,
             };
             if !answer(data, &mut contents, &mut operation) {
-                operation.outcome = Outcome::Fail;
+                operation.outcome = OpStatus::Fail;
             }
             operation = spoiled(data, operation, &mut draw);
             open[client] = Some(history.operations.len());
@@ -138,9 +138,9 @@ pub fn history(data: Data, seed: u64) -> History {
 /// Sometimes the answer is another, or nobody hears it.
 fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Operation {
     match draw.random_range(0..12) {
-        0 | 1 => operation.outcome = Outcome::Unknown,
-        2 => (operation.outcome, operation.told) = (Outcome::Fail, Value::Null),
-        3 if operation.f == "cas" => operation.outcome = Outcome::Ok,
+        0 | 1 => operation.outcome = OpStatus::Unknown,
+        2 => (operation.outcome, operation.told) = (OpStatus::Fail, Value::Null),
+        3 if operation.f == "cas" => operation.outcome = OpStatus::Ok,
         3 | 4 if data == Data::Set && operation.f == "read" => operation.told = json!([1]),
         3 | 4 if data == Data::Kv && operation.f == "get" => operation.told = "1".into(),
         3 | 4 if data == Data::MultiRegister => {
@@ -153,7 +153,7 @@ fn spoiled(data: Data, mut operation: Operation, draw: &mut SplitMix64) -> Opera
         }
         _ => {}
     }
-    if operation.outcome != Outcome::Ok {
+    if operation.outcome != OpStatus::Ok {
         operation.told = Value::Null;
     }
     operation
@@ -203,7 +203,7 @@ pub fn nonsense(seed: u64) -> History {
             key: [None, Some("x".into()), Some("".into())][draw.random_range(0..3)].clone(),
             asked: any(&mut draw, 0),
             told: any(&mut draw, 0),
-            outcome: [Outcome::Ok, Outcome::Ok, Outcome::Fail, Outcome::Unknown][draw.random_range(0..4)],
+            outcome: [OpStatus::Ok, OpStatus::Ok, OpStatus::Fail, OpStatus::Unknown][draw.random_range(0..4)],
             began: began.min(ended),
             ended: Some(began.max(ended)).filter(|_| draw.random_bool(0.8)),
         });

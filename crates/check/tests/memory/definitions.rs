@@ -9,14 +9,14 @@ pub struct Op {
     pub is_write: bool,
     pub key: u8,
     pub value: u8,
-    pub outcome: Outcome,
+    pub outcome: OpStatus,
     /// When it began and ended, among all beginnings and ends.
     pub began: u32,
     pub ended: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum OpStatus {
     Ok,
     Fail,
     Unknown,
@@ -40,18 +40,20 @@ struct World {
 /// Whether any choice of writes that may have happened makes a history one that is allowed.
 fn in_some_world(history: &[Op], is_allowed: impl Fn(&World) -> bool) -> bool {
     let unknown: Vec<usize> = (0..history.len())
-        .filter(|&i| history[i].is_write && history[i].outcome == Outcome::Unknown)
+        .filter(|&i| history[i].is_write && history[i].outcome == OpStatus::Unknown)
         .collect();
     (0..1_u32 << unknown.len()).any(|happened| {
         let is_there = |i: &usize| match history[*i].outcome {
-            Outcome::Ok => true,
-            Outcome::Fail => false,
-            Outcome::Unknown => unknown.iter().position(|u| u == i).is_some_and(|at| happened >> at & 1 == 1),
+            OpStatus::Ok => true,
+            OpStatus::Fail => false,
+            OpStatus::Unknown => {
+                unknown.iter().position(|u| u == i).is_some_and(|at| happened >> at & 1 == 1)
+            }
         };
         let ops: Vec<Op> = (0..history.len()).filter(is_there).map(|i| history[i]).collect();
         let before = |(i, op): (usize, &Op)| {
             let is_before = |&j: &usize| {
-                ops[j].process == op.process && ops[j].outcome == Outcome::Ok && ops[j].ended < op.began
+                ops[j].process == op.process && ops[j].outcome == OpStatus::Ok && ops[j].ended < op.began
             };
             (0..i).filter(is_before).fold(0, |set, j| set | 1 << j)
         };

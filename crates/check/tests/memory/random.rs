@@ -10,7 +10,7 @@ use rand::{Rng, RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::Value;
 
-use crate::definitions::{self, Op, Outcome};
+use crate::definitions::{self, Op, OpStatus};
 use crate::map::follows;
 
 /// How many histories there are of each kind: those in which each value is written once to a key, and others.
@@ -27,9 +27,9 @@ fn random(rng: &mut impl Rng, is_differentiated: bool, is_impatient: bool) -> Ve
             let value =
                 if is_differentiated { next[key as usize] } else { rng.random_range(0..5_u8).div_ceil(2) };
             let outcome = match rng.random_range(0..12) {
-                0 => Outcome::Unknown,
-                1 if is_write => Outcome::Fail,
-                _ => Outcome::Ok,
+                0 => OpStatus::Unknown,
+                1 if is_write => OpStatus::Fail,
+                _ => OpStatus::Ok,
             };
             Op { process, is_write, key, value, outcome, began: 2 * at, ended: 2 * at + 1 }
         })
@@ -61,14 +61,14 @@ fn history(ops: &[Op]) -> History {
         f: if op.is_write { "write" } else { "read" }.into(),
         key: Some(["x", "y"][op.key as usize].into()),
         asked: if op.is_write { value(op.value) } else { Value::Null },
-        told: if op.outcome == Outcome::Ok { value(op.value) } else { Value::Null },
+        told: if op.outcome == OpStatus::Ok { value(op.value) } else { Value::Null },
         outcome: match op.outcome {
-            Outcome::Ok => lightcone_check::Outcome::Ok,
-            Outcome::Fail => lightcone_check::Outcome::Fail,
-            Outcome::Unknown => lightcone_check::Outcome::Unknown,
+            OpStatus::Ok => lightcone_check::OpStatus::Ok,
+            OpStatus::Fail => lightcone_check::OpStatus::Fail,
+            OpStatus::Unknown => lightcone_check::OpStatus::Unknown,
         },
         began: op.began,
-        ended: (op.outcome != Outcome::Unknown).then_some(op.ended),
+        ended: (op.outcome != OpStatus::Unknown).then_some(op.ended),
     };
     History {
         operations: (0..).zip(ops).map(operation).collect(),
@@ -240,9 +240,9 @@ fn any_history_is_judged_or_refused_in_a_short_sentence() {
                 asked,
                 told,
                 outcome: [
-                    lightcone_check::Outcome::Ok,
-                    lightcone_check::Outcome::Fail,
-                    lightcone_check::Outcome::Unknown,
+                    lightcone_check::OpStatus::Ok,
+                    lightcone_check::OpStatus::Fail,
+                    lightcone_check::OpStatus::Unknown,
                 ][wild(0) as usize % 3],
                 began: wild(began),
                 ended: Some(wild(began + 1)).filter(|&ended| ended != 0),

@@ -1,6 +1,6 @@
 //! Tests the explanations for students: each client's observations, and why they are impossible.
 
-use lightcone_check::{Data, Evidence, History, Model, Operation, Outcome, Question, Verdict, judge};
+use lightcone_check::{Data, Evidence, History, Model, OpStatus, Operation, Question, Verdict, judge};
 use serde_json::Value;
 
 /// A history from lines such as `c1 writes x 1` and `c2 reads x nothing`, one after another.
@@ -22,7 +22,7 @@ fn history_of<'a>(lines: impl IntoIterator<Item = &'a str>) -> History {
             key: Some(key.into()),
             asked: if is_write { value.clone() } else { Value::Null },
             told: value,
-            outcome: Outcome::Ok,
+            outcome: OpStatus::Ok,
             began: 2 * at,
             ended: Some(2 * at + 1),
         });
@@ -108,10 +108,10 @@ fn clients_never_agree_on_what_was_written_last() {
 #[test]
 fn a_value_that_nobody_wrote_is_never_right() {
     let mut history = history_of(["c1 writes x 1", "c2 reads x 1"]);
-    history.operations[0].outcome = Outcome::Unknown;
+    history.operations[0].outcome = OpStatus::Unknown;
     history.operations[0].ended = None;
     assert_eq!(verdict(&history, Model::Pram), Verdict::Holds(Vec::new()));
-    history.operations[0].outcome = Outcome::Fail;
+    history.operations[0].outcome = OpStatus::Fail;
     let Verdict::Violated(evidence) = verdict(&history, Model::Pram) else {
         panic!("a failed write was read")
     };

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_check::{Data, History, Outcome};
+use lightcone_check::{Data, History, OpStatus};
 use serde_json::Value;
 
 /// A read of what others had written: reader, step, key, the list of values (one, for a register).
@@ -53,10 +53,10 @@ fn see(data: Data, history: &History) -> Observation {
             }
         }
     }
-    seen.committed = operations.iter().map(|operation| operation.outcome == Outcome::Ok).collect();
+    seen.committed = operations.iter().map(|operation| operation.outcome == OpStatus::Ok).collect();
     let mut lists: BTreeMap<String, Vec<Vec<i64>>> = BTreeMap::new();
     for (reader, did) in did.iter().enumerate() {
-        if operations[reader].outcome != Outcome::Ok {
+        if operations[reader].outcome != OpStatus::Ok {
             continue;
         }
         for (place, (is_read, key, value)) in did.iter().enumerate() {
@@ -86,7 +86,7 @@ fn see(data: Data, history: &History) -> Observation {
                 match seen.writers.get(&(key.clone(), *value)) {
                     None => seen.garbage = true,
                     Some(&(writer, _)) => match operations[writer].outcome {
-                        Outcome::Fail => seen.uncommitted = true,
+                        OpStatus::Fail => seen.uncommitted = true,
                         _ => seen.committed[writer] = true,
                     },
                 }

@@ -1,7 +1,7 @@
 //! The histories with known answers of the project's data from outside, where that is at hand.
 use std::fs;
 
-use lightcone_check::{Data, History, Model, Operation, Outcome, Question, judge};
+use lightcone_check::{Data, History, Model, OpStatus, Operation, Question, judge};
 use serde_json::Value;
 
 /// Reads a history of JSON lines.
@@ -27,7 +27,7 @@ pub fn read(text: &str) -> History {
                 key: event["key"].as_str().map(Into::into),
                 asked: value,
                 told: Value::Null,
-                outcome: Outcome::Unknown,
+                outcome: OpStatus::Unknown,
                 began: at,
                 ended: None,
             });
@@ -35,8 +35,8 @@ pub fn read(text: &str) -> History {
         }
         let operation = &mut history.operations[open[process].take().unwrap()];
         match event["type"].as_str().unwrap() {
-            "ok" => (operation.outcome, operation.told, operation.ended) = (Outcome::Ok, value, Some(at)),
-            "fail" => (operation.outcome, operation.ended) = (Outcome::Fail, Some(at)),
+            "ok" => (operation.outcome, operation.told, operation.ended) = (OpStatus::Ok, value, Some(at)),
+            "fail" => (operation.outcome, operation.ended) = (OpStatus::Fail, Some(at)),
             _ => {}
         }
     }

@@ -1,6 +1,6 @@
 //! Histories for tests: written in a few words, or small and random.
 
-use lightcone_check::{Data, History, Operation, Outcome};
+use lightcone_check::{Data, History, OpStatus, Operation};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use serde_json::{Value, json};
@@ -22,9 +22,9 @@ fn written(lines: &[&str], when: impl Fn(u32) -> (u32, u32)) -> History {
     for (place, line) in (0..).zip(lines) {
         let (client, did) = line.split_once(": ").unwrap();
         let (outcome, client) = match client.split_at(1) {
-            (client, "!") => (Outcome::Fail, client),
-            (client, "?") => (Outcome::Unknown, client),
-            (client, _) => (Outcome::Ok, client),
+            (client, "!") => (OpStatus::Fail, client),
+            (client, "?") => (OpStatus::Unknown, client),
+            (client, _) => (OpStatus::Ok, client),
         };
         let process = history.processes.iter().position(|known| known == client).unwrap_or_else(|| {
             history.processes.push(client.into());
@@ -41,10 +41,10 @@ fn written(lines: &[&str], when: impl Fn(u32) -> (u32, u32)) -> History {
             f: "txn".into(),
             key: None,
             asked,
-            told: if outcome == Outcome::Ok { told.into() } else { Value::Null },
+            told: if outcome == OpStatus::Ok { told.into() } else { Value::Null },
             outcome,
             began,
-            ended: Some(ended).filter(|_| outcome != Outcome::Unknown),
+            ended: Some(ended).filter(|_| outcome != OpStatus::Unknown),
         });
     }
     history
@@ -120,9 +120,9 @@ impl Source {
             History { processes: ["0", "1", "2"].map(Into::into).to_vec(), ..History::default() };
         for (transaction, did) in did.iter().enumerate() {
             let outcome = match self.below(if fault == Fault::Wild { 8 } else { 24 }) {
-                0 => Outcome::Fail,
-                1 => Outcome::Unknown,
-                _ => Outcome::Ok,
+                0 => OpStatus::Fail,
+                1 => OpStatus::Unknown,
+                _ => OpStatus::Ok,
             };
             let (asked, told) = self.operation(transaction, did, &writes, fault);
             history.operations.push(Operation {
@@ -131,7 +131,7 @@ impl Source {
                 f: "txn".into(),
                 key: None,
                 asked,
-                told: if outcome == Outcome::Ok { told } else { Value::Null },
+                told: if outcome == OpStatus::Ok { told } else { Value::Null },
                 outcome,
                 began: 0,
                 ended: None,
@@ -219,7 +219,7 @@ impl Source {
             }
             (operations[place].began, operations[place].index) = (at, u64::from(at));
             at += 1;
-            if operations[place].outcome != Outcome::Unknown {
+            if operations[place].outcome != OpStatus::Unknown {
                 open.push(place);
             }
         }
@@ -240,7 +240,7 @@ impl Source {
             key: (source.below(4) == 0).then(|| "x".into()),
             asked: source.value(0),
             told: source.value(0),
-            outcome: [Outcome::Ok, Outcome::Ok, Outcome::Fail, Outcome::Unknown][source.below(4)],
+            outcome: [OpStatus::Ok, OpStatus::Ok, OpStatus::Fail, OpStatus::Unknown][source.below(4)],
             began: source.below(9) as u32,
             ended: Some(source.below(12) as u32 + 8).filter(|&ended| ended > 9),
         };

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use lightcone_check::read::Source;
 use lightcone_check::{
-    BadHistory, Budget, Data, Edge, Evidence, History, Model, Operation, Outcome, Question, Report, Verdict,
+    BadHistory, Budget, Data, Edge, Evidence, History, Model, OpStatus, Operation, Question, Report, Verdict,
     judge, read, runs, workloads,
 };
 use lightcone_formats::import::foreign;
@@ -286,10 +286,10 @@ impl Answer<'_> {
             [key.as_ref().map(ToString::to_string), Some(asked.to_string()).filter(|_| !asked.is_null())];
         let words: String = words.into_iter().flatten().map(|word| format!(" {word}")).collect();
         let result = match outcome {
-            Outcome::Ok if told == asked => "ok".to_owned(),
-            Outcome::Ok => told.to_string(),
-            Outcome::Fail => "failed".to_owned(),
-            Outcome::Unknown => "nobody knows".to_owned(),
+            OpStatus::Ok if told == asked => "ok".to_owned(),
+            OpStatus::Ok => told.to_string(),
+            OpStatus::Fail => "failed".to_owned(),
+            OpStatus::Unknown => "nobody knows".to_owned(),
         };
         format!("{index}  process {process}: {f}{words}, {result}")
     }

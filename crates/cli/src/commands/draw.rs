@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use lightcone_diagram::{Focus, focus};
 use lightcone_formats::link::Document;
-use lightcone_formats::picture::{FRAMES_PER_S, Laid, Picture as Drawing, Size};
+use lightcone_formats::picture::{FRAMES_PER_S, Picture as Drawing, PictureLayout, Size};
 use lightcone_raster::Painter;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -76,31 +76,31 @@ pub(super) fn run(
     }
     simulation.needs(500, 500, "draw it")?;
     let session = simulation.session.as_ref();
-    let laid = drawing(simulation, picture)?.lay(session);
+    let layout = drawing(simulation, picture)?.lay(session);
     let now = picture.at.map(Key::end_of).or(simulation.document.playhead).unwrap_or(simulation.end());
     if to_stdout {
-        streams.out.write_all(laid.svg(session, now).as_bytes())?;
+        streams.out.write_all(layout.svg(session, now).as_bytes())?;
     } else if kind == Kind::Gif {
-        write_film(&laid, session, picture, streams.err)?;
+        write_film(&layout, session, picture, streams.err)?;
     } else if picture.frames {
-        for (number, now) in (1..).zip(laid.steps(session)) {
-            write_one(&numbered(&picture.output, number), kind, &laid.svg(session, now), picture.density)?;
+        for (number, now) in (1..).zip(layout.steps(session)) {
+            write_one(&numbered(&picture.output, number), kind, &layout.svg(session, now), picture.density)?;
         }
     } else {
-        write_one(&picture.output, kind, &laid.svg(session, now), picture.density)?;
+        write_one(&picture.output, kind, &layout.svg(session, now), picture.density)?;
     }
-    advise(&laid, picture, streams)?;
+    advise(&layout, picture, streams)?;
     Ok(simulation.conclude(streams.err)?)
 }
 
 /// Writes a GIF of the whole run. One that is too large is refused before its frames are drawn.
 fn write_film(
-    laid: &Laid,
+    layout: &PictureLayout,
     session: &dyn Session,
     picture: &Picture,
     err: &mut dyn Write,
 ) -> Result<(), Failure> {
-    let (width, height) = laid.size();
+    let (width, height) = layout.size();
     let density = f64::from(picture.density);
     let (width, height) = ((width * density).ceil(), (height * density).ceil());
     if width * height > MOST_GIF_PX || width.max(height) > MOST_GIF_SIDE_PX {
@@ -109,29 +109,29 @@ fn write_film(
             picture.output.display()
         ));
     }
-    let moments = laid.film();
+    let moments = layout.film();
     if width * height > SLOW_GIF_PX {
         writeln!(err, "Drawing {} frames of {width} × {height} px. This takes a while…", moments.len())?;
         err.flush()?;
     }
-    let frames: Vec<String> = moments.into_iter().map(|now| laid.svg(session, now)).collect();
+    let frames: Vec<String> = moments.into_iter().map(|now| layout.svg(session, now)).collect();
     let painter = Painter::new(&frames.concat());
     write(&picture.output, painter.gif(&frames, picture.density, FRAMES_PER_S))
 }
 
 /// What could be done for a picture that is too long, or too small to be read.
-fn advise(laid: &Laid, picture: &Picture, streams: &mut Streams<'_>) -> Result<(), Failure> {
-    if picture.size.is_some() && laid.text_px() < SMALL_PX {
+fn advise(layout: &PictureLayout, picture: &Picture, streams: &mut Streams<'_>) -> Result<(), Failure> {
+    if picture.size.is_some() && layout.text_px() < SMALL_PX {
         writeln!(
             streams.err,
             "The text is only {:.0} px high. To make it larger, draw a part of the run with --from and --to, or use --overview.",
-            laid.text_px()
+            layout.text_px()
         )?;
-    } else if picture.size.is_none() && picture.width.is_none() && laid.length() > LONG_PX {
+    } else if picture.size.is_none() && picture.width.is_none() && layout.length() > LONG_PX {
         writeln!(
             streams.err,
             "The picture is {} px long, so that every message is visible. For a shorter one, use --overview, --scale true --width PX, --size slide, or --until TIME.",
-            laid.length() as u64,
+            layout.length() as u64,
         )?;
     }
     Ok(())
@@ -191,7 +191,7 @@ pub(super) fn write_one(path: &Path, kind: Kind, svg: &str, density: f32) -> Res
     }
 }
 
-fn write(path: &Path, file: Result<Vec<u8>, lightcone_raster::Bad>) -> Result<(), Failure> {
+fn write(path: &Path, file: Result<Vec<u8>, lightcone_raster::PaintError>) -> Result<(), Failure> {
     let file = file.map_err(|bad| Failure::BadInput(format!("{}: {bad}", path.display())))?;
     fs::write(path, file).or_else(|error| Failure::bad(format!("cannot write {}: {error}", path.display())))
 }

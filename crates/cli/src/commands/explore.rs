@@ -5,7 +5,7 @@ mod progress;
 
 use std::io::Write;
 
-use lightcone_explore::{Found, Growing, Limits, Order, Progress as Next, Report, Strategy};
+use lightcone_explore::{Counterexample, Growth, Limits, Order, Progress as Next, Report, Strategy};
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
 use lightcone_models::{Query, Question, all, find};
@@ -18,7 +18,7 @@ use self::progress::Progress;
 use crate::Streams;
 use crate::args::{ExploreArgs, SearchOrder};
 use crate::failure::{Code, Failure};
-use crate::memory::{Room, resident};
+use crate::memory::{MemoryLimits, resident};
 use crate::settings;
 
 /// States to go on from at a time.
@@ -37,10 +37,10 @@ pub(super) fn run(
     let question = question(args)?;
     let mut query =
         model.ask(&question).map_err(|sentence| Failure::BadInput(format!("{name}: {sentence}")))?;
-    let (mut progress, room) = (Progress::new(args.progress), Room::new(90));
+    let (mut progress, memory_limits) = (Progress::new(args.progress), MemoryLimits::new(90));
     let interrupt = Interrupt::catch();
     let mut next = Ok(Next::More);
-    while next == Ok(Next::More) && !room.is_full() && !interrupt.has_come() {
+    while next == Ok(Next::More) && !memory_limits.is_full() && !interrupt.has_come() {
         next = query.search.run(SLICE);
         progress.show(|| query.search.report(), streams.err);
     }
@@ -125,7 +125,7 @@ struct Story {
 }
 
 impl Story {
-    fn new(registry: &[ProtocolEntry], query: &Query, found: &Found) -> Story {
+    fn new(registry: &[ProtocolEntry], query: &Query, found: &Counterexample) -> Story {
         let scenario = query.search.scenario(found).map_err(|error| error.to_string());
         let link = scenario.as_ref().ok().and_then(|scenario| {
             let entry = registry.iter().find(|entry| entry.name == scenario.protocol)?;
@@ -157,7 +157,7 @@ struct Answer<'a> {
     query: &'a Query,
     report: &'a Report,
     /// If the system was too large to finish: which parts of a state keep growing.
-    growing: Option<Vec<Growing>>,
+    growing: Option<Vec<Growth>>,
     seconds: f64,
 }
 
@@ -265,11 +265,11 @@ impl Answer<'_> {
         }
         let advice = match growing.first() {
             None => "use fewer nodes or faults, or let fewer timers fire (`--set timeouts=N`)",
-            Some(Growing::Messages { .. }) => {
+            Some(Growth::Messages { .. }) => {
                 "let fewer timers fire (`--set timeouts=N`), count equal messages once (`--network inbox-set`), or leave \
                  out those that change nothing (`--set idle=0`)"
             }
-            Some(Growing::Field { .. }) => {
+            Some(Growth::Field { .. }) => {
                 "let fewer timers fire (`--set timeouts=N`) or use fewer nodes or clients. In a protocol of your own, \
                  bound the field in `Explored::is_within`"
             }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use lightcone_formats::checksum::Seal;
 use lightcone_formats::link::{self, Document};
-use lightcone_hunt::{Fixed, Hunt, Tally};
+use lightcone_hunt::{FixedParts, Hunt, Tally};
 use lightcone_sim::order::Key;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::registry::{ProtocolEntry, TRANSPORT};
@@ -91,12 +91,12 @@ fn set_paths(source: &Source<'_>, args: &HuntArgs) -> Vec<String> {
 }
 
 /// A file or a link fixes all that it states. With a protocol's name, only the flags fix something.
-fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> Fixed {
+fn fixed(source: &Source<'_>, args: &HuntArgs, paths: &[String]) -> FixedParts {
     if args.source.scenario != source.entry.name {
-        return Fixed::all(&source.document.scenario);
+        return FixedParts::all(&source.document.scenario);
     }
     let params = paths.iter().filter_map(|path| path.strip_prefix("params.")?.split('.').next());
-    Fixed {
+    FixedParts {
         params: params.chain([TRANSPORT]).map(str::to_owned).collect(),
         nodes: args.source.nodes.is_some() || paths.iter().any(|path| path == "nodes"),
         workload: paths.iter().any(|path| path.starts_with("workload")),

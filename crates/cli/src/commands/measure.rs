@@ -209,10 +209,10 @@ fn chart(args: &MeasureArgs, source: &Source<'_>, is_summary: bool) -> Result<Ch
 
 /// Each gauge that nodes publish when they have started, by tier.
 fn gauges(entry: &ProtocolEntry, scenario: &Scenario) -> Result<Vec<Query>, Failure> {
-    struct Nobody;
-    impl Observer for Nobody {}
+    struct NoObserver;
+    impl Observer for NoObserver {}
     let mut run = Measured::of(&*(entry.start)(scenario.clone())?)?;
-    run.run_until(Ns::ZERO, 10_000, &mut Nobody);
+    run.run_until(Ns::ZERO, 10_000, &mut NoObserver);
     let mut names: Vec<&str> =
         scenario.node_set().iter().flat_map(|node| run.gauges(node)).map(|gauge| gauge.name).collect();
     names.sort_unstable();

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::{LogItem, View};
-use lightcone_sim::session::{Condition, Pending, PendingWhat, Session};
+use lightcone_sim::session::{Condition, Pending, PendingItem, Session};
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value, json};
 
@@ -51,7 +51,7 @@ struct Moment<'a> {
 impl Moment<'_> {
     fn timers(&self, node: NodeId) -> impl Iterator<Item = (String, &Pending)> {
         self.pending.iter().filter_map(move |pending| match pending.what {
-            PendingWhat::Timer(id) if id.node == node => Some((id.to_string(), pending)),
+            PendingItem::Timer(id) if id.node == node => Some((id.to_string(), pending)),
             _ => None,
         })
     }
@@ -84,7 +84,7 @@ impl Moment<'_> {
             }
         }
         for pending in &self.pending {
-            if let PendingWhat::Message { id, to } = pending.what {
+            if let PendingItem::Message { id, to } = pending.what {
                 let kind = self.run.message(id).map_or("", |view| view.kind);
                 writeln!(out, "message {id} to {to}: {kind} ({}), {}", pending.label, due(pending))?;
             }
@@ -96,7 +96,7 @@ impl Moment<'_> {
         let nodes = self.run.scenario().node_set().iter();
         let nodes: Vec<Value> = nodes.filter_map(|node| self.node_json(node)).collect();
         let messages = self.pending.iter().filter_map(|pending| {
-            let PendingWhat::Message { id, to } = pending.what else { return None };
+            let PendingItem::Message { id, to } = pending.what else { return None };
             Some(json!({
                 "id": id.to_string(), "from": id.node, "to": to, "kind": self.run.message(id)?.kind,
                 "label": pending.label, "due_ns": pending.due.map(|due| due.0), "lost": pending.doomed,

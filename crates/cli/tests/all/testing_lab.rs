@@ -1,7 +1,7 @@
 //! The runs of the lab `prod/testing` are those that the hunt and the explorer give.
 
 use lightcone_explore::{Limits, Progress};
-use lightcone_hunt::{Fixed, Hunt};
+use lightcone_hunt::{FixedParts, Hunt};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 
@@ -29,7 +29,8 @@ fn the_hunt_finds_and_shrinks_the_runs_of_the_lab() {
     let entry = lightcone_protocols::find("2pc").unwrap();
     let mut scenario = (entry.scenario)(None);
     scenario.params.insert("variant".to_owned(), "decide-alone".into());
-    let fixed = Fixed { params: vec!["variant".to_owned(), "transport".to_owned()], ..Fixed::default() };
+    let fixed =
+        FixedParts { params: vec!["variant".to_owned(), "transport".to_owned()], ..FixedParts::default() };
     let hunt = Hunt::new(entry, scenario, fixed).unwrap();
     let outcome = hunt.search(100, 1, &mut |_| true);
     let found = outcome.finding.unwrap();

@@ -4,11 +4,11 @@
 use std::sync::OnceLock;
 
 /// A function that may not have been loaded.
-pub(crate) struct Late<F>(OnceLock<F>);
+pub(crate) struct LazyFn<F>(OnceLock<F>);
 
-impl<F: Copy> Late<F> {
-    pub const fn new() -> Late<F> {
-        Late(OnceLock::new())
+impl<F: Copy> LazyFn<F> {
+    pub const fn new() -> LazyFn<F> {
+        LazyFn(OnceLock::new())
     }
 
     pub fn load(&self, function: F) {

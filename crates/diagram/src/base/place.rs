@@ -42,7 +42,7 @@ pub(crate) fn px(value: f64) -> f64 {
 
 /// A text and where it stands on the screen.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Words {
+pub(crate) struct PlacedText {
     pub x: f64,
     pub y: f64,
     pub anchor: Anchor,
@@ -53,15 +53,15 @@ pub(crate) struct Words {
     pub content: String,
 }
 
-impl Words {
+impl PlacedText {
     /// A text that has no place yet.
-    pub fn unplaced(content: impl Into<String>, size: f64, bold: bool) -> Words {
-        Words { x: 0.0, y: 0.0, anchor: Anchor::Start, rotate: 0.0, size, bold, content: content.into() }
+    pub fn unplaced(content: impl Into<String>, size: f64, bold: bool) -> PlacedText {
+        PlacedText { x: 0.0, y: 0.0, anchor: Anchor::Start, rotate: 0.0, size, bold, content: content.into() }
     }
 }
 
 /// How wide a text is.
-impl Words {
+impl PlacedText {
     /// Its width in px.
     pub fn width(&self) -> f64 {
         width(&self.content, self.size * self.weight())

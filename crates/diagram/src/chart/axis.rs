@@ -4,7 +4,7 @@ use super::Axis;
 
 /// An axis with its range.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Fitted {
+pub(super) struct FittedAxis {
     is_logarithmic: bool,
     /// The ends, as logarithms if the axis is logarithmic.
     ends: (f64, f64),
@@ -12,32 +12,32 @@ pub(super) struct Fitted {
     step: f64,
 }
 
-impl Fitted {
+impl FittedAxis {
     /// The smallest range between round numbers that holds the values, with about `ticks` ticks.
-    pub fn new(axis: &Axis, values: impl Iterator<Item = f64>, ticks: f64) -> Fitted {
+    pub fn new(axis: &Axis, values: impl Iterator<Item = f64>, ticks: f64) -> FittedAxis {
         let is_logarithmic = axis.is_logarithmic;
         let values = values.filter_map(|value| scaled(value, is_logarithmic));
         let values = values.chain((!is_logarithmic).then_some(0.0)).map(|value| (value, value));
         let (least, most) = values.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default();
-        Fitted::around(is_logarithmic, (least, most), ticks)
+        FittedAxis::around(is_logarithmic, (least, most), ticks)
     }
 
     /// The range from the least value to the greatest, with about `ticks` ticks.
-    pub fn tight(axis: &Axis, values: impl Iterator<Item = f64>, ticks: f64) -> Fitted {
+    pub fn tight(axis: &Axis, values: impl Iterator<Item = f64>, ticks: f64) -> FittedAxis {
         let values =
             values.filter_map(|value| scaled(value, axis.is_logarithmic)).map(|value| (value, value));
         let ends = values.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))).unwrap_or_default();
-        let round = Fitted::around(axis.is_logarithmic, ends, ticks);
-        if ends.0 < ends.1 { Fitted { ends, ..round } } else { round }
+        let round = FittedAxis::around(axis.is_logarithmic, ends, ticks);
+        if ends.0 < ends.1 { FittedAxis { ends, ..round } } else { round }
     }
 
-    fn around(is_logarithmic: bool, (least, most): (f64, f64), ticks: f64) -> Fitted {
+    fn around(is_logarithmic: bool, (least, most): (f64, f64), ticks: f64) -> FittedAxis {
         let rough = if most > least { most / ticks - least / ticks } else { 1.0 };
         let power = 10f64.powf(rough.log10().floor());
         let step = [1.0, 2.0, 5.0].into_iter().find(|factor| factor * power >= rough).unwrap_or(10.0) * power;
         let step = if is_logarithmic { step.max(1.0) } else { step };
         let from = (least / step).floor() * step;
-        Fitted { is_logarithmic, ends: (from, ((most / step).ceil() * step).max(from + step)), step }
+        FittedAxis { is_logarithmic, ends: (from, ((most / step).ceil() * step).max(from + step)), step }
     }
 
     /// How far along the axis a value is, from 0 to 1; `None` if it has no place.

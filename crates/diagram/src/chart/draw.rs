@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::axis::Fitted;
+use super::axis::FittedAxis;
 use super::{Axis, Chart, Mark, Series};
 use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
@@ -39,8 +39,8 @@ pub(super) fn svg(chart: &Chart, (wide, high): (f64, f64), theme: Theme) -> Stri
     let (top, bottom) = (58.0 + LINE * rows.len().saturating_sub(1) as f64, high - 46.0);
     let points = || chart.series.iter().flat_map(|series| &series.points);
     let xs = points().map(|point| point.0).chain(chart.spans.iter().flat_map(|span| [span.from, span.to]));
-    let x = Fitted::new(&chart.x, xs, ((right - left) / 70.0).max(2.0));
-    let y = Fitted::new(&chart.y, points().map(|point| point.1), ((bottom - top) / 36.0).max(2.0));
+    let x = FittedAxis::new(&chart.x, xs, ((right - left) / 70.0).max(2.0));
+    let y = FittedAxis::new(&chart.y, points().map(|point| point.1), ((bottom - top) / 36.0).max(2.0));
     let plot = Plot { chart, x, y, left, right, top, bottom };
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{wide}\" height=\"{high}\" viewBox=\"0 0 {wide} {high}\" \
@@ -58,8 +58,8 @@ pub(super) fn svg(chart: &Chart, (wide, high): (f64, f64), theme: Theme) -> Stri
 /// The area between the axes.
 struct Plot<'a> {
     chart: &'a Chart,
-    x: Fitted,
-    y: Fitted,
+    x: FittedAxis,
+    y: FittedAxis,
     left: f64,
     right: f64,
     top: f64,

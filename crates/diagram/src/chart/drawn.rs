@@ -4,7 +4,7 @@
 
 use std::fmt::Write;
 
-use super::axis::Fitted;
+use super::axis::FittedAxis;
 use crate::base::markup::escape_markup;
 use crate::base::palette::{Theme, variables};
 use crate::base::view::MIN_TEXT_PX;
@@ -32,7 +32,7 @@ impl Size {
 
 /// Where a point is drawn, and which it is.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Spot {
+pub struct PlacedPoint {
     /// In px from the left.
     pub x: f64,
     /// In px from the top.
@@ -47,7 +47,7 @@ pub struct Spot {
 
 /// A [`Plot`](super::Plot) in a room.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Drawn {
+pub struct PlotLayout {
     /// In px.
     pub width: f64,
     /// In px.
@@ -55,14 +55,14 @@ pub struct Drawn {
     /// The edges of all panels together: left, top, right, bottom.
     pub area: (f64, f64, f64, f64),
     /// The points that are drawn, line by line.
-    pub spots: Vec<Spot>,
-    pub(super) x: Fitted,
+    pub spots: Vec<PlacedPoint>,
+    pub(super) x: FittedAxis,
     pub(super) title: String,
     pub(super) text_px: f64,
     pub(super) body: String,
 }
 
-impl Drawn {
+impl PlotLayout {
     /// Where a value of the horizontal axis lies, in px; `None` if it lies outside.
     pub fn x_px(&self, x: f64) -> Option<f64> {
         Some(self.across(self.x.share(x).filter(|share| (-1e-9..=1.0 + 1e-9).contains(share))?))
@@ -74,8 +74,8 @@ impl Drawn {
     }
 
     /// The point nearest to a pointer, if one is near. Height counts less, so that a pointer can follow a line loosely.
-    pub fn hit(&self, x: f64, y: f64) -> Option<Spot> {
-        let distance = |spot: &Spot| (spot.x - x).hypot((spot.y - y) / 4.0);
+    pub fn hit(&self, x: f64, y: f64) -> Option<PlacedPoint> {
+        let distance = |spot: &PlacedPoint| (spot.x - x).hypot((spot.y - y) / 4.0);
         let near = self.spots.iter().filter(|spot| distance(spot) <= REACH);
         near.min_by(|one, other| distance(one).total_cmp(&distance(other))).copied()
     }
@@ -87,7 +87,7 @@ impl Drawn {
 
     /// A file that stands alone, with a playhead at this value of the horizontal axis.
     pub fn file(&self, theme: Theme, playhead: Option<f64>) -> String {
-        let mut whole = Drawn { body: String::new(), ..self.clone() };
+        let mut whole = PlotLayout { body: String::new(), ..self.clone() };
         whole.fill(&format!("M0 0H{}V{}H0z", self.width, self.height), "ground", 1.0);
         whole.body += &self.body;
         if let Some(x) = playhead.and_then(|x| self.x_px(x)) {
@@ -112,7 +112,7 @@ impl Drawn {
     }
 
     fn document(&self, body: &str) -> String {
-        let Drawn { width, height, text_px, .. } = self;
+        let PlotLayout { width, height, text_px, .. } = self;
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
              role=\"img\" aria-label=\"{}\" font-family=\"system-ui, sans-serif\" font-size=\"{text_px}\" fill=\"none\" \

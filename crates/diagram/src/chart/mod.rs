@@ -12,9 +12,12 @@ mod panel;
 mod plot;
 mod sheet;
 
-pub use self::drawn::{Drawn, Size, Spot};
+pub use self::drawn::{PlacedPoint, PlotLayout, Size};
 pub use self::plot::{Cause, Line, Panel, Plot, Point, Style, number, with_unit};
 use crate::base::palette::Theme;
+
+#[doc(hidden)]
+pub use self::{PlacedPoint as Spot, PlotLayout as Drawn};
 
 /// A chart. Its axes fit the data.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,10 +1,10 @@
 //! Draws one panel of a plot: its vertical axis, its lines and their labels.
 
-use super::axis::Fitted;
+use super::axis::FittedAxis;
 use super::draw::{HUES, caption};
 use super::plot::exact;
 use super::sheet::{EDGE, shortened, wrapped};
-use super::{Drawn, Line, Panel, Point, Spot, Style};
+use super::{Line, Panel, PlacedPoint, PlotLayout, Point, Style};
 use crate::base::text::width;
 
 const DASHES: [&str; 4] = ["", "6 5", "1 4", "8 4 1 4"];
@@ -24,7 +24,7 @@ pub(super) enum Labels {
 }
 
 impl Labels {
-    pub fn new(panel: &Panel, drawn: &Drawn, high: f64) -> Labels {
+    pub fn new(panel: &Panel, drawn: &PlotLayout, high: f64) -> Labels {
         if panel.lines.iter().all(|line| line.name == panel.y.name) {
             return Labels::Axis;
         }
@@ -45,10 +45,10 @@ impl Labels {
 }
 
 /// The vertical axis that holds a panel's numbers.
-pub(super) fn axis(panel: &Panel, ticks: f64) -> Fitted {
+pub(super) fn axis(panel: &Panel, ticks: f64) -> FittedAxis {
     let points = panel.lines.iter().flat_map(|line| &line.points);
     let spread = |point: &Point| point.spread.into_iter().flat_map(<[f64; 2]>::from);
-    Fitted::new(
+    FittedAxis::new(
         &panel.y,
         points.flat_map(|point| point.y.into_iter().chain(spread(point))),
         ticks.clamp(4.0, 7.0),
@@ -56,7 +56,7 @@ pub(super) fn axis(panel: &Panel, ticks: f64) -> Fitted {
 }
 
 /// Writes what stands above a panel from `top` on, and returns where that ends.
-pub(super) fn head(drawn: &mut Drawn, panel: &Panel, labels: &Labels, top: f64) -> f64 {
+pub(super) fn head(drawn: &mut PlotLayout, panel: &Panel, labels: &Labels, top: f64) -> f64 {
     let (leading, room) = (drawn.leading(), drawn.width - 2.0 * EDGE);
     let name = shortened(&caption(&panel.y), room, drawn.text_px);
     let (mut x, mut y) = (EDGE + width(&name, drawn.text_px) + 8.0, top + leading / 2.0);
@@ -74,7 +74,7 @@ pub(super) fn head(drawn: &mut Drawn, panel: &Panel, labels: &Labels, top: f64) 
 }
 
 /// A piece of the line, and its name. `y` is the middle of the first row.
-fn label(drawn: &mut Drawn, line: &Line, (x, y): (f64, f64), rows: &[String]) {
+fn label(drawn: &mut PlotLayout, line: &Line, (x, y): (f64, f64), rows: &[String]) {
     stroke(drawn, line, &format!("M{:.1} {y:.1}h{}", x + 6.0, SAMPLE - 10.0));
     for (row, text) in rows.iter().enumerate() {
         drawn.text((x + SAMPLE, y + row as f64 * drawn.leading()), &colour("t", line), "", text);
@@ -85,7 +85,7 @@ fn colour(kind: &str, line: &Line) -> String {
     format!("{kind}{}", line.hue % HUES + 1)
 }
 
-fn stroke(drawn: &mut Drawn, line: &Line, way: &str) {
+fn stroke(drawn: &mut PlotLayout, line: &Line, way: &str) {
     let width = drawn.text_px / if line.style == Style::Bars { 10.0 } else { 6.5 };
     drawn.stroke(way, &colour("e", line), width, DASHES[(line.dash + line.hue / HUES) % DASHES.len()]);
 }
@@ -94,13 +94,13 @@ fn stroke(drawn: &mut Drawn, line: &Line, way: &str) {
 pub(super) struct Frame<'a> {
     pub panel: &'a Panel,
     pub place: usize,
-    pub axis: &'a Fitted,
+    pub axis: &'a FittedAxis,
     pub top: f64,
     pub bottom: f64,
 }
 
 impl Frame<'_> {
-    pub fn draw(&self, drawn: &mut Drawn, labels: &Labels) {
+    pub fn draw(&self, drawn: &mut PlotLayout, labels: &Labels) {
         let (left, right) = (drawn.area.0, drawn.area.2);
         let (mut grid, mut free) = (String::new(), f64::INFINITY);
         for (share, value) in self.axis.round_values() {
@@ -125,18 +125,19 @@ impl Frame<'_> {
     }
 
     /// Draws a line, and returns the height at which it ends.
-    fn line(&self, drawn: &mut Drawn, place: usize) -> f64 {
+    fn line(&self, drawn: &mut PlotLayout, place: usize) -> f64 {
         let line = &self.panel.lines[place];
         let (mut way, mut band, mut dots, mut nevers) = <(String, String, String, String)>::default();
         let mut spots = Vec::new();
         for (point, of) in line.points.iter().enumerate() {
             if let (Some(x), Some(y)) = (drawn.x_px(of.x), of.y) {
-                spots.push(Spot { x, y: self.up(y), panel: self.place, line: place, point });
+                spots.push(PlacedPoint { x, y: self.up(y), panel: self.place, line: place, point });
             }
         }
-        let is_finite = |spot: &Spot| line.points[spot.point].y.is_some_and(f64::is_finite);
-        let is_joined =
-            |one: &Spot, next: &Spot| one.point + 1 == next.point && is_finite(one) && is_finite(next);
+        let is_finite = |spot: &PlacedPoint| line.points[spot.point].y.is_some_and(f64::is_finite);
+        let is_joined = |one: &PlacedPoint, next: &PlacedPoint| {
+            one.point + 1 == next.point && is_finite(one) && is_finite(next)
+        };
         for piece in spots.chunk_by(is_joined) {
             if !is_finite(&piece[0]) {
                 nevers += &format!("M{:.1} {:.1}l4 7h-8z", piece[0].x, self.top - 4.0);
@@ -173,9 +174,9 @@ impl Frame<'_> {
     /// The corners of a piece of a line, with each point at some height.
     fn corners(
         &self,
-        drawn: &Drawn,
+        drawn: &PlotLayout,
         line: &Line,
-        piece: &[Spot],
+        piece: &[PlacedPoint],
         height: &dyn Fn(&Point) -> Option<f64>,
     ) -> Vec<(f64, f64)> {
         let mut corners = Vec::new();
@@ -192,7 +193,7 @@ impl Frame<'_> {
     }
 
     /// Moves labels down until they are apart, then up until they are inside.
-    fn name_ends(&self, drawn: &mut Drawn, names: &[Vec<String>], ends: &[f64]) {
+    fn name_ends(&self, drawn: &mut PlotLayout, names: &[Vec<String>], ends: &[f64]) {
         let leading = drawn.leading();
         let high = |line: usize| (names[line].len() as f64 + 0.15) * leading;
         let mut labels: Vec<(f64, usize)> = ends.iter().copied().zip(0..).collect();

@@ -4,7 +4,7 @@ use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
 
 use super::draw::caption;
-use super::{Axis, Drawn, Size, Span, Spot};
+use super::{Axis, PlacedPoint, PlotLayout, Size, Span};
 
 /// Panels of lines above one horizontal axis.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -92,12 +92,12 @@ pub struct Cause {
 
 impl Plot {
     /// Lays it out. It gets higher than asked if its panels need that.
-    pub fn draw(&self, size: Size) -> Drawn {
+    pub fn draw(&self, size: Size) -> PlotLayout {
         super::sheet::draw(self, size)
     }
 
     /// The same with a note below the horizontal axis, in the same room.
-    pub fn draw_with_note(&self, size: Size, note: Option<&str>) -> Drawn {
+    pub fn draw_with_note(&self, size: Size, note: Option<&str>) -> PlotLayout {
         super::sheet::draw_with_note(self, size, note.unwrap_or_default())
     }
 
@@ -107,12 +107,12 @@ impl Plot {
     }
 
     /// The point that is drawn at a spot of this plot.
-    pub fn point(&self, spot: Spot) -> &Point {
+    pub fn point(&self, spot: PlacedPoint) -> &Point {
         &self.panels[spot.panel].lines[spot.line].points[spot.point]
     }
 
     /// That point in words: `p99: 460 ms (410 to 520) at load 90 calls/s`.
-    pub fn describe(&self, spot: Spot) -> String {
+    pub fn describe(&self, spot: PlacedPoint) -> String {
         let (panel, point) = (&self.panels[spot.panel], self.point(spot));
         let at = format!("{} {} {}", self.x.name, point.place(), self.x.unit);
         format!("{}: {} at {}", panel.lines[spot.line].name, point.words(&panel.y.unit), at.trim())

@@ -1,10 +1,10 @@
 //! Lays a plot out from the top: title, marks, panels, horizontal axis.
 
-use super::axis::Fitted;
+use super::axis::FittedAxis;
 use super::draw::caption;
 use super::panel::{self, Labels};
 use super::plot::exact;
-use super::{Axis, Drawn, Plot, Size};
+use super::{Axis, Plot, PlotLayout, Size};
 use crate::base::text::{bold_width, width};
 
 /// The free edge, in px.
@@ -17,7 +17,7 @@ const MARK_ROWS: usize = 2;
 const LONG_MS: f64 = 5_000.0;
 
 /// Keys and the names of marks take rows that show only in a layout. The panels give up that room in the next one.
-pub(super) fn draw(plot: &Plot, size: Size) -> Drawn {
+pub(super) fn draw(plot: &Plot, size: Size) -> PlotLayout {
     let (mut drawn, mut height) = (laid_out(plot, size), size.height);
     for _ in 0..2 {
         if drawn.height > size.height {
@@ -28,7 +28,7 @@ pub(super) fn draw(plot: &Plot, size: Size) -> Drawn {
     drawn
 }
 
-pub(super) fn draw_with_note(plot: &Plot, size: Size, note: &str) -> Drawn {
+pub(super) fn draw_with_note(plot: &Plot, size: Size, note: &str) -> PlotLayout {
     let rows = wrapped(note, size.width - 2.0 * EDGE, |text| width(text, size.text_px));
     let leading = (size.text_px * 1.4).round();
     let mut drawn = draw(plot, Size { height: size.height - rows.len() as f64 * leading, ..size });
@@ -39,19 +39,19 @@ pub(super) fn draw_with_note(plot: &Plot, size: Size, note: &str) -> Drawn {
     drawn
 }
 
-fn laid_out(plot: &Plot, size: Size) -> Drawn {
+fn laid_out(plot: &Plot, size: Size) -> PlotLayout {
     let Size { width: wide, text_px, .. } = size;
     let points = plot.lines().flat_map(|(_, line)| &line.points);
     let xs: Vec<f64> = match plot.range {
         Some(range) => vec![range.0, range.1],
         None => points.flat_map(|point| point.span.map_or([point.x; 2], Into::into)).collect(),
     };
-    let mut drawn = Drawn {
+    let mut drawn = PlotLayout {
         width: wide,
         height: 0.0,
         area: (0.0, 0.0, 0.0, 0.0),
         spots: Vec::new(),
-        x: Fitted::tight(&plot.x, xs.into_iter(), (wide / text_px / 5.5).clamp(4.0, 10.0)),
+        x: FittedAxis::tight(&plot.x, xs.into_iter(), (wide / text_px / 5.5).clamp(4.0, 10.0)),
         title: if plot.title.is_empty() { "Chart".to_owned() } else { plot.title.clone() },
         text_px,
         body: String::new(),
@@ -67,8 +67,9 @@ fn laid_out(plot: &Plot, size: Size) -> Drawn {
     let mark_rows = if plot.marks.is_empty() { 0.0 } else { leading };
     let high =
         ((size.height - y - mark_rows - 2.6 * leading) / count - 2.0 * leading).max(LEAST_LINES * leading);
-    let axes: Vec<Fitted> = plot.panels.iter().map(|it| panel::axis(it, high / leading / 2.0)).collect();
-    let numbers = axes.iter().flat_map(Fitted::round_values).map(|(_, value)| width(&exact(value), text_px));
+    let axes: Vec<FittedAxis> = plot.panels.iter().map(|it| panel::axis(it, high / leading / 2.0)).collect();
+    let numbers =
+        axes.iter().flat_map(FittedAxis::round_values).map(|(_, value)| width(&exact(value), text_px));
     let labels: Vec<Labels> = plot.panels.iter().map(|it| Labels::new(it, &drawn, high)).collect();
     drawn.area.0 = EDGE + numbers.fold(text_px, f64::max) + 6.0;
     drawn.area.2 = wide - EDGE - labels.iter().map(Labels::width).fold(text_px, f64::max);
@@ -95,7 +96,7 @@ fn laid_out(plot: &Plot, size: Size) -> Drawn {
     drawn
 }
 
-fn horizontal_axis(drawn: &mut Drawn, plot: &Plot) {
+fn horizontal_axis(drawn: &mut PlotLayout, plot: &Plot) {
     let ((left, _, right, bottom), leading) = (drawn.area, drawn.leading());
     let mut way = format!("M{left:.1} {bottom:.1}H{right:.1}");
     let mut free = 0.0;
@@ -128,7 +129,7 @@ fn horizontal_axis(drawn: &mut Drawn, plot: &Plot) {
 }
 
 /// The px from which and to which each mark in sight reaches, and its name.
-fn marks<'a>(drawn: &Drawn, plot: &'a Plot) -> Vec<(f64, f64, &'a str)> {
+fn marks<'a>(drawn: &PlotLayout, plot: &'a Plot) -> Vec<(f64, f64, &'a str)> {
     let placed = plot.marks.iter().filter_map(|mark| {
         let (from, to) = (drawn.x.share(mark.from)?, drawn.x.share(mark.to)?);
         (from <= 1.0 && to >= 0.0).then(|| (drawn.across(from), drawn.across(to), &*mark.name))
@@ -137,7 +138,7 @@ fn marks<'a>(drawn: &Drawn, plot: &'a Plot) -> Vec<(f64, f64, &'a str)> {
 }
 
 /// Writes the names of the marks from `top` on, and returns where they end.
-fn name_marks(drawn: &mut Drawn, plot: &Plot, top: f64) -> f64 {
+fn name_marks(drawn: &mut PlotLayout, plot: &Plot, top: f64) -> f64 {
     let mut free: Vec<f64> = Vec::new();
     for (from, _, name) in marks(drawn, plot) {
         let name = shortened(name, drawn.width / 2.0, drawn.text_px);
@@ -153,7 +154,7 @@ fn name_marks(drawn: &mut Drawn, plot: &Plot, top: f64) -> f64 {
     top + free.len() as f64 * drawn.leading()
 }
 
-fn shade_marks(drawn: &mut Drawn, plot: &Plot, (top, bottom): (f64, f64)) {
+fn shade_marks(drawn: &mut PlotLayout, plot: &Plot, (top, bottom): (f64, f64)) {
     let (mut shades, mut lines) = (String::new(), String::new());
     for (from, to, _) in marks(drawn, plot) {
         lines += &format!("M{from:.1} {:.1}V{bottom:.1}", top - drawn.leading() * 0.5);

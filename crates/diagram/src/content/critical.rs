@@ -145,7 +145,7 @@ fn call_at(session: &dyn Session, event: EventId) -> Option<OpRecord> {
 }
 
 /// A span that is looked into, from its end back.
-struct Open {
+struct OpenSpan {
     event: EventId,
     from: Ns,
     /// What comes after this is explained.
@@ -154,8 +154,8 @@ struct Open {
     parts: Vec<(Ns, Ns, EventId)>,
 }
 
-impl Open {
-    fn new(session: &dyn Session, event: EventId, (from, to): (Ns, Ns)) -> Open {
+impl OpenSpan {
+    fn new(session: &dyn Session, event: EventId, (from, to): (Ns, Ns)) -> OpenSpan {
         let within = |part: EventId| {
             let begin = session.trace().event(part)?.at();
             let end = begin + session.lasted(part)?;
@@ -164,7 +164,7 @@ impl Open {
         };
         let mut parts: Vec<_> = session.parts(event).into_iter().filter_map(within).collect();
         parts.sort_unstable();
-        Open { event, from, until: to, parts }
+        OpenSpan { event, from, until: to, parts }
     }
 }
 
@@ -178,7 +178,7 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
             sections.push(Section { event, message: None, from, to, what });
         }
     };
-    let mut open = vec![Open::new(session, event, (from, to))];
+    let mut open = vec![OpenSpan::new(session, event, (from, to))];
     while let Some(last) = open.len().checked_sub(1) {
         let part = open[last].parts.pop();
         // No span is a part of itself, whatever a damaged trace says.
@@ -192,7 +192,7 @@ fn of_span(session: &dyn Session, event: EventId, lasted: Ns) -> Option<Critical
             Some((end, begin, part)) => {
                 add(span.event, end, span.until);
                 span.until = begin;
-                open.push(Open::new(session, part, (begin, end)));
+                open.push(OpenSpan::new(session, part, (begin, end)));
             }
             None => {
                 add(span.event, span.from, span.until);

@@ -19,7 +19,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::content::names::name_of;
-use crate::content::two::Two;
+use crate::content::two::RunPair;
 
 /// What of a log's text counts when two events are compared.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -82,7 +82,7 @@ struct Line {
 
 impl Differences {
     /// Compares two runs.
-    pub fn of(two: Two<'_>, texts: Texts) -> Differences {
+    pub fn of(two: RunPair<'_>, texts: Texts) -> Differences {
         let runs = [two.first, two.second];
         if !runs.iter().all(|run| is_recorded(run.scenario())) {
             return Differences::of_simulated(runs);
@@ -96,7 +96,7 @@ impl Differences {
     }
 
     /// Compares two logs by their whole texts, or without numbers if that shows much more that both have. Says which it was.
-    pub fn of_logs(two: Two<'_>) -> (Differences, Texts) {
+    pub fn of_logs(two: RunPair<'_>) -> (Differences, Texts) {
         let whole = Differences::of(two, Texts::Whole);
         let all = two.first.trace().order().len() + two.second.trace().order().len();
         let own = |found: &Differences| found.counts().iter().sum::<usize>();
@@ -207,7 +207,7 @@ impl Differences {
     }
 
     /// A difference in words: at which node, and what each run has there.
-    pub fn sentence(&self, two: Two<'_>, difference: &Difference) -> String {
+    pub fn sentence(&self, two: RunPair<'_>, difference: &Difference) -> String {
         let runs = [two.first, two.second];
         let what = |run: usize, only: Stretch| {
             let more = match only.count() {
@@ -235,7 +235,7 @@ impl Differences {
         }
     }
 
-    fn only_in_one(&self, two: Two<'_>, run: usize, only: Stretch, what: &str) -> String {
+    fn only_in_one(&self, two: RunPair<'_>, run: usize, only: Stretch, what: &str) -> String {
         let scenario = [two.first, two.second][run].scenario();
         let (name, host) = (two.names[run], name_of(scenario, only.node));
         match self.partner(run, only.node) {

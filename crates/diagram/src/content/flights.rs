@@ -2,7 +2,7 @@
 
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{PendingWhat, Session};
+use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, FateKind, Instant, MessageRecord, Trace};
@@ -48,7 +48,7 @@ pub(crate) fn flights(session: &dyn Session, view: &View, now: Key) -> Vec<Fligh
     let trace = session.trace();
     let mut ids: Set<MsgId> = Set::new();
     for pending in session.pending(now) {
-        if let PendingWhat::Message { id, .. } = pending.what {
+        if let PendingItem::Message { id, .. } = pending.what {
             ids.insert(id);
         }
     }

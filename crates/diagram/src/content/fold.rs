@@ -17,7 +17,7 @@ use crate::base::palette::host_hue;
 use crate::base::scene::Target;
 use crate::base::view::View;
 use crate::content::focus::Marks;
-use crate::content::locals::{Bunch, bunches};
+use crate::content::locals::{FoldedEvents, bunches};
 use crate::content::meshes::inked_kinds;
 
 /// What the layout needs to know of a message, asked of the session once.
@@ -68,7 +68,7 @@ pub(crate) struct Folds {
     pub quiet: Vec<Vec<bool>>,
     pub stretches: Vec<Stretch>,
     /// By node: events of a log that fold into one mark.
-    pub bunches: Vec<Vec<Bunch>>,
+    pub bunches: Vec<Vec<FoldedEvents>>,
     /// When events were over that lasted.
     pub ends: Vec<Instant>,
 }
@@ -117,7 +117,7 @@ fn fold_locals(session: &dyn Session, view: &View, folds: &mut Folds) {
 
 impl Folds {
     /// The events that an event stands for.
-    pub fn bunch(&self, lane: usize, event: u32) -> Option<Bunch> {
+    pub fn bunch(&self, lane: usize, event: u32) -> Option<FoldedEvents> {
         let bunches = self.bunches.get(lane)?;
         Some(bunches[bunches.binary_search_by_key(&event, |bunch| bunch.first).ok()?])
     }

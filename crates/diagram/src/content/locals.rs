@@ -13,12 +13,12 @@ const LEAST: u32 = 3;
 
 /// Events that fold into one mark, which stands where the first of them does.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Bunch {
+pub(crate) struct FoldedEvents {
     pub first: u32,
     pub last: u32,
 }
 
-impl Bunch {
+impl FoldedEvents {
     pub fn count(self) -> u32 {
         self.last - self.first + 1
     }
@@ -30,12 +30,12 @@ pub(crate) fn bunches(
     view: &View,
     (node, lane): (NodeId, &Lane),
     pinned: &[EventId],
-) -> Vec<Bunch> {
+) -> Vec<FoldedEvents> {
     if !view.fold_local || !is_recorded(session.scenario()) {
         return Vec::new();
     }
-    let mut bunches: Vec<Bunch> = Vec::new();
-    let mut open: Option<Bunch> = None;
+    let mut bunches: Vec<FoldedEvents> = Vec::new();
+    let mut open: Option<FoldedEvents> = None;
     let mut sent = 0;
     let ops: Vec<u32> = lane.ops.iter().flat_map(|op| [Some(op.invoked), op.returned]).flatten().collect();
     for (event, index) in lane.events.iter().zip(1u32..) {
@@ -52,7 +52,7 @@ pub(crate) fn bunches(
             Some(bunch) if folds => bunch.last = index,
             _ => {
                 bunches.extend(open.take());
-                open = folds.then_some(Bunch { first: index, last: index });
+                open = folds.then_some(FoldedEvents { first: index, last: index });
             }
         }
     }

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use crate::base::text::brief;
 use crate::content::differences::without_numbers;
 use crate::content::names::name_of;
-use crate::content::two::Two;
+use crate::content::two::RunPair;
 
 /// Something that hosts did in both logs, and how long it took on average.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ fn totals(session: &dyn Session) -> Totals {
 }
 
 /// What both logs have, and what by itself took most of the time that one of them took longer.
-pub fn slower(two: Two<'_>) -> Option<Slower> {
+pub fn slower(two: RunPair<'_>) -> Option<Slower> {
     let (first, second) = (totals(two.first), totals(two.second));
     let both = first.iter().filter_map(|(key, one)| Some((&key.0, [one, second.get(key)?])));
     let by = |[one, other]: [&Sum; 2]| (one.own / one.times).abs_diff(other.own / other.times);

@@ -24,9 +24,9 @@ pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
     let trace = session.trace();
     // A client leads nobody: its epoch tells whose transaction that is.
     let lanes = trace.lanes().enumerate().filter(|(_, (node, _))| !node.is_client());
-    let mut all: Vec<Reign> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
+    let mut all: Vec<Leadership> = lanes.flat_map(|(lane, (_, line))| reigns(lane, line)).collect();
     all.retain(|reign| has_ordered_epoch(session, &reign.status));
-    let superseded = |own: &Reign| {
+    let superseded = |own: &Leadership| {
         let later = all.iter().filter(|other| {
             other.status.epoch > own.status.epoch
                 && other.status.role == own.status.role
@@ -35,12 +35,13 @@ pub(crate) fn stales(session: &dyn Session) -> Vec<Stale> {
         });
         later.map(|other| other.from.max(own.from)).min()
     };
-    let stale = |own: &Reign| superseded(own).map(|since| Stale { lane: own.lane, status: own.place, since });
+    let stale =
+        |own: &Leadership| superseded(own).map(|since| Stale { lane: own.lane, status: own.place, since });
     all.iter().filter_map(stale).collect()
 }
 
 /// A status of a lane in which it leads an epoch, from when to when.
-struct Reign {
+struct Leadership {
     lane: usize,
     place: usize,
     status: Status,
@@ -48,7 +49,7 @@ struct Reign {
     to: Instant,
 }
 
-fn reigns(lane: usize, line: &Lane) -> impl Iterator<Item = Reign> + '_ {
+fn reigns(lane: usize, line: &Lane) -> impl Iterator<Item = Leadership> + '_ {
     let at = |place: usize| {
         let (index, _) = line.statuses.get(place)?;
         Some(line.events.get((*index as usize).checked_sub(1)?)?.key.instant())
@@ -56,6 +57,6 @@ fn reigns(lane: usize, line: &Lane) -> impl Iterator<Item = Reign> + '_ {
     line.statuses.iter().enumerate().filter_map(move |(place, (_, status))| {
         let status = status.filter(|status| status.weight == Weight::Thick && status.epoch.is_some())?;
         let (from, to) = (at(place)?, at(place + 1).unwrap_or((Ns::NEVER, 0)));
-        Some(Reign { lane, place, status, from, to })
+        Some(Leadership { lane, place, status, from, to })
     })
 }

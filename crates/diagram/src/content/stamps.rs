@@ -2,14 +2,14 @@
 
 use std::sync::OnceLock;
 
-use lightcone_sim::causality::logical::Ghosts;
+use lightcone_sim::causality::logical::LogicalClocks;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::session::Session;
 
 use crate::base::view::{Stamps, View};
 
 /// Formats dotted version vectors and interval tree clocks.
-pub type ClockFormatter = fn(&dyn Session, &mut Ghosts, EventId, Stamps) -> Option<String>;
+pub type ClockFormatter = fn(&dyn Session, &mut LogicalClocks, EventId, Stamps) -> Option<String>;
 
 /// The formatter is large and rarely needed, so the page loads it on demand.
 static FORMATTER: OnceLock<ClockFormatter> = OnceLock::new();
@@ -27,7 +27,7 @@ pub fn can_format(stamps: Stamps) -> bool {
 /// Formats the dotted version vector or interval tree clock of an event.
 pub fn format_logical_clock(
     session: &dyn Session,
-    ghosts: &mut Ghosts,
+    ghosts: &mut LogicalClocks,
     event: EventId,
     stamps: Stamps,
 ) -> Option<String> {
@@ -39,7 +39,7 @@ pub fn format_logical_clock(
 }
 
 /// The logical clocks that have been computed for a run.
-pub(crate) type ClockCache = Option<Box<Ghosts>>;
+pub(crate) type ClockCache = Option<Box<LogicalClocks>>;
 
 /// What a logical clock shows at an event, as its paper writes it; `None` for what ticks no clock.
 pub(crate) fn stamp(

@@ -26,7 +26,7 @@ impl Side {
 
 /// Two runs, and what they are called.
 #[derive(Clone, Copy)]
-pub struct Two<'a> {
+pub struct RunPair<'a> {
     /// The first.
     pub first: &'a dyn Session,
     /// The second.
@@ -35,7 +35,7 @@ pub struct Two<'a> {
     pub names: [&'a str; 2],
 }
 
-impl<'a> Two<'a> {
+impl<'a> RunPair<'a> {
     /// The run that something is told from.
     pub fn of(self, side: Side) -> &'a dyn Session {
         if side == Side::Second { self.second } else { self.first }

@@ -13,8 +13,8 @@ use crate::base::place::{Place, at};
 use crate::base::view::View;
 use crate::content::names::name_of_cut;
 use crate::content::sides::{Sides, cut_spans, in_focus, lie_together, sides_of, talks};
+use crate::layout::event_layout::{Arrow, EventLayout};
 use crate::layout::lanes::Lanes;
-use crate::layout::weave::{Arrow, Weave};
 
 /// The hues of sides that no epoch tells apart. The first two are not those of the first epochs.
 const PLAIN: [usize; 4] = [3, 4, 6, 5];
@@ -207,18 +207,24 @@ fn strip_at(trace: &Trace, lanes: &Lanes, from: NodeId, to: NodeId, text: f64) -
 
 impl Band {
     /// Where a strip begins and ends along the axis, on its near and on its far side.
-    pub fn span(&self, strip: &Strip, weave: &Weave) -> [(f64, f64); 2] {
+    pub fn span(&self, strip: &Strip, event_layout: &EventLayout) -> [(f64, f64); 2] {
         [strip.lanes.0, strip.lanes.1].map(|lane| {
-            let end = if self.to.0 == Ns::NEVER { f64::INFINITY } else { weave.axis.x_on(lane, self.to) };
-            (weave.axis.x_on(lane, self.from), end.min(weave.end))
+            let end =
+                if self.to.0 == Ns::NEVER { f64::INFINITY } else { event_layout.axis.x_on(lane, self.to) };
+            (event_layout.axis.x_on(lane, self.from), end.min(event_layout.end))
         })
     }
 }
 
 /// Lets every message that is cut end at the edge of the band that cuts it, and opens a gate for each that is delivered.
-pub(crate) fn stop_at_bands(bands: &mut [Band], trace: &Trace, lanes: &Lanes, weave: &mut Weave) {
+pub(crate) fn stop_at_bands(
+    bands: &mut [Band],
+    trace: &Trace,
+    lanes: &Lanes,
+    event_layout: &mut EventLayout,
+) {
     let nodes = trace.nodes();
-    let mut arrows = std::mem::take(&mut weave.arrows);
+    let mut arrows = std::mem::take(&mut event_layout.arrows);
     for arrow in arrows.iter_mut().filter(|arrow| arrow.fate == FateKind::Cut && !arrow.hidden) {
         let (sender, receiver) = (nodes.at(arrow.from), nodes.at(arrow.to));
         let cuts = |cut: &&CutSpan| {
@@ -230,18 +236,18 @@ pub(crate) fn stop_at_bands(bands: &mut [Band], trace: &Trace, lanes: &Lanes, we
             continue;
         };
         let (Some(y0), Some(y1)) = (lanes.across_at(arrow.from), lanes.across_at(arrow.to)) else { continue };
-        if let Some(part) = crossing(band, weave, (arrow.x0, y0), (arrow.x1, y1)) {
+        if let Some(part) = crossing(band, event_layout, (arrow.x0, y0), (arrow.x1, y1)) {
             arrow.part = part;
         }
     }
-    weave.arrows = arrows;
+    event_layout.arrows = arrows;
     for band in bands.iter_mut().filter(|band| band.is_partition) {
-        band.gates = band.strips.iter().flat_map(|strip| gates(band, strip, lanes, weave)).collect();
+        band.gates = band.strips.iter().flat_map(|strip| gates(band, strip, lanes, event_layout)).collect();
     }
 }
 
-fn gates(band: &Band, strip: &Strip, lanes: &Lanes, weave: &Weave) -> Vec<Gate> {
-    let [(begin, end), _] = band.span(strip, weave);
+fn gates(band: &Band, strip: &Strip, lanes: &Lanes, event_layout: &EventLayout) -> Vec<Gate> {
+    let [(begin, end), _] = band.span(strip, event_layout);
     let gate = |arrow: &Arrow| {
         let (y0, y1) = (lanes.across_at(arrow.from)?, lanes.across_at(arrow.to)?);
         let meets = |across: f64| at(arrow.x0 + (arrow.x1 - arrow.x0) * (across - y0) / (y1 - y0), across);
@@ -249,7 +255,7 @@ fn gates(band: &Band, strip: &Strip, lanes: &Lanes, weave: &Weave) -> Vec<Gate> 
             .then(|| [meets(strip.near), meets(strip.far)])?;
         way.iter().any(|place| (begin..end).contains(&place.along)).then_some(Gate { sent: arrow.sent, way })
     };
-    let drawn = weave
+    let drawn = event_layout
         .arrows
         .iter()
         .filter(|arrow| arrow.fate == FateKind::Delivered && !arrow.hidden && !arrow.folded);
@@ -257,16 +263,21 @@ fn gates(band: &Band, strip: &Strip, lanes: &Lanes, weave: &Weave) -> Vec<Gate> 
 }
 
 /// The part of the way at which it meets the band.
-fn crossing(band: &Band, weave: &Weave, (x0, y0): (f64, f64), (x1, y1): (f64, f64)) -> Option<f64> {
+fn crossing(
+    band: &Band,
+    event_layout: &EventLayout,
+    (x0, y0): (f64, f64),
+    (x1, y1): (f64, f64),
+) -> Option<f64> {
     let meets = band.strips.iter().filter_map(|strip| {
         let edge = if y0 < y1 { strip.near } else { strip.far };
         let part = (edge - y0) / (y1 - y0);
         if !(0.0..=1.0).contains(&part) {
             return None;
         }
-        let [(begin, _), _] = band.span(strip, weave);
+        let [(begin, _), _] = band.span(strip, event_layout);
         // What set out before the links were cut has come as far as it had by then.
-        let late = if x1 > x0 && weave.axis.is_timed() { (begin - x0) / (x1 - x0) } else { 0.0 };
+        let late = if x1 > x0 && event_layout.axis.is_timed() { (begin - x0) / (x1 - x0) } else { 0.0 };
         Some(part.max(late).clamp(0.1, 0.94))
     });
     meets.min_by(f64::total_cmp)

@@ -7,8 +7,8 @@ use lightcone_sim::trace::{Instant, Trace};
 use crate::base::scene::Target;
 use crate::base::text::{shorten, width};
 use crate::content::fold::Folds;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
-use crate::layout::weave::Weave;
 
 /// Where an operation's bar stands in the body, in px.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -60,7 +60,13 @@ impl Bar {
 }
 
 /// All operations of a run, by where they begin. Those of one client that overlap stand beside each other.
-pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, folds: &Folds, text: f64) -> Bars {
+pub(crate) fn bars(
+    trace: &Trace,
+    lanes: &Lanes,
+    event_layout: &EventLayout,
+    folds: &Folds,
+    text: f64,
+) -> Bars {
     let (below, height) = room(text);
     let mut bars = Vec::new();
     for (lane, (node, line)) in trace.lanes().enumerate() {
@@ -70,12 +76,13 @@ pub(crate) fn bars(trace: &Trace, lanes: &Lanes, weave: &Weave, folds: &Folds, t
         let (first, near) = (bars.len(), across + below);
         for op in &line.ops {
             let at = |index| trace.event(EventId { node, index }).map(|event| event.key.instant());
-            let (Some(from), Some(called)) = (weave.event(lane, op.invoked), at(op.invoked)) else {
+            let (Some(from), Some(called)) = (event_layout.event(lane, op.invoked), at(op.invoked)) else {
                 continue;
             };
             let returned = op.returned.and_then(at);
-            let to = op.returned.and_then(|index| weave.event(lane, index)).unwrap_or(weave.end);
-            let frame = weave.window.filter(|window| from < window.1 && to > window.0);
+            let to =
+                op.returned.and_then(|index| event_layout.event(lane, index)).unwrap_or(event_layout.end);
+            let frame = event_layout.window.filter(|window| from < window.1 && to > window.0);
             let ends = op
                 .returned
                 .into_iter()

@@ -2,7 +2,7 @@
 
 use lightcone_sim::session::{CutLine, Session};
 
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Anchor;
 use crate::base::view::{Flow, TimeScale};
 use crate::layout::Layout;
@@ -16,7 +16,7 @@ pub(crate) struct PlacedCut<'a> {
     pub corners: Vec<Place>,
     /// Why it is inconsistent, if the picture says so.
     pub flaw: Option<&'a String>,
-    pub verdict: Words,
+    pub verdict: PlacedText,
 }
 
 impl Layout {
@@ -58,7 +58,7 @@ impl Layout {
             (Flow::TopToBottom, 0) => (x, y - text * 0.4, Anchor::Start),
             (Flow::TopToBottom, _) => (x, y - text * 0.4, Anchor::End),
         };
-        let verdict = Words { x, y, anchor, ..Words::unplaced(content, text, true) };
+        let verdict = PlacedText { x, y, anchor, ..PlacedText::unplaced(content, text, true) };
         let corners = [&ends[..1], &places[..], &ends[1..]].concat();
         Some(PlacedCut { number, cut, corners, flaw, verdict })
     }

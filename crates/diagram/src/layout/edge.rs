@@ -10,7 +10,7 @@ use crate::layout::scale::Break;
 
 /// Where an edge of what is seen cuts no number of the axis, at a place or shortly before it.
 pub(crate) fn clear_edge(layout: &Layout, x: f64) -> f64 {
-    let (axis, text) = (&layout.weave.axis, layout.view.text_px);
+    let (axis, text) = (&layout.event_layout.axis, layout.view.text_px);
     if layout.view.flow == Flow::TopToBottom {
         return x;
     }

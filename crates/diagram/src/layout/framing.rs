@@ -16,10 +16,10 @@ use crate::base::view::{Flow, Space, TimeScale, View};
 use crate::content::flights::ending;
 use crate::content::focus::Marks as InFocus;
 use crate::content::fold::Folds;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::{USUAL, natural_zoom, scaled};
 use crate::layout::scale::Axis;
 use crate::layout::slots::{Marks, Slot, axis, collect_slots};
-use crate::layout::weave::Weave;
 use crate::layout::{Layout, longest};
 
 /// The time axis, and the position of each lane's events on it.
@@ -53,19 +53,19 @@ impl Layout {
         let mut folds = Folds::clone(&plain.folds);
         framing.leave_out(&placed.0, &mut folds);
         let measures = scaled(session, view, factor);
-        let mut weave = Weave::on_axis(trace, view, (&plain.lanes, &folds), placed, measures);
-        (weave.window, weave.length) = (Some(window), weave.length.max(window.1));
-        weave.cut_into_chunks();
+        let mut event_layout = EventLayout::on_axis(trace, view, (&plain.lanes, &folds), placed, measures);
+        (event_layout.window, event_layout.length) = (Some(window), event_layout.length.max(window.1));
+        event_layout.cut_into_chunks();
         let sized = (view.clone(), Space { px_per_s: framing.zoom(factor), ..plain.space });
         let folding = (Rc::new(folds), plain.stales.clone());
-        let framed = Layout::assemble(session, sized, plain.lanes.clone(), folding, weave);
+        let framed = Layout::assemble(session, sized, plain.lanes.clone(), folding, event_layout);
         Layout { is_folded: false, tail: plain.tail, ..framed }
     }
 
     /// The part of the body that holds the focus, in px along the time axis; `None` unless the layout is [`Layout::framed`].
     /// It is longer than the room where the focus does not fit.
     pub fn window(&self) -> Option<(f64, f64)> {
-        self.weave.window
+        self.event_layout.window
     }
 
     /// The room for the body along the time axis.

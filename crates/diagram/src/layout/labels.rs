@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::trace::Instant;
 
-use crate::base::place::Words;
+use crate::base::place::PlacedText;
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::wrap_evenly;
 use crate::base::view::MIN_TEXT_PX;
@@ -38,7 +38,7 @@ impl Area {
     }
 
     /// What a text covers.
-    pub fn of(words: &Words) -> Area {
+    pub fn of(words: &PlacedText) -> Area {
         let (half_width, half_height) = (words.width() / 2.0, words.size * 0.52);
         let (sin, cos) = turn(words.rotate);
         let along = match words.anchor {
@@ -57,7 +57,7 @@ impl Area {
     }
 
     /// What the lines of a sentence cover together; they are upright.
-    pub fn around(lines: &[Words]) -> Area {
+    pub fn around(lines: &[PlacedText]) -> Area {
         let (mut from, mut to) = ((f64::INFINITY, f64::INFINITY), (f64::NEG_INFINITY, f64::NEG_INFINITY));
         for area in lines.iter().map(Area::of) {
             let (dx, dy) = area.reach();
@@ -126,7 +126,7 @@ pub(crate) struct Line {
 
 /// Which ground is taken, in a grid.
 #[derive(Debug)]
-pub(crate) struct Ground {
+pub(crate) struct Occupancy {
     bounds: (f64, f64, f64, f64),
     columns: usize,
     rows: usize,
@@ -162,13 +162,13 @@ pub(crate) const OVER_MARK: usize = 20;
 /// The side of a cell in px.
 const CELL: f64 = 56.0;
 
-impl Ground {
+impl Occupancy {
     /// Free ground within (left, top, right, bottom): nothing may stand beyond.
-    pub fn new(bounds: (f64, f64, f64, f64)) -> Ground {
+    pub fn new(bounds: (f64, f64, f64, f64)) -> Occupancy {
         let columns = ((bounds.2 - bounds.0) / CELL).ceil().max(1.0) as usize;
         let rows = ((bounds.3 - bounds.1) / CELL).ceil().max(1.0) as usize;
         let cells = vec![Cell::default(); columns * rows];
-        Ground { bounds, columns, rows, areas: Vec::new(), soft: Vec::new(), lines: Vec::new(), cells }
+        Occupancy { bounds, columns, rows, areas: Vec::new(), soft: Vec::new(), lines: Vec::new(), cells }
     }
 
     /// The cells that an upright rectangle touches.
@@ -201,7 +201,7 @@ impl Ground {
     }
 
     /// Takes a text's area, and the air about it.
-    pub fn take_text(&mut self, words: &Words) {
+    pub fn take_text(&mut self, words: &PlacedText) {
         self.take(Area::of(words).padded(words.size * AIR.0, words.size * AIR.1));
     }
 
@@ -239,7 +239,7 @@ impl Ground {
 
     /// How badly a place suits the label of an arrow, if it is free and costs no more than `most`. Lanes, marks and arrows under
     /// it count, and other arrows so near that it would seem to be theirs.
-    pub fn cost_at_arrow(&self, words: &Words, own: Line, most: usize) -> Option<usize> {
+    pub fn cost_at_arrow(&self, words: &PlacedText, own: Line, most: usize) -> Option<usize> {
         let area = Some(Area::of(words)).filter(|area| self.holds(area))?;
         let near = area.padded(words.size * NEAR.0, words.size * NEAR.1);
         let (mut covered, mut lines) = (Vec::new(), Vec::new());
@@ -305,8 +305,12 @@ impl Ground {
     }
 
     /// The first place of those proposed that is free and that the fewest arrows cross, at most `most`; it is taken.
-    pub fn place(&mut self, proposals: impl IntoIterator<Item = Words>, most: usize) -> Option<Words> {
-        let mut best: Option<(usize, Words)> = None;
+    pub fn place(
+        &mut self,
+        proposals: impl IntoIterator<Item = PlacedText>,
+        most: usize,
+    ) -> Option<PlacedText> {
+        let mut best: Option<(usize, PlacedText)> = None;
         for words in proposals {
             let Some(crossings) = self.crossings(&Area::of(&words)) else { continue };
             if crossings <= most && best.as_ref().is_none_or(|best| crossings < best.0) {
@@ -323,7 +327,7 @@ impl Ground {
     }
 
     /// Places a sentence where no arrow crosses it, as near to a point as can be: in any width, and large text smaller if need be.
-    pub fn place_sentence(&mut self, words: &Words, near: (f64, f64)) -> Option<Vec<Words>> {
+    pub fn place_sentence(&mut self, words: &PlacedText, near: (f64, f64)) -> Option<Vec<PlacedText>> {
         let (left, top, right, bottom) = self.bounds;
         let steps = |from: f64, to: f64, step: f64| {
             (0..((to - from) / step) as u32).map(move |n| from + f64::from(n) * step)
@@ -335,7 +339,7 @@ impl Ground {
         middles.sort_by(|&one, &other| away(one).total_cmp(&away(other)));
         let nearest = |size: f64, column: f64| {
             let lines = wrap_evenly(&words.content, size * words.weight(), column * size);
-            let line = |(content, place): (String, u32)| Words {
+            let line = |(content, place): (String, u32)| PlacedText {
                 x: 0.0,
                 y: f64::from(place) * size * 1.2,
                 anchor: Anchor::Middle,
@@ -343,12 +347,12 @@ impl Ground {
                 content,
                 ..*words
             };
-            let lines: Vec<Words> = lines.into_iter().zip(0..).map(line).collect();
+            let lines: Vec<PlacedText> = lines.into_iter().zip(0..).map(line).collect();
             let area = Area::around(&lines).padded(size * 0.3, 0.0);
             let &(x, y) =
                 middles.iter().find(|&&(x, y)| self.crossings(&Area { x, y, ..area }) == Some(0))?;
-            let moved = |line: Words| Words { x, y: line.y + y - area.y, ..line };
-            Some((away((x, y)), lines.into_iter().map(moved).collect::<Vec<Words>>()))
+            let moved = |line: PlacedText| PlacedText { x, y: line.y + y - area.y, ..line };
+            Some((away((x, y)), lines.into_iter().map(moved).collect::<Vec<PlacedText>>()))
         };
         let (_, block) = [words.size, (words.size * 0.75).max(MIN_TEXT_PX)].into_iter().find_map(|size| {
             let blocks = [24.0, 16.0, 34.0, 52.0].into_iter().filter_map(|column| nearest(size, column));
@@ -362,10 +366,10 @@ impl Ground {
     /// arrows cross, at most `most`.
     pub fn place_block<'a>(
         &mut self,
-        blocks: impl IntoIterator<Item = &'a Vec<Words>>,
+        blocks: impl IntoIterator<Item = &'a Vec<PlacedText>>,
         most: usize,
-    ) -> Option<Vec<Words>> {
-        let mut best: Option<(usize, &Vec<Words>)> = None;
+    ) -> Option<Vec<PlacedText>> {
+        let mut best: Option<(usize, &Vec<PlacedText>)> = None;
         for block in blocks {
             let crossings: Option<usize> = block.iter().map(|words| self.crossings(&Area::of(words))).sum();
             let Some(crossings) = crossings.filter(|&crossings| crossings <= most) else { continue };
@@ -391,19 +395,19 @@ pub(crate) struct Caption {
     pub class: &'static str,
     pub hue: Option<u8>,
     pub target: Option<Target>,
-    pub words: Words,
+    pub words: PlacedText,
     /// Of a line of a sentence: the ground of all its lines, and the whole sentence.
     pub block: Option<(Area, Rc<str>)>,
     /// A line to what it is about, on the screen, where that is far.
     pub leader: Option<Line>,
     /// When there is something to say.
     pub from: Instant,
-    pub about: About,
+    pub about: CaptionTarget,
 }
 
 /// What a caption is about, to be dimmed with it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum About {
+pub(crate) enum CaptionTarget {
     /// An event, with its lane.
     Event(usize, EventId),
     /// A message, by its place among the arrows.
@@ -416,8 +420,16 @@ pub(crate) enum About {
 mod tests {
     use super::*;
 
-    fn words(x: f64, y: f64, rotate: f64) -> Words {
-        Words { x, y, anchor: Anchor::Start, rotate, size: 12.0, bold: false, content: "vote? 2".to_owned() }
+    fn words(x: f64, y: f64, rotate: f64) -> PlacedText {
+        PlacedText {
+            x,
+            y,
+            anchor: Anchor::Start,
+            rotate,
+            size: 12.0,
+            bold: false,
+            content: "vote? 2".to_owned(),
+        }
     }
 
     #[test]
@@ -432,18 +444,18 @@ mod tests {
 
     #[test]
     fn a_label_moves_before_it_covers_another_and_hides_when_it_cannot() {
-        let mut ground = Ground::new((0.0, 0.0, 300.0, 100.0));
+        let mut occupancy = Occupancy::new((0.0, 0.0, 300.0, 100.0));
         let places = || [words(20.0, 50.0, 0.0), words(20.0, 80.0, 0.0)];
-        assert_eq!(ground.place(places(), 0), Some(words(20.0, 50.0, 0.0)));
-        assert_eq!(ground.place(places(), 0), Some(words(20.0, 80.0, 0.0)));
-        assert_eq!(ground.place(places(), 0), None);
+        assert_eq!(occupancy.place(places(), 0), Some(words(20.0, 50.0, 0.0)));
+        assert_eq!(occupancy.place(places(), 0), Some(words(20.0, 80.0, 0.0)));
+        assert_eq!(occupancy.place(places(), 0), None);
     }
 
     #[test]
     fn a_label_prefers_ground_that_no_arrow_crosses() {
-        let mut ground = Ground::new((0.0, 0.0, 300.0, 100.0));
-        ground.cross(Line { from: (0.0, 20.0), to: (300.0, 60.0) });
-        let placed = ground.place([words(60.0, 35.0, 0.0), words(60.0, 80.0, 0.0)], 1);
+        let mut occupancy = Occupancy::new((0.0, 0.0, 300.0, 100.0));
+        occupancy.cross(Line { from: (0.0, 20.0), to: (300.0, 60.0) });
+        let placed = occupancy.place([words(60.0, 35.0, 0.0), words(60.0, 80.0, 0.0)], 1);
         assert_eq!(placed, Some(words(60.0, 80.0, 0.0)));
     }
 }

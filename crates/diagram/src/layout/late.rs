@@ -1,8 +1,8 @@
-//! The steps of a layout that only scenes need. See [`Late`].
+//! The steps of a layout that only scenes need. See [`LazyFn`].
 
 use lightcone_sim::session::Session;
 
-use crate::base::late::Late;
+use crate::base::late::LazyFn;
 use crate::base::view::Focus;
 use crate::content::focus::{Marks, NotFound, gather};
 use crate::layout::Layout;
@@ -17,7 +17,7 @@ pub(crate) struct Steps {
     pub reasons: fn(&mut Writer<'_>),
 }
 
-static STEPS: Late<Steps> = Late::new();
+static STEPS: LazyFn<Steps> = LazyFn::new();
 
 fn linked() -> Steps {
     let (take_spans, reasons) =

@@ -9,9 +9,11 @@ pub(crate) mod captions;
 pub(crate) mod cluster;
 pub(crate) mod cut_lines;
 pub(crate) mod edge;
+pub(crate) mod event_layout;
 mod framing;
 pub(crate) mod gutter;
 pub(crate) mod labels;
+pub(crate) mod lane_spans;
 pub(crate) mod lanes;
 pub(crate) mod late;
 pub(crate) mod measures;
@@ -24,14 +26,12 @@ mod scale;
 pub(crate) mod shaft;
 mod slots;
 pub(crate) mod stays;
-pub(crate) mod stills;
 mod stretch;
 pub(crate) mod strips;
 pub(crate) mod tail;
 pub(crate) mod through;
 pub(crate) mod ticks;
 pub(crate) mod walk;
-pub(crate) mod weave;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -55,17 +55,17 @@ use crate::content::stale::{Stale, stales};
 use crate::layout::bands::{Band, bands, stop_at_bands};
 use crate::layout::bars::{Bars, Extent, bars};
 use crate::layout::cache::Cache;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::gutter::gutter;
+use crate::layout::lane_spans::{LaneSpan, lane_spans};
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::Numbers;
 use crate::layout::pulses::{Pulse, pulses};
 use crate::layout::shaft::Shaft;
-use crate::layout::stills::{Still, stills};
 use crate::layout::strips::{Strip, strips};
 use crate::layout::tail::Tail;
-use crate::layout::through::{Through, throughs};
-use crate::layout::weave::Weave;
+use crate::layout::through::{IndirectArrow, throughs};
 
 /// Where everything in a run stands. It does not depend on the playhead: a step moves no mark.
 ///
@@ -77,15 +77,15 @@ pub struct Layout {
     pub(crate) nodes: Nodes,
     pub(crate) lanes: Lanes,
     pub(crate) folds: Rc<Folds>,
-    pub(crate) weave: Weave,
+    pub(crate) event_layout: EventLayout,
     pub(crate) bands: Vec<Band>,
     pub(crate) bars: Bars,
     pub(crate) strips: Vec<Strip>,
     pub(crate) pulses: Vec<Pulse>,
-    pub(crate) stills: Vec<Still>,
+    pub(crate) lane_spans: Vec<LaneSpan>,
     pub(crate) stales: Rc<Vec<Stale>>,
     /// Who talked through hidden nodes.
-    pub(crate) throughs: Vec<Through>,
+    pub(crate) throughs: Vec<IndirectArrow>,
     pub(crate) numbers: Numbers,
     pub(crate) gutter: f64,
     pub(crate) tail: Tail,
@@ -137,9 +137,10 @@ impl Layout {
                 Rc::new(fold(session, &view, marks))
             }
         };
-        let weave = Weave::new(known.map(|known| &known.weave), session, &view, &space, &lanes, &folds);
+        let event_layout =
+            EventLayout::new(known.map(|known| &known.event_layout), session, &view, &space, &lanes, &folds);
         let stales = known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone());
-        let layout = Layout::assemble(session, (view, space), lanes, (folds, stales), weave);
+        let layout = Layout::assemble(session, (view, space), lanes, (folds, stales), event_layout);
         Layout { index: known.and_then(|known| known.index.clone()), ..layout }
     }
 
@@ -149,30 +150,30 @@ impl Layout {
         (view, space): (View, Space),
         lanes: Lanes,
         (folds, stales): (Rc<Folds>, Rc<Vec<Stale>>),
-        mut weave: Weave,
+        mut event_layout: EventLayout,
     ) -> Layout {
         let trace = session.trace();
         let mut bands = bands(session.scenario(), trace, &lanes, &view);
-        stop_at_bands(&mut bands, trace, &lanes, &mut weave);
-        let bars = bars(trace, &lanes, &weave, &folds, view.text_px);
-        let strips = strips(session, &lanes, &weave, view.text_px);
-        let pulses = pulses(&folds, trace, &lanes, &weave);
-        let stills = stills(trace, &weave);
-        let throughs = throughs(session, &lanes, &weave, &folds);
+        stop_at_bands(&mut bands, trace, &lanes, &mut event_layout);
+        let bars = bars(trace, &lanes, &event_layout, &folds, view.text_px);
+        let strips = strips(session, &lanes, &event_layout, view.text_px);
+        let pulses = pulses(&folds, trace, &lanes, &event_layout);
+        let lane_spans = lane_spans(trace, &event_layout);
+        let throughs = throughs(session, &lanes, &event_layout, &folds);
         let gutter = gutter(session, &lanes, &view);
-        let numbers = Numbers::new(trace, &weave.axis, (&view, space.px_per_s), weave.end);
+        let numbers = Numbers::new(trace, &event_layout.axis, (&view, space.px_per_s), event_layout.end);
         Layout {
             view,
             space,
             nodes: trace.nodes(),
             lanes,
             folds,
-            weave,
+            event_layout,
             bands,
             bars,
             strips,
             pulses,
-            stills,
+            lane_spans,
             stales,
             throughs,
             numbers,
@@ -192,7 +193,7 @@ impl Layout {
         lanes: Lanes,
     ) -> Layout {
         let trace = session.trace();
-        let weave = Weave::bare(trace, space.px_per_s);
+        let event_layout = EventLayout::bare(trace, space.px_per_s);
         let bands = bands(session.scenario(), trace, &lanes, &view);
         let index = known.and_then(|known| known.index.clone()).unwrap_or_else(|| Rc::new(Index::new(trace)));
         let heads = |view: &View| (view.order.clone(), view.hidden_nodes.clone(), view.flow, view.text_px);
@@ -200,19 +201,19 @@ impl Layout {
             Some(known) => known.gutter,
             None => gutter(session, &lanes, &view),
         };
-        let numbers = Numbers::new(trace, &weave.axis, (&view, space.px_per_s), weave.end);
+        let numbers = Numbers::new(trace, &event_layout.axis, (&view, space.px_per_s), event_layout.end);
         let folds = known.filter(|known| known.folds_as(&view)).map(|known| known.folds.clone());
         Layout {
             nodes: trace.nodes(),
             lanes,
             is_folded: folds.is_some(),
             folds: folds.unwrap_or_default(),
-            weave,
+            event_layout,
             bands,
             bars: Bars::default(),
             strips: Vec::new(),
             pulses: Vec::new(),
-            stills: Vec::new(),
+            lane_spans: Vec::new(),
             stales: known.map_or_else(|| Rc::new(stales(session)), |known| known.stales.clone()),
             throughs: Vec::new(),
             numbers,
@@ -242,7 +243,7 @@ impl Layout {
 
     /// Length of the body along the time axis, in px.
     pub fn length(&self) -> f64 {
-        self.weave.length
+        self.event_layout.length
     }
 
     /// Size of the body across the lanes, in px, with the axis and the room for the playhead's pill.
@@ -272,18 +273,18 @@ impl Layout {
 
     /// How far along an instant is, in px of the body (in logical order: where it is farthest).
     pub fn x_of(&self, at: Instant) -> f64 {
-        self.weave.axis.x_of(at).min(self.weave.length)
+        self.event_layout.axis.x_of(at).min(self.event_layout.length)
     }
 
     /// How far along an instant is on a node's lane.
     pub fn x_on(&self, node: NodeId, at: Instant) -> f64 {
         let lane = self.nodes.index(node).unwrap_or(0);
-        self.weave.axis.x_on(lane, at).min(self.weave.length)
+        self.event_layout.axis.x_on(lane, at).min(self.event_layout.length)
     }
 
     /// The time at a place along the axis: the inverse of [`Layout::x_of`].
     pub fn time_at(&self, x: f64) -> Ns {
-        self.weave.axis.time_at(x)
+        self.event_layout.axis.time_at(x)
     }
 
     /// The node whose lane is nearest to a place across the lanes.
@@ -299,7 +300,7 @@ impl Layout {
     /// Where an event stands, as (x, y) in the body; `None` if it is hidden.
     pub fn event_at(&self, id: EventId) -> Option<(f64, f64)> {
         let lane = self.nodes.index(id.node)?;
-        let place = at(self.weave.event(lane, id.index)?, self.lanes.across(id.node)?);
+        let place = at(self.event_layout.event(lane, id.index)?, self.lanes.across(id.node)?);
         Some(self.view.flow.xy(place))
     }
 
@@ -314,7 +315,7 @@ impl Layout {
 
     /// Where a message sets out and where it lands (or would have), as (x, y) in the body.
     pub fn message_at(&self, session: &dyn Session, id: MsgId) -> Option<((f64, f64), (f64, f64))> {
-        let arrow = self.weave.arrow(session.trace(), id).filter(|arrow| !arrow.hidden)?;
+        let arrow = self.event_layout.arrow(session.trace(), id).filter(|arrow| !arrow.hidden)?;
         let shaft = Shaft::of(arrow, &self.lanes)?;
         Some((self.view.flow.xy(shaft.from), self.view.flow.xy(shaft.to)))
     }
@@ -334,12 +335,12 @@ impl Layout {
 
     /// Width of a column in logical order.
     pub(crate) fn column(&self) -> f64 {
-        self.weave.column
+        self.event_layout.column
     }
 
     /// How far along a node's lane has come.
     pub(crate) fn frontier(&self, lane: usize, now: Key) -> f64 {
-        self.weave.axis.x_on(lane, now.instant()).min(self.weave.end)
+        self.event_layout.axis.x_on(lane, now.instant()).min(self.event_layout.end)
     }
 
     /// The cones of what is selected.
@@ -357,7 +358,7 @@ impl Layout {
 
     /// The chunks that a window touches.
     pub(crate) fn chunks_in(&self, window: (f64, f64)) -> std::ops::Range<usize> {
-        let count = self.weave.chunks.len();
+        let count = self.event_layout.chunks.len();
         let first = ((window.0 / CHUNK).floor().max(0.0) as usize).min(count);
         let last = ((window.1 / CHUNK).floor().max(0.0) as usize + 1).min(count);
         first..last.max(first)

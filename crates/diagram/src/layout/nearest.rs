@@ -14,9 +14,12 @@ impl Layout {
         let place = self.view.flow.place(x, y);
         self.nearest_event(place, within).map(Target::Event).or_else(|| {
             let window = (place.along - within, place.along + within);
-            let arrows = self.weave.chunks_within(window).flat_map(|chunk| &self.weave.chunks[chunk].arrows);
+            let arrows = self
+                .event_layout
+                .chunks_within(window)
+                .flat_map(|chunk| &self.event_layout.chunks[chunk].arrows);
             let near = arrows.filter_map(|&index| {
-                let arrow = &self.weave.arrows[index as usize];
+                let arrow = &self.event_layout.arrows[index as usize];
                 let shaft = Shaft::of(arrow, &self.lanes).filter(|_| !arrow.folded)?;
                 Some((distance(place, shaft.from, shaft.after(arrow.part)), arrow.id))
             });
@@ -38,7 +41,7 @@ impl Layout {
     fn nearest_of(&self, node: NodeId, place: Place, within: f64) -> Option<(f64, EventId)> {
         let across = self.lanes.across(node)?;
         let lane = self.nodes.index(node)?;
-        let xs = &self.weave.events[lane];
+        let xs = &self.event_layout.events[lane];
         let from = xs.partition_point(|&x| x < place.along - within);
         let near = (from..xs.len()).take_while(|&index| xs[index] <= place.along + within);
         let drawn = near.filter(|&index| !self.folds.is_quiet(lane, index as u32 + 1));

@@ -1,6 +1,6 @@
 //! Candidate label positions, best first: by a point of a lane, in a band, along or beside an arrow.
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::Anchor;
 use crate::base::text::{shorten, wrap};
 use crate::base::view::Flow;
@@ -8,10 +8,10 @@ use crate::layout::labels::{Area, Line};
 
 /// Places for a text by a point of a lane: above it and behind, above and before, below; and worse ones: farther away, or
 /// turned along a lane that runs down.
-pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &Words) -> [Vec<Words>; 2] {
+pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &PlacedText) -> [Vec<PlacedText>; 2] {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
-    let moved = |&(dx, dy, anchor): &(f64, f64, Anchor)| Words {
+    let moved = |&(dx, dy, anchor): &(f64, f64, Anchor)| PlacedText {
         x: x + dx * size,
         y: y + dy * size,
         anchor,
@@ -57,7 +57,7 @@ pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &Words) -> [Vec<Wor
             ],
         ),
     };
-    let mut places = [near, far].map(|places| places.iter().map(moved).collect::<Vec<Words>>());
+    let mut places = [near, far].map(|places| places.iter().map(moved).collect::<Vec<PlacedText>>());
     if flow == Flow::TopToBottom {
         places[1].iter_mut().for_each(|words| words.rotate = 90.0);
     }
@@ -65,7 +65,7 @@ pub(crate) fn by(flow: Flow, along: f64, across: f64, words: &Words) -> [Vec<Wor
 }
 
 /// Places for the count of a folded stretch, close to its mark.
-pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &Words) -> Vec<Words> {
+pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Vec<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
     let places = match flow {
@@ -84,17 +84,17 @@ pub(crate) fn by_pulse(flow: Flow, along: f64, across: f64, words: &Words) -> Ve
             (-size * 0.6, size * 1.4, Anchor::End),
         ],
     };
-    places.map(|(dx, dy, anchor)| Words { x: x + dx, y: y + dy, anchor, ..words.clone() }).to_vec()
+    places.map(|(dx, dy, anchor)| PlacedText { x: x + dx, y: y + dy, anchor, ..words.clone() }).to_vec()
 }
 
 /// The place for the number at a tick.
-pub(crate) fn by_tick(flow: Flow, along: f64, across: f64, words: &Words) -> Option<Words> {
+pub(crate) fn by_tick(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Option<PlacedText> {
     let size = words.size;
     let (x, y) = flow.xy(at(along, across));
     Some(match flow {
-        Flow::LeftToRight => Words { x, y: y + size * 1.75, anchor: Anchor::Middle, ..words.clone() },
+        Flow::LeftToRight => PlacedText { x, y: y + size * 1.75, anchor: Anchor::Middle, ..words.clone() },
         Flow::TopToBottom => {
-            Words { x: x + size, y: y + size * 0.35, anchor: Anchor::Start, ..words.clone() }
+            PlacedText { x: x + size, y: y + size * 0.35, anchor: Anchor::Start, ..words.clone() }
         }
     })
 }
@@ -104,8 +104,8 @@ pub(crate) fn in_strip(
     flow: Flow,
     (from, to): (f64, f64),
     (near, far): (f64, f64),
-    words: &Words,
-) -> Vec<Words> {
+    words: &PlacedText,
+) -> Vec<PlacedText> {
     let size = words.size;
     let (middle, height) = ((near + far) / 2.0, far - near);
     let free = to - from - size - words.width();
@@ -121,9 +121,9 @@ pub(crate) fn in_strip(
         let (x, y) = flow.xy(at(along, across));
         let dip = size * 0.36;
         match flow {
-            Flow::LeftToRight => Words { x, y: y + dip, anchor: Anchor::Start, ..words.clone() },
+            Flow::LeftToRight => PlacedText { x, y: y + dip, anchor: Anchor::Start, ..words.clone() },
             Flow::TopToBottom => {
-                Words { x: x - dip, y, anchor: Anchor::Start, rotate: 90.0, ..words.clone() }
+                PlacedText { x: x - dip, y, anchor: Anchor::Start, rotate: 90.0, ..words.clone() }
             }
         }
     };
@@ -134,13 +134,13 @@ pub(crate) fn in_strip(
 const FROM_MIDDLE: [f64; 11] = [0.0, 0.06, 0.12, 0.18, 0.24, 0.28, 0.32, 0.36, 0.39, 0.42, 0.44];
 
 /// Places for a label at an arrow on the screen: along it if it is no steeper than 45°, or beside it.
-pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<Words> {
+pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> Vec<PlacedText> {
     let (from, to) = if to.0 < from.0 { (to, from) } else { (from, to) };
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = dx.hypot(dy).max(1e-9);
     let size = words.size;
     let parts = FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]);
-    let place = |x, y, anchor, rotate| Words { x, y, anchor, rotate, ..words.clone() };
+    let place = |x, y, anchor, rotate| PlacedText { x, y, anchor, rotate, ..words.clone() };
     let (mut along, mut beside) = (Vec::new(), Vec::new());
     let is_flat = dy.abs() <= dx;
     // Beside a steep line, far enough that it does not cut a corner of the text.
@@ -171,10 +171,10 @@ pub(crate) fn at_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<W
 }
 
 /// Places for an upright label on an arrow, which passes behind it.
-pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<Words> {
+pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &PlacedText) -> Vec<PlacedText> {
     let parts = FROM_MIDDLE.iter().flat_map(|&away| [0.5 - away, 0.5 + away]);
     let places = parts.flat_map(|part| {
-        [0.0, -0.35, 0.35].map(|aside| Words {
+        [0.0, -0.35, 0.35].map(|aside| PlacedText {
             x: from.0 + (to.0 - from.0) * part + aside * words.width(),
             y: from.1 + (to.1 - from.1) * part + words.size * 0.34,
             anchor: Anchor::Middle,
@@ -187,7 +187,7 @@ pub(crate) fn on_arrow(from: (f64, f64), to: (f64, f64), words: &Words) -> Vec<W
 /// Places for a sentence in a few lines by a point of a lane: in ever narrower columns, then away from it, and at last cut
 /// short. When time runs to the right, prefer above or below the point to beside it: the viewport may end on either side,
 /// and the whole sentence must be readable whenever the point is visible.
-pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &Words) -> Vec<Vec<Vec<Words>>> {
+pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &PlacedText) -> Vec<Vec<Vec<PlacedText>>> {
     let size = words.size;
     let columns = match flow {
         Flow::LeftToRight => [34.0, 22.0, 16.0],
@@ -198,7 +198,7 @@ pub(crate) fn blocks(flow: Flow, along: f64, across: f64, words: &Words) -> Vec<
     let mut attempts = Vec::new();
     let column_of = |column: f64| wrap(&words.content, size * words.weight(), column * size);
     let block = |lines: &[String], dx: f64, dy: f64, anchor| {
-        let line_at = |(place, content): (usize, &String)| Words {
+        let line_at = |(place, content): (usize, &String)| PlacedText {
             x: x + dx,
             y: y + dy + place as f64 * line,
             anchor,
@@ -246,8 +246,8 @@ fn close(
     size: f64,
     line: f64,
     sides: &[(Anchor, f64)],
-    block: &impl Fn(&[String], f64, f64, Anchor) -> Vec<Words>,
-) -> Vec<Vec<Words>> {
+    block: &impl Fn(&[String], f64, f64, Anchor) -> Vec<PlacedText>,
+) -> Vec<Vec<PlacedText>> {
     let height = line * (lines.len() as f64 - 1.0);
     let rows = [-size * 0.9 - height, size * 1.6, -size * 2.2 - height, size * 2.9];
     let at =
@@ -256,7 +256,7 @@ fn close(
 }
 
 /// A line from an event to a sentence that stands far from it.
-pub(crate) fn leader(event: (f64, f64), block: &[Words], text: f64) -> Option<Line> {
+pub(crate) fn leader(event: (f64, f64), block: &[PlacedText], text: f64) -> Option<Line> {
     let Area { x, y, half, .. } = Area::around(block);
     let nearest = (event.0.clamp(x - half.0, x + half.0), event.1.clamp(y - half.1, y + half.1));
     let away = (nearest.0 - event.0).hypot(nearest.1 - event.1);

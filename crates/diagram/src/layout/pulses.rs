@@ -4,9 +4,9 @@ use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::trace::{EventKind, Trace};
 
 use crate::content::fold::{Folds, Stretch};
+use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::CHUNK;
-use crate::layout::weave::Weave;
 
 /// A part of a stretch of routine that fits in sight, with its mark.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub(crate) struct Pulse {
     pub x: f64,
     /// Whether it began with a message sent again, and not with routine.
     pub is_retry: bool,
-    /// How far beside its lane it stands; see [`Arrow::lift`](crate::weave::Arrow::lift).
+    /// How far beside its lane it stands; see [`Arrow::lift`](crate::layout::event_layout::Arrow::lift).
     pub lift: f64,
 }
 
@@ -24,7 +24,7 @@ pub(crate) struct Pulse {
 const PULSE: f64 = 280.0;
 
 /// Gives each stretch of routine its marks along the axis.
-pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave) -> Vec<Pulse> {
+pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, event_layout: &EventLayout) -> Vec<Pulse> {
     let mut pulses = Vec::new();
     for stretch in &folds.stretches {
         let Some(lane) = trace.nodes().index(stretch.node) else { continue };
@@ -34,7 +34,8 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave)
         }
         let mut open: Option<(Pulse, f64)> = None;
         for index in stretch.events.0..=stretch.events.1 {
-            let (Some(x), Some(event)) = (weave.event(lane, index), record.events.get(index as usize - 1))
+            let (Some(x), Some(event)) =
+                (event_layout.event(lane, index), record.events.get(index as usize - 1))
             else {
                 continue;
             };
@@ -72,7 +73,7 @@ pub(crate) fn pulses(folds: &Folds, trace: &Trace, lanes: &Lanes, weave: &Weave)
     }
     for pulse in &mut pulses {
         // A mark in the middle of a break would be cut through.
-        let breaks = &weave.axis.breaks;
+        let breaks = &event_layout.axis.breaks;
         let gap = breaks.get(breaks.partition_point(|gap| gap.to <= pulse.x));
         if let Some(gap) = gap.filter(|gap| gap.from < pulse.x) {
             let middle = (gap.from + gap.to) / 2.0;

@@ -1,8 +1,8 @@
 //! The straight line of an arrow, from its sender's lane to its receiver's.
 
 use crate::base::place::{Place, at};
+use crate::layout::event_layout::Arrow;
 use crate::layout::lanes::Lanes;
-use crate::layout::weave::Arrow;
 
 /// The way of an arrow: its ends, and how lines run along it.
 #[derive(Clone, Copy, Debug)]

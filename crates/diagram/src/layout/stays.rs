@@ -13,7 +13,7 @@ const LEAST: f64 = 1.25;
 
 /// A stay with its place.
 #[derive(Debug)]
-pub(crate) struct Placed<'a> {
+pub(crate) struct PlacedStay<'a> {
     pub stay: &'a Stay,
     /// Where its [times](Stay::times) are along the axis.
     pub xs: [f64; 4],
@@ -38,7 +38,7 @@ pub(crate) struct Label {
 
 impl Layout {
     /// The stays of the calls in focus.
-    pub(crate) fn stays(&self) -> Vec<Placed<'_>> {
+    pub(crate) fn stays(&self) -> Vec<PlacedStay<'_>> {
         let Some(focus) = self.folds.focus.as_ref().filter(|_| !self.is_overview()) else {
             return Vec::new();
         };
@@ -46,28 +46,28 @@ impl Layout {
         for &node in self.lanes.shown() {
             let together = self.lanes.together(node);
             let here = focus.stays.iter().filter(|stay| together.contains(&stay.begin.node));
-            let mut placed: Vec<Placed<'_>> = here.filter_map(|stay| self.along(stay)).collect();
+            let mut placed: Vec<PlacedStay<'_>> = here.filter_map(|stay| self.along(stay)).collect();
             self.stack(node, &mut placed);
             all.extend(placed);
         }
         all
     }
 
-    fn along<'a>(&self, stay: &'a Stay) -> Option<Placed<'a>> {
+    fn along<'a>(&self, stay: &'a Stay) -> Option<PlacedStay<'a>> {
         let lane = self.nodes.index(stay.begin.node)?;
-        let from = self.weave.event(lane, stay.begin.index)?;
-        let to = self.weave.event(lane, stay.end.index)?.max(from + 2.0);
+        let from = self.event_layout.event(lane, stay.begin.index)?;
+        let to = self.event_layout.event(lane, stay.end.index)?.max(from + 2.0);
         let xs = stay.times.map(|time| match time {
             _ if time == stay.times[0] => from,
             _ if time == stay.times[3] => to,
-            _ => self.weave.axis.x_on(lane, (time, 0)).clamp(from, to),
+            _ => self.event_layout.axis.x_on(lane, (time, 0)).clamp(from, to),
         });
         let labels = self.labels(stay, xs);
         let wide = |label: &Label| bold_width(&label.text, self.view.text_px);
         let reach = labels
             .iter()
             .fold((from, to), |(from, to), label| (from.min(label.start), to.max(label.start + wide(label))));
-        Some(Placed { stay, xs, middle: 0.0, half: 0.0, labels, reach })
+        Some(PlacedStay { stay, xs, middle: 0.0, half: 0.0, labels, reach })
     }
 
     /// Each part has its words within it. What does not fit stands behind the bar, or else before it.
@@ -108,7 +108,7 @@ impl Layout {
 
     /// Stays that overlap get a row each, on both sides of the lane. If they are too many for that, the rows before the lane keep
     /// their words, and the others share the room behind it without any.
-    fn stack(&self, node: NodeId, stays: &mut [Placed<'_>]) {
+    fn stack(&self, node: NodeId, stays: &mut [PlacedStay<'_>]) {
         let (text, across) = (self.view.text_px, self.lanes.across(node).unwrap_or(0.0));
         let (air, room) = (text * 0.35, (self.lanes.gap / 2.0 - text * 0.35).max(text * LEAST));
         let rows = rows_of(stays.iter().map(|stay| (stay.reach.0, stay.reach.1 + air)));

@@ -70,9 +70,10 @@ impl Layout {
     pub fn opening_stretch(session: &dyn Session, view: &View, space: Space) -> f64 {
         let whole = Layout::stretch(session, view, space);
         let layout = Layout::new(session, &View { stretch: whole, ..view.clone() }, space);
-        let drawn = || layout.weave.arrows.iter().filter(|arrow| !arrow.folded && !arrow.hidden);
+        let drawn = || layout.event_layout.arrows.iter().filter(|arrow| !arrow.folded && !arrow.hidden);
         let first = drawn().map(|arrow| arrow.x0).fold(f64::INFINITY, f64::min);
-        let Some(end) = layout.weave.axis.breaks.iter().map(|gap| gap.from).find(|&end| end > first) else {
+        let Some(end) = layout.event_layout.axis.breaks.iter().map(|gap| gap.from).find(|&end| end > first)
+        else {
             return whole;
         };
         let burst = drawn().filter(|arrow| arrow.x0 <= end).count();

@@ -9,8 +9,8 @@ use crate::base::palette::lane_hue;
 use crate::base::place::{Place, at};
 use crate::base::text::{brief, shorten};
 use crate::base::view::Flow;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
-use crate::layout::weave::Weave;
 
 /// An event that lasted, with its place.
 #[derive(Clone, Debug)]
@@ -50,7 +50,12 @@ impl Strip {
 const LEAST: f64 = 3.0;
 
 /// The strips of a run, lane by lane. Only logs have any.
-pub(crate) fn strips(session: &dyn Session, lanes: &Lanes, weave: &Weave, text: f64) -> Vec<Strip> {
+pub(crate) fn strips(
+    session: &dyn Session,
+    lanes: &Lanes,
+    event_layout: &EventLayout,
+    text: f64,
+) -> Vec<Strip> {
     let below = text * 0.55;
     let mut strips: Vec<Strip> = Vec::new();
     for (lane, (node, line)) in session.trace().lanes().enumerate() {
@@ -61,10 +66,12 @@ pub(crate) fn strips(session: &dyn Session, lanes: &Lanes, weave: &Weave, text: 
         let mut last_in_row = vec![None; rows.ends.len()];
         for (event, index) in line.events.iter().zip(1..) {
             let id = EventId { node, index };
-            let (Some(span), Some(from)) = (session.span(id), weave.event(lane, index)) else { continue };
+            let (Some(span), Some(from)) = (session.span(id), event_layout.event(lane, index)) else {
+                continue;
+            };
             let (Some(lasted), Some(row)) = (span.lasted, rows.places[index as usize - 1]) else { continue };
             let near = across + below + row as f64 * (height + 1.0);
-            let to = weave.axis.x_of((event.key.at + lasted, 0)).min(weave.end).max(from + 1.0);
+            let to = event_layout.axis.x_of((event.key.at + lasted, 0)).min(event_layout.end).max(from + 1.0);
             if let Some(last) = last_in_row[row].replace(strips.len()) {
                 strips[last].name_to = strips[last].to.min(from);
             }

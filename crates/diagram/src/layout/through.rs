@@ -7,13 +7,13 @@ use lightcone_sim::trace::Instant;
 
 use crate::base::place::at;
 use crate::content::fold::Folds;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
-use crate::layout::weave::Weave;
 
 /// From an event to one that heard of it through hidden nodes.
 #[derive(Clone, Debug)]
-pub(crate) struct Through {
+pub(crate) struct IndirectArrow {
     pub from: EventId,
     pub to: EventId,
     /// The message that brought it.
@@ -27,7 +27,12 @@ const MOST: usize = 4;
 
 /// Finds who talked through hidden nodes. A simulated node passes on what it handles; of a log, it is taken to pass on what
 /// its host has heard last.
-pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, folds: &Folds) -> Vec<Through> {
+pub(crate) fn throughs(
+    session: &dyn Session,
+    lanes: &Lanes,
+    event_layout: &EventLayout,
+    folds: &Folds,
+) -> Vec<IndirectArrow> {
     let trace = session.trace();
     let nodes = trace.nodes();
     let is_hidden = |node: NodeId| lanes.across(node).is_none();
@@ -56,8 +61,9 @@ pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, fold
                 folds.summary(sender, message).is_some_and(|summary| summary.folded || summary.hidden);
             if !is_hidden(id.node) && !is_folded {
                 let others = passed.iter().filter(|source| source.node != id.node);
-                found
-                    .extend(others.filter_map(|&from| through(session, (lanes, weave), (from, id), message)));
+                found.extend(
+                    others.filter_map(|&from| through(session, (lanes, event_layout), (from, id), message)),
+                );
             }
             sources.extend(passed);
         }
@@ -76,15 +82,16 @@ pub(crate) fn throughs(session: &dyn Session, lanes: &Lanes, weave: &Weave, fold
 
 fn through(
     session: &dyn Session,
-    (lanes, weave): (&Lanes, &Weave),
+    (lanes, event_layout): (&Lanes, &EventLayout),
     (from, to): (EventId, EventId),
     last: MsgId,
-) -> Option<Through> {
+) -> Option<IndirectArrow> {
     let trace = session.trace();
-    let place =
-        |id: EventId| Some(at(weave.event(trace.nodes().index(id.node)?, id.index)?, lanes.across(id.node)?));
+    let place = |id: EventId| {
+        Some(at(event_layout.event(trace.nodes().index(id.node)?, id.index)?, lanes.across(id.node)?))
+    };
     let (one, other) = (place(from)?, place(to)?);
     // Within a group that shares a lane there is nothing to draw.
     let shaft = Some(Shaft { from: one, to: other }).filter(|_| one.across != other.across)?;
-    Some(Through { from, to, last, shaft, over: trace.event(to)?.key.instant() })
+    Some(IndirectArrow { from, to, last, shaft, over: trace.event(to)?.key.instant() })
 }

@@ -5,8 +5,8 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
 
 use crate::base::view::{TimeScale, View};
+use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::CHUNK;
-use crate::layout::weave::Weave;
 
 /// A tick of a node's own clock.
 #[derive(Clone, Copy, Debug)]
@@ -21,21 +21,21 @@ pub(crate) struct Tick {
 /// The ticks of a node's own clock in a chunk, and their step in seconds.
 pub(crate) fn ticks_of(
     line: &Lane,
-    weave: &Weave,
+    event_layout: &EventLayout,
     (view, px_per_s): (&View, f64),
     chunk: usize,
 ) -> (Vec<Tick>, f64) {
     if view.scale == TimeScale::Logical {
         return (Vec::new(), 0.0);
     }
-    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(weave.length));
-    let window = (weave.axis.time_at(from), weave.axis.time_at(to));
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(event_layout.length));
+    let window = (event_layout.axis.time_at(from), event_layout.axis.time_at(to));
     // A fast clock's ticks stand closer, down to a quarter.
     let fastest = line.clock.segments().iter().map(|span| span.pace().abs()).fold(0.0, f64::max);
     let step = nice_step(30.0 * view.text_px / 12.0 / px_per_s * (fastest / 4.0).max(1.0));
     let mut ticks = Vec::new();
     for (segment, until) in segments(line, window) {
-        tick_segment(&mut ticks, weave, (segment, until), window, step);
+        tick_segment(&mut ticks, event_layout, (segment, until), window, step);
     }
     (ticks, step)
 }
@@ -51,7 +51,7 @@ fn segments(line: &Lane, window: (Ns, Ns)) -> impl Iterator<Item = (&Segment, Ns
 
 fn tick_segment(
     ticks: &mut Vec<Tick>,
-    weave: &Weave,
+    event_layout: &EventLayout,
     (segment, until): (&Segment, Ns),
     window: (Ns, Ns),
     step: f64,
@@ -70,11 +70,11 @@ fn tick_segment(
     while count <= last {
         let elapsed = (count * step - origin) / rate;
         let time = segment.from + Ns((elapsed.max(0.0) * 1e9).round() as u64);
-        let x = weave.axis.x_of((time, u32::MAX));
+        let x = event_layout.axis.x_of((time, u32::MAX));
         // Where the axis is broken its ticks would say nothing.
-        let after = weave.axis.breaks.partition_point(|gap| gap.to <= x);
-        if let Some(gap) = weave.axis.breaks.get(after).filter(|gap| gap.from < x) {
-            count = (local(weave.axis.time_at(gap.to)) / step).floor().max(count) + 1.0;
+        let after = event_layout.axis.breaks.partition_point(|gap| gap.to <= x);
+        if let Some(gap) = event_layout.axis.breaks.get(after).filter(|gap| gap.from < x) {
+            count = (local(event_layout.axis.time_at(gap.to)) / step).floor().max(count) + 1.0;
             continue;
         }
         ticks.push(Tick { x, local: sign * count * step, is_long: (count % 5.0).abs() < 0.5 });

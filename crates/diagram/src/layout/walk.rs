@@ -15,7 +15,7 @@ use crate::layout::Layout;
 /// Where to go from a mark. Left and right are those of time, up and down those of lanes, whichever way the picture is
 /// turned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub enum Direction {
     /// The next mark of the lane.
     On,
     /// The mark of the lane before it.
@@ -32,31 +32,31 @@ pub enum Way {
 
 impl Layout {
     /// The mark that lies this way from another. Up to `until` all is known, and nothing beyond it is gone to.
-    pub fn walk(&self, trace: &Trace, from: Selected, way: Way, until: Key) -> Option<Selected> {
+    pub fn walk(&self, trace: &Trace, from: Selected, way: Direction, until: Key) -> Option<Selected> {
         let (node, x) = self.position(trace, from)?;
         // Those that share a lane are traversed together.
         let node = self.nodes.index(node).map_or(node, |lane| self.nodes.at(self.lanes.row(lane)));
         let marks = |node| self.marks_of(trace, node, until);
         match way {
-            Way::First => marks(node).first().map(|mark| mark.1),
-            Way::Last => marks(node).last().map(|mark| mark.1),
-            Way::On | Way::Back => {
+            Direction::First => marks(node).first().map(|mark| mark.1),
+            Direction::Last => marks(node).last().map(|mark| mark.1),
+            Direction::On | Direction::Back => {
                 let marks = marks(node);
                 let here = marks.iter().position(|mark| mark.1 == from);
                 match (here, way) {
-                    (Some(here), Way::On) => marks.get(here + 1),
+                    (Some(here), Direction::On) => marks.get(here + 1),
                     (Some(here), _) => here.checked_sub(1).and_then(|before| marks.get(before)),
                     // From what is folded, or from a message on its way: to the nearest on that side.
-                    (None, Way::On) => marks.iter().find(|mark| mark.0 > x),
+                    (None, Direction::On) => marks.iter().find(|mark| mark.0 > x),
                     (None, _) => marks.iter().rev().find(|mark| mark.0 < x),
                 }
                 .map(|mark| mark.1)
             }
-            Way::Up | Way::Down => {
+            Direction::Up | Direction::Down => {
                 let shown = self.lanes.shown();
                 let here = shown.iter().position(|&other| other == node)?;
                 let lanes: Vec<NodeId> = match way {
-                    Way::Up => shown[..here].iter().rev().copied().collect(),
+                    Direction::Up => shown[..here].iter().rev().copied().collect(),
                     _ => shown[here + 1..].to_vec(),
                 };
                 // A lane on which nothing has happened yet is passed over.
@@ -87,7 +87,7 @@ impl Layout {
                 (id.node, trace.message(id)?.event)
             }
         };
-        Some((node, self.weave.event(self.nodes.index(node)?, index)?))
+        Some((node, self.event_layout.event(self.nodes.index(node)?, index)?))
     }
 
     /// The marks of a lane in order: events, and stretches of routine by their first message.
@@ -105,7 +105,7 @@ impl Layout {
         let events = (1..=known).filter(|&index| !self.folds.is_quiet(lane, index));
         let mut marks: Vec<(f64, Selected)> = events
             .filter_map(|index| {
-                Some((self.weave.event(lane, index)?, Selected::Event(EventId { node, index })))
+                Some((self.event_layout.event(lane, index)?, Selected::Event(EventId { node, index })))
             })
             .collect();
         let pulses = self.pulses.iter().filter(|pulse| pulse.lane == lane);

@@ -8,7 +8,7 @@ use lightcone_sim::trace::Instant;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::Layout;
-use crate::layout::labels::{About, Area, Caption};
+use crate::layout::labels::{Area, Caption, CaptionTarget};
 use crate::layout::measures::CHUNK;
 use crate::shapes::axis::present;
 use crate::shapes::moment::Moment;
@@ -26,15 +26,15 @@ pub(crate) enum Depth {
 }
 
 /// The line of the present at a moment.
-pub(crate) struct Present<'a> {
+pub(crate) struct PresentLine<'a> {
     layout: &'a Layout,
     moment: &'a Moment<'a>,
     line: Vec<Place>,
 }
 
-impl<'a> Present<'a> {
-    pub fn new(layout: &'a Layout, moment: &'a Moment<'a>) -> Present<'a> {
-        Present { layout, moment, line: present(layout, moment.now) }
+impl<'a> PresentLine<'a> {
+    pub fn new(layout: &'a Layout, moment: &'a Moment<'a>) -> PresentLine<'a> {
+        PresentLine { layout, moment, line: present(layout, moment.now) }
     }
 
     /// Whether anything in a chunk may stand over the line: in its own, and in the next, into which words reach.
@@ -61,7 +61,8 @@ impl<'a> Present<'a> {
         let area = caption.block.as_ref().map_or_else(own, |(area, _)| *area).padded(3.0, 3.0);
         let is_crossed = self.line.windows(2).any(|pair| area.is_crossed(flow.xy(pair[0]), flow.xy(pair[1])));
         let middle = flow.place(area.x, area.y);
-        let is_beyond = !matches!(caption.about, About::Other) && middle.along > self.along(middle.across);
+        let is_beyond =
+            !matches!(caption.about, CaptionTarget::Other) && middle.along > self.along(middle.across);
         match (caption.from <= self.moment.now.instant(), is_crossed) {
             (true, true) => Depth::Above,
             (true, false) if is_beyond => Depth::Above,
@@ -80,16 +81,16 @@ impl<'a> Present<'a> {
     /// Draws the captions of a chunk that stand at a depth, dimmed with what they are about.
     pub fn labels(&self, pen: &mut Pen, chunk: usize, depth: Depth) {
         let (layout, moment) = (self.layout, self.moment);
-        let known = layout.weave.axis.x_of(moment.now.instant());
+        let known = layout.event_layout.axis.x_of(moment.now.instant());
         // In what is hidden, what is about a span would float, and what is said of a message would tell its way.
         let floats = |caption: &Caption| {
             let (area, flow) = (Area::of(&caption.words), layout.view.flow);
             let along = match caption.about {
-                About::Event(..) => return false,
+                CaptionTarget::Event(..) => return false,
                 // It was placed at what is seen of its arrow by then.
-                About::Arrow(_) if known >= layout.horizon() => return false,
-                About::Other => flow.place(caption.words.x, caption.words.y).along,
-                About::Arrow(_) => {
+                CaptionTarget::Arrow(_) if known >= layout.horizon() => return false,
+                CaptionTarget::Other => flow.place(caption.words.x, caption.words.y).along,
+                CaptionTarget::Arrow(_) => {
                     let (dx, dy) = area.reach();
                     flow.place(area.x + dx, area.y + dy).along
                 }
@@ -100,17 +101,19 @@ impl<'a> Present<'a> {
         let here = |caption: &&Caption| {
             let own = if touches { self.depth_of_words(caption) } else { Depth::Below };
             let is_known = match caption.about {
-                About::Event(_, id) => moment.shows_event(id),
-                About::Arrow(place) => moment.shows_arrow(&layout.weave.arrows[place as usize]),
-                About::Other => true,
+                CaptionTarget::Event(_, id) => moment.shows_event(id),
+                CaptionTarget::Arrow(place) => {
+                    moment.shows_arrow(&layout.event_layout.arrows[place as usize])
+                }
+                CaptionTarget::Other => true,
             };
             own == depth && is_known && moment.shows(caption.from) && !floats(caption)
         };
         for caption in layout.captions(moment.session, chunk).iter().filter(here) {
             let dim = match caption.about {
-                About::Event(lane, id) => moment.dim_event(lane, id),
-                About::Arrow(place) => moment.dim_arrow(&layout.weave.arrows[place as usize]),
-                About::Other => "",
+                CaptionTarget::Event(lane, id) => moment.dim_event(lane, id),
+                CaptionTarget::Arrow(place) => moment.dim_arrow(&layout.event_layout.arrows[place as usize]),
+                CaptionTarget::Other => "",
             };
             if let Some(line) = caption.leader {
                 let (from, to) =
@@ -135,7 +138,7 @@ impl<'a> Present<'a> {
         let touches = self.touches(chunk);
         let here = |event: EventId| {
             let lane = layout.nodes.index(event.node)?;
-            let x = layout.weave.event(lane, event.index)?;
+            let x = layout.event_layout.event(lane, event.index)?;
             let place = at(x, layout.lanes.across(event.node)?);
             let happened = moment.trace.event(event)?.key.instant();
             let own = if touches { self.depth_of_mark(place, happened) } else { Depth::Below };

@@ -7,9 +7,9 @@ use lightcone_sim::trace::FateKind;
 use crate::base::place::at;
 use crate::base::scene::{Shape, Target};
 use crate::base::text::grouped;
+use crate::layout::event_layout::{Arrow, Chunk, EventLayout};
 use crate::layout::lanes::Lanes;
 use crate::layout::shaft::Shaft;
-use crate::layout::weave::{Arrow, Chunk, Weave};
 use crate::shapes::moment::{IN_FOCUS, Moment};
 use crate::shapes::pen::{LOST, PAUSE, Pen};
 
@@ -36,27 +36,27 @@ pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
     lanes: &Lanes,
-    weave: &Weave,
+    event_layout: &EventLayout,
     chunk: &Chunk,
     unit: f64,
 ) {
     if chunk.is_dense() {
-        return dense(pen, moment, lanes, weave, chunk);
+        return dense(pen, moment, lanes, event_layout, chunk);
     }
     for &place in &chunk.arrows {
-        let arrow = &weave.arrows[place as usize];
+        let arrow = &event_layout.arrows[place as usize];
         if arrow.folded || !moment.shows_arrow(arrow) || moment.is_under_way(arrow) {
             continue;
         }
-        let known = as_far_as_known(moment, weave, *arrow);
+        let known = as_far_as_known(moment, event_layout, *arrow);
         whole(pen, moment, lanes, &known, Style { more: moment.dim_arrow(arrow), unit });
     }
 }
 
 /// What is cut off as soon as it is sent ends at the edge of its band, which may lie in a future that is hidden, and how
 /// long something waits is not known before.
-pub(crate) fn as_far_as_known(moment: &Moment<'_>, weave: &Weave, mut arrow: Arrow) -> Arrow {
-    let on = |lane| weave.axis.x_on(lane, moment.now.instant());
+pub(crate) fn as_far_as_known(moment: &Moment<'_>, event_layout: &EventLayout, mut arrow: Arrow) -> Arrow {
+    let on = |lane| event_layout.axis.x_on(lane, moment.now.instant());
     let now = on(arrow.from);
     if let Some((to, _)) = arrow.wait.as_mut().filter(|_| moment.hides_future) {
         *to = to.min(on(arrow.to));
@@ -131,14 +131,14 @@ pub(crate) fn under_way(
     pen: &mut Pen,
     moment: &Moment<'_>,
     lanes: &Lanes,
-    weave: &Weave,
+    event_layout: &EventLayout,
     arrow: &Arrow,
     unit: f64,
 ) {
     let Some(shaft) = Shaft::of(arrow, lanes) else { return };
     let key = arrow.id.to_string();
     let content = moment.session.message(arrow.id);
-    let part = progress(moment, weave, arrow, shaft);
+    let part = progress(moment, event_layout, arrow, shaft);
     let end = shaft.after(part);
     let client = if arrow.client { " client" } else { "" };
     let more = format!("{client}{}", moment.dim_arrow(arrow));
@@ -167,12 +167,12 @@ pub(crate) fn under_way(
 }
 
 /// How much of its way a message has made: where its line meets the line of the present.
-fn progress(moment: &Moment<'_>, weave: &Weave, arrow: &Arrow, shaft: Shaft) -> f64 {
+fn progress(moment: &Moment<'_>, event_layout: &EventLayout, arrow: &Arrow, shaft: Shaft) -> f64 {
     if arrow.held {
         return 0.3;
     }
     let now = moment.now.instant();
-    let (here, there) = (weave.axis.x_on(arrow.from, now), weave.axis.x_on(arrow.to, now));
+    let (here, there) = (event_layout.axis.x_on(arrow.from, now), event_layout.axis.x_on(arrow.to, now));
     // Along the way the present goes from `here` on the sender's line to `there` on the receiver's.
     let run = shaft.to.along - shaft.from.along - (there - here);
     let part = if run.abs() > 1e-9 { (here - shaft.from.along) / run } else { 0.0 };
@@ -278,11 +278,11 @@ fn grip(pen: &mut Pen, key: &str, arrow: &Arrow, shaft: Shaft, tip: f64, style: 
 }
 
 /// A dense chunk: one path for each hue and fate, each px drawn once.
-fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, weave: &Weave, chunk: &Chunk) {
+fn dense(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, event_layout: &EventLayout, chunk: &Chunk) {
     let mut lines: Vec<(Option<u8>, FateKind, [i64; 4])> = Vec::new();
     let mut count = 0;
     for &place in &chunk.arrows {
-        let arrow = &weave.arrows[place as usize];
+        let arrow = &event_layout.arrows[place as usize];
         if arrow.folded || !moment.shows_arrow(arrow) {
             continue;
         }

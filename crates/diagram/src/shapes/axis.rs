@@ -3,7 +3,7 @@
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
 
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{bold_width, width};
 use crate::base::view::{Flow, TimeScale};
@@ -15,17 +15,17 @@ use crate::shapes::pen::{PathBuilder, Pen};
 
 /// Draws the numbers of a chunk, up to a place along the axis.
 pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
-    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(layout.weave.length));
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(layout.event_layout.length));
     let places = if layout.view.scale == TimeScale::Logical {
         columns(layout, from, to)
     } else {
-        layout.numbers.within(&layout.weave.axis, from, to)
+        layout.numbers.within(&layout.event_layout.axis, from, to)
     };
     let text = layout.view.text_px;
     for (x, content) in places.into_iter().filter(|(x, _)| *x <= until) {
         let words = match layout.view.flow {
             // The first may be wider than the room before it.
-            Flow::LeftToRight => Words {
+            Flow::LeftToRight => PlacedText {
                 x: x.max(width(&content, text) / 2.0 + 1.0),
                 y: layout.axis_across() + text * 1.5,
                 anchor: Anchor::Middle,
@@ -38,7 +38,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
                 // The margin has no room for `event 1234`, and the playhead says what is counted.
                 let content = content.trim_start_matches("event ").to_owned();
                 let x_end = layout.axis_across() - text * 0.4;
-                Words {
+                PlacedText {
                     x: x_end,
                     y: x + text * 0.35,
                     anchor: Anchor::End,
@@ -55,7 +55,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
         pen.line(format!("{key}-tick"), "axis-tick", at(x, edge), at(x, edge + away));
         pen.words(key, "axis-number", &words);
     }
-    let to = to.min(until).min(layout.weave.end);
+    let to = to.min(until).min(layout.event_layout.end);
     if to > from {
         pen.line("axis", "axis-line", at(from.max(LEAD), layout.axis_across()), at(to, layout.axis_across()));
     }
@@ -64,7 +64,7 @@ pub(crate) fn numbers(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f6
 /// Draws where a chunk's axis leaves out an idle span, up to a place along the axis.
 pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64)) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
-    let breaks = &layout.weave.axis.breaks;
+    let breaks = &layout.event_layout.axis.breaks;
     let first = breaks.partition_point(|gap| (gap.from + gap.to) / 2.0 < from);
     let mut last = first
         .checked_sub(1)
@@ -96,7 +96,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
         pen.path(format!("{key}-right"), "break-edge", right);
         let text = layout.view.text_px;
         let words = match layout.view.flow {
-            Flow::LeftToRight => Words {
+            Flow::LeftToRight => PlacedText {
                 x: middle,
                 y: layout.axis_across() + text * 1.5,
                 anchor: Anchor::Middle,
@@ -105,7 +105,7 @@ pub(crate) fn breaks(pen: &mut Pen, layout: &Layout, (chunk, until): (usize, f64
                 bold: false,
                 content: left_out(gap),
             },
-            Flow::TopToBottom => Words {
+            Flow::TopToBottom => PlacedText {
                 x: layout.axis_across() - text * 0.4,
                 y: middle + text * 0.35,
                 anchor: Anchor::End,
@@ -138,7 +138,7 @@ pub(crate) fn present(layout: &Layout, now: Key) -> Vec<Place> {
             }
         }
     }
-    let x = layout.weave.axis.x_of(now.instant()).min(layout.weave.end);
+    let x = layout.event_layout.axis.x_of(now.instant()).min(layout.event_layout.end);
     let (begin, end) =
         (places.first().map_or(x, |place| place.along), places.last().map_or(x, |place| place.along));
     places.insert(0, at(begin, first));
@@ -154,10 +154,10 @@ pub(crate) fn veil(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 /// The same behind any line.
 pub(crate) fn veil_behind(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, places: &[Place]) {
     // A future that is hidden is not drawn at all.
-    if moment.hides_future || places.iter().all(|place| place.along >= layout.weave.end - 1.0) {
+    if moment.hides_future || places.iter().all(|place| place.along >= layout.event_layout.end - 1.0) {
         return;
     }
-    let end = layout.weave.length;
+    let end = layout.event_layout.length;
     let (first, last) = (layout.lanes.from, layout.lanes.to);
     let mut way = pen.way().to(at(end, first));
     for &place in places {
@@ -185,8 +185,8 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     // The pill lies wholly within the frame of a focus, or wholly outside.
     let (least, most) = match layout.window() {
         Some((from, _)) if start.along < from => (f64::NEG_INFINITY, from),
-        Some((_, to)) if start.along > to => (to, layout.weave.length),
-        window => window.unwrap_or((0.0, layout.weave.length)),
+        Some((_, to)) if start.along > to => (to, layout.event_layout.length),
+        window => window.unwrap_or((0.0, layout.event_layout.length)),
     };
     let (centre, from, to) = match layout.view.flow {
         Flow::LeftToRight => {
@@ -217,7 +217,7 @@ pub(crate) fn now_along(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, pla
     pen.rect("pill", "now-pill", from, to, high / 2.0)
         .target(Target::Now)
         .title(format!("now: {}", moment.trace.when(moment.now.at)));
-    let words = Words {
+    let words = PlacedText {
         x: centre.0,
         y: centre.1 + text * 0.36,
         anchor: Anchor::Middle,

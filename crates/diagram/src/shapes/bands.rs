@@ -5,8 +5,8 @@ use lightcone_sim::time::Ns;
 use crate::base::place::{Place, at};
 use crate::base::scene::Target;
 use crate::layout::bands::{Band, Gate, Strip};
+use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::CHUNK;
-use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{PathBuilder, Pen};
 
@@ -14,14 +14,20 @@ use crate::shapes::pen::{PathBuilder, Pen};
 const GATE: f64 = 8.0;
 
 /// Draws what of the bands lies in a chunk.
-pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, bands: &[Band], weave: &Weave, chunk: usize) {
+pub(crate) fn draw(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    bands: &[Band],
+    event_layout: &EventLayout,
+    chunk: usize,
+) {
     let (from, to) = (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK);
     for band in bands.iter().filter(|band| moment.shows(band.from)) {
         let in_sight = |strip: &Strip| {
-            let mut spans = band.span(strip, weave);
+            let mut spans = band.span(strip, event_layout);
             if moment.hides_future {
                 for (span, lane) in spans.iter_mut().zip([strip.lanes.0, strip.lanes.1]) {
-                    span.1 = span.1.min(weave.axis.x_on(lane, moment.now.instant())).max(span.0);
+                    span.1 = span.1.min(event_layout.axis.x_on(lane, moment.now.instant())).max(span.0);
                 }
             }
             let [near, far] = spans;

@@ -3,7 +3,7 @@
 //! Nothing but the order of beginnings and ends is known for sure, so that is the axis. One pass over them gives each bar the
 //! room that its words need, which brings short operations apart and leaves out idle time. Only what is in sight is drawn.
 
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Shape;
 use crate::base::text::{grouped, shorten, width};
 use crate::base::view::Flow;
@@ -239,7 +239,7 @@ impl Calls {
                 return;
             };
             let y = (bar.near + bar.far) / 2.0 + self.text * 0.36;
-            let words = Words { x: start + lead, y, ..Words::unplaced(fits, self.text, false) };
+            let words = PlacedText { x: start + lead, y, ..PlacedText::unplaced(fits, self.text, false) };
             pen.words(format!("words-{place}-{count}"), class, &words);
         }
     }

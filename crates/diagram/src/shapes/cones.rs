@@ -13,14 +13,20 @@ use crate::base::scene::Layer;
 use crate::content::differences::Stretch;
 use crate::content::related::Related;
 use crate::layout::Layout;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::LEAD;
-use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
 /// Tints the past and the future of what is selected.
-pub(crate) fn cones(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, weave: &Weave, related: &Related) {
+pub(crate) fn cones(
+    pen: &mut Pen,
+    moment: &Moment<'_>,
+    lanes: &Lanes,
+    event_layout: &EventLayout,
+    related: &Related,
+) {
     let nodes = moment.trace.nodes();
     let field = |end: f64, edge: &dyn Fn(usize) -> Option<f64>| -> Option<Vec<Place>> {
         let places: Vec<(f64, Option<f64>)> = lanes
@@ -33,16 +39,16 @@ pub(crate) fn cones(pen: &mut Pen, moment: &Moment<'_>, lanes: &Lanes, weave: &W
             .any(|(_, along)| along.is_some())
             .then(|| places.iter().map(|&(across, along)| at(along.unwrap_or(end), across)).collect())
     };
-    let past = field(LEAD, &|lane| weave.event(lane, *related.past.get(lane)?));
+    let past = field(LEAD, &|lane| event_layout.event(lane, *related.past.get(lane)?));
     fill(pen, "past", lanes, LEAD, past);
     // Where the future is hidden, its cone would tell when messages will arrive.
     if moment.hides_future {
         return;
     }
-    let future = field(weave.length, &|lane| {
-        related.future.from(nodes.at(lane)).map(|from| weave.axis.x_on(lane, from))
+    let future = field(event_layout.length, &|lane| {
+        related.future.from(nodes.at(lane)).map(|from| event_layout.axis.x_on(lane, from))
     });
-    fill(pen, "future", lanes, weave.length, future);
+    fill(pen, "future", lanes, event_layout.length, future);
 }
 
 /// A field between a line through the lanes and an end of the time axis.
@@ -58,15 +64,15 @@ fn fill(pen: &mut Pen, key: &str, lanes: &Lanes, end: f64, edge: Option<Vec<Plac
 }
 
 /// Lets glow what an edit can have changed.
-pub(crate) fn glow(pen: &mut Pen, trace: &Trace, lanes: &Lanes, weave: &Weave, cone: &Cone) {
+pub(crate) fn glow(pen: &mut Pen, trace: &Trace, lanes: &Lanes, event_layout: &EventLayout, cone: &Cone) {
     for &node in lanes.shown() {
         let (Some(across), Some(lane), Some(from)) =
             (lanes.across(node), trace.nodes().index(node), cone.from(node))
         else {
             continue;
         };
-        let from = weave.axis.x_on(lane, from).min(weave.end);
-        pen.line(node.to_string(), "glow", at(from, across), at(weave.end, across));
+        let from = event_layout.axis.x_on(lane, from).min(event_layout.end);
+        pen.line(node.to_string(), "glow", at(from, across), at(event_layout.end, across));
     }
 }
 
@@ -79,9 +85,9 @@ impl Layout {
             let lane = self.nodes.index(node)?;
             let event = session.trace().event(EventId { node, index })?;
             Some(
-                self.weave
+                self.event_layout
                     .event(lane, index)
-                    .unwrap_or_else(|| self.weave.axis.x_on(lane, event.key.instant())),
+                    .unwrap_or_else(|| self.event_layout.axis.x_on(lane, event.key.instant())),
             )
         };
         for stretch in stretches {

@@ -45,7 +45,7 @@ pub(crate) fn desc(moment: &Moment<'_>, layout: &Layout) -> String {
         sentences.push(format!("{} from {}", capital(&band.name), band.from.0));
     }
     // Counted at every step: with a look at every arrow, that alone would take a long run's frame.
-    let lost = layout.weave.lost.partition_point(|&over| over <= moment.now.instant());
+    let lost = layout.event_layout.lost.partition_point(|&over| over <= moment.now.instant());
     match lost {
         0 => {}
         1 => sentences.push("One message has been lost".to_owned()),

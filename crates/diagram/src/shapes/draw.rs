@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
-use lightcone_sim::session::{PendingWhat, Session};
+use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::trace::{Cause, EventKind};
 
 use crate::base::place::at;
@@ -16,7 +16,7 @@ use crate::layout::Layout;
 use crate::layout::cache::LayerInputs;
 use crate::layout::measures::CHUNK;
 use crate::layout::shaft::Shaft;
-use crate::shapes::annotations::{Depth, Present};
+use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::{Pen, TIMER};
 use crate::shapes::{
@@ -36,7 +36,7 @@ impl Layout {
             related: related.as_deref(),
             focus: self.folds.focus.as_ref(),
         };
-        let window = frame.window.unwrap_or((0.0, self.weave.length));
+        let window = frame.window.unwrap_or((0.0, self.event_layout.length));
         let mut painter =
             Painter { layout: self, moment: &moment, frame, window, layers: Vec::new(), words: Vec::new() };
         painter.body();
@@ -49,7 +49,7 @@ impl Layout {
         painter.now("heads", &|pen| heads::heads(pen, self, session, frame.now));
         let mut heads = painter.layers;
         heads.extend(state::late::layers().and_then(|late| (late.tail)(self, session, frame)));
-        let (width, height) = self.view.flow.xy(at(self.weave.length, self.lanes.size));
+        let (width, height) = self.view.flow.xy(at(self.event_layout.length, self.lanes.size));
         Scene {
             width: width.ceil(),
             height: height.ceil(),
@@ -76,30 +76,30 @@ struct Painter<'a> {
 impl Painter<'_> {
     fn body(&mut self) {
         let (layout, moment) = (self.layout, self.moment);
-        let (lanes, weave, unit) = (&layout.lanes, &layout.weave, layout.view.text_px / 12.0);
+        let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
         let chunks = layout.chunks_in(self.window);
         let hides = moment.hides_future;
-        let present = Present::new(layout, moment);
+        let present = PresentLine::new(layout, moment);
         // How far along the picture is drawn.
-        let known = if hides { weave.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
+        let known = if hides { event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let marked = self.layout.view.marked.map(Selected::Event);
         self.still("cones", 0, false, true, &|pen| {
             if let Some(related) = moment.related.filter(|related| Some(related.selected) != marked) {
-                cones::cones(pen, moment, lanes, weave, related);
+                cones::cones(pen, moment, lanes, event_layout, related);
             }
         });
         for chunk in chunks.clone() {
             self.still("axis", chunk, hides, false, &|pen| axis::numbers(pen, layout, (chunk, known)));
             self.still("bands", chunk, hides, false, &|pen| {
-                bands::draw(pen, moment, &layout.bands, weave, chunk)
+                bands::draw(pen, moment, &layout.bands, event_layout, chunk)
             });
             self.still("ticks", chunk, hides, false, &|pen| {
                 let view = (&layout.view, layout.space.px_per_s);
-                worldlines::ticks(pen, moment, (lanes, weave), view, (chunk, known));
+                worldlines::ticks(pen, moment, (lanes, event_layout), view, (chunk, known));
             });
             self.still("lanes", chunk, hides, false, &|pen| {
-                let marked = (&layout.stills[..], &layout.stales[..]);
-                worldlines::chunk(pen, moment, (lanes, weave), marked, chunk, unit);
+                let marked = (&layout.lane_spans[..], &layout.stales[..]);
+                worldlines::chunk(pen, moment, (lanes, event_layout), marked, chunk, unit);
             });
         }
         self.glow();
@@ -110,11 +110,11 @@ impl Painter<'_> {
         self.now("spans", &|pen| {
             state::late::layers().iter().for_each(|late| (late.spans)(pen, layout, moment, window))
         });
-        for chunk in weave.chunks_within(self.window) {
+        for chunk in event_layout.chunks_within(self.window) {
             let changes = self.is_split(chunk) || hides;
-            let arrows = &weave.chunks[chunk];
+            let arrows = &event_layout.chunks[chunk];
             self.still("arrows", chunk, changes, true, &|pen| {
-                arrows::chunk(pen, moment, lanes, weave, arrows, unit)
+                arrows::chunk(pen, moment, lanes, event_layout, arrows, unit)
             });
         }
         for chunk in through::chunks(&layout.throughs, self.window) {
@@ -146,11 +146,11 @@ impl Painter<'_> {
 
     /// What stands upon the lanes in a chunk: operations, marks and words. What begins before the first chunk in sight
     /// is drawn with that.
-    fn upon_lanes(&mut self, chunk: usize, is_first: bool, known: f64, present: &Present<'_>) {
+    fn upon_lanes(&mut self, chunk: usize, is_first: bool, known: f64, present: &PresentLine<'_>) {
         let (layout, moment) = (self.layout, self.moment);
-        let (lanes, weave, unit) = (&layout.lanes, &layout.weave, layout.view.text_px / 12.0);
+        let (lanes, event_layout, unit) = (&layout.lanes, &layout.event_layout, layout.view.text_px / 12.0);
         let hides = moment.hides_future;
-        let now = weave.axis.x_of(self.frame.now.instant());
+        let now = event_layout.axis.x_of(self.frame.now.instant());
         let viewport = ops::Viewport { known, now, text: layout.view.text_px };
         self.still("breaks", chunk, hides, false, &|pen| axis::breaks(pen, layout, (chunk, known)));
         let open = hides || self.has_open_op(chunk);
@@ -168,7 +168,7 @@ impl Painter<'_> {
             ops::chunk(pen, moment, &layout.bars, chunk, viewport);
         });
         self.still("marks", chunk, hides, true, &|pen| {
-            marks::chunk(pen, moment, (lanes, weave, &layout.folds), &layout.pulses, chunk, unit);
+            marks::chunk(pen, moment, (lanes, event_layout, &layout.folds), &layout.pulses, chunk, unit);
         });
         let changes = hides || present.touches(chunk);
         self.still("faults", chunk, changes, false, &|pen| present.faults(pen, chunk, Depth::Below));
@@ -238,7 +238,7 @@ impl Painter<'_> {
     /// Whether something of a chunk is under way: then it is drawn without that.
     fn is_split(&self, chunk: usize) -> bool {
         let now = self.frame.now.instant();
-        self.layout.weave.chunks[chunk].times.is_some_and(|(first, last)| first <= now && now <= last)
+        self.layout.event_layout.chunks[chunk].times.is_some_and(|(first, last)| first <= now && now <= last)
     }
 
     fn has_open_op(&self, chunk: usize) -> bool {
@@ -253,20 +253,20 @@ impl Painter<'_> {
         let Some(cone) = &self.frame.glow else {
             return self.now("glow", &|_| {});
         };
-        self.now("glow", &|pen| cones::glow(pen, moment.trace, &layout.lanes, &layout.weave, cone));
+        self.now("glow", &|pen| cones::glow(pen, moment.trace, &layout.lanes, &layout.event_layout, cone));
     }
 
     fn under_way(&mut self) {
         let (layout, moment) = (self.layout, self.moment);
         let unit = layout.view.text_px / 12.0;
         let chunks: Vec<usize> =
-            layout.weave.chunks_within(self.window).filter(|&chunk| self.is_split(chunk)).collect();
+            layout.event_layout.chunks_within(self.window).filter(|&chunk| self.is_split(chunk)).collect();
         self.now("under-way", &|pen| {
             for &chunk in &chunks {
-                for &place in &layout.weave.chunks[chunk].arrows {
-                    let arrow = &layout.weave.arrows[place as usize];
+                for &place in &layout.event_layout.chunks[chunk].arrows {
+                    let arrow = &layout.event_layout.arrows[place as usize];
                     if moment.is_under_way(arrow) {
-                        arrows::under_way(pen, moment, &layout.lanes, &layout.weave, arrow, unit);
+                        arrows::under_way(pen, moment, &layout.lanes, &layout.event_layout, arrow, unit);
                     }
                 }
             }
@@ -281,13 +281,13 @@ impl Painter<'_> {
                 return;
             }
             for pending in moment.session.pending(moment.now) {
-                let (PendingWhat::Timer(id), Some(due)) = (pending.what, pending.due) else { continue };
+                let (PendingItem::Timer(id), Some(due)) = (pending.what, pending.due) else { continue };
                 let (Some(lane), Some(across)) = (layout.nodes.index(id.node), layout.lanes.across(id.node))
                 else {
                     continue;
                 };
-                let x = layout.weave.axis.x_on(lane, due);
-                if x > layout.weave.length || x < window.0 || x > window.1 {
+                let x = layout.event_layout.axis.x_on(lane, due);
+                if x > layout.event_layout.length || x < window.0 || x > window.1 {
                     continue;
                 }
                 let way = pen.way().glyph(at(x, across), TIMER, layout.view.text_px / 12.0);
@@ -321,7 +321,8 @@ fn unfolded(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId) {
     if !layout.folds.is_quiet(lane, id.index) {
         return;
     }
-    let (Some(x), Some(across)) = (layout.weave.event(lane, id.index), layout.lanes.across(id.node)) else {
+    let (Some(x), Some(across)) = (layout.event_layout.event(lane, id.index), layout.lanes.across(id.node))
+    else {
         return;
     };
     if let Cause::Message(message) = event.cause {
@@ -337,9 +338,9 @@ fn folded_message(
     id: lightcone_sim::ids::MsgId,
     unit: f64,
 ) {
-    let Some(arrow) = layout.weave.arrow(moment.trace, id) else { return };
+    let Some(arrow) = layout.event_layout.arrow(moment.trace, id) else { return };
     if arrow.folded && !arrow.hidden && !moment.is_under_way(arrow) && moment.shows(arrow.over) {
-        let known = arrows::as_far_as_known(moment, &layout.weave, *arrow);
+        let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
         arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: "", unit });
     }
 }
@@ -356,7 +357,8 @@ fn selection(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 
 fn selected_event(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, id: EventId, unit: f64) {
     let Some(lane) = layout.nodes.index(id.node) else { return };
-    let (Some(x), Some(across)) = (layout.weave.event(lane, id.index), layout.lanes.across(id.node)) else {
+    let (Some(x), Some(across)) = (layout.event_layout.event(lane, id.index), layout.lanes.across(id.node))
+    else {
         return;
     };
     unfolded(pen, layout, moment, id);
@@ -382,7 +384,9 @@ fn selected_message(
     id: lightcone_sim::ids::MsgId,
     unit: f64,
 ) {
-    let Some(arrow) = layout.weave.arrow(moment.trace, id).filter(|arrow| !arrow.hidden) else { return };
+    let Some(arrow) = layout.event_layout.arrow(moment.trace, id).filter(|arrow| !arrow.hidden) else {
+        return;
+    };
     let Some(shaft) = Shaft::of(arrow, &layout.lanes) else { return };
     let part = if arrow.held { 0.3 } else { arrow.part };
     if moment.shows(arrow.over) {
@@ -398,7 +402,7 @@ fn selected_message(
             folded_message(pen, layout, moment, lightcone_sim::ids::MsgId { seq, ..id }, unit);
         }
     } else if !moment.is_under_way(arrow) && moment.shows_arrow(arrow) {
-        let known = arrows::as_far_as_known(moment, &layout.weave, *arrow);
+        let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
         arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: " chosen", unit });
     }
 }

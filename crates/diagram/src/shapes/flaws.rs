@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lightcone_sim::ids::{EventId, MsgId};
 use lightcone_sim::session::Session;
 
-use crate::base::place::Words;
+use crate::base::place::PlacedText;
 use crate::base::scene::{Geometry, Layer, Shape, Target};
 use crate::base::view::{Flow, Frame, Labels};
 use crate::content::focus::{Marks, Phase};
@@ -56,7 +56,7 @@ pub fn flaws(layout: &Layout, session: &dyn Session, frame: &Frame) -> Vec<Flaw>
     let flow = layout.view.flow;
     let scene = layout.scene(session, &Frame { window: Some(window), ..frame.clone() });
     let layers = scene.layers.iter().filter(|layer| WORDS.contains(&layer.name));
-    let mut seen: Vec<(Words, Option<Target>)> = layers
+    let mut seen: Vec<(PlacedText, Option<Target>)> = layers
         .flat_map(|layer| layer.shapes.iter())
         .filter_map(|shape| Some((words(shape)?, shape.target)))
         .collect();
@@ -111,19 +111,19 @@ fn out_of_frame(layout: &Layout, focus: &Marks, window: (f64, f64)) -> Option<Fl
     (needs > room.min(long) + 1.0).then_some(Flaw::OutOfFrame { needs, room })
 }
 
-fn words(shape: &Shape) -> Option<Words> {
+fn words(shape: &Shape) -> Option<PlacedText> {
     let &Geometry::Text { x, y, anchor, rotate, size, ref content } = &shape.geometry else { return None };
-    Some(Words { x, y, anchor, rotate, size, bold: false, content: content.clone() })
+    Some(PlacedText { x, y, anchor, rotate, size, bold: false, content: content.clone() })
 }
 
 /// From where to where a text reaches along the time axis.
-fn reach(flow: Flow, words: &Words) -> (f64, f64) {
+fn reach(flow: Flow, words: &PlacedText) -> (f64, f64) {
     let area = Area::of(words);
     let (middle, half) = (flow.place(area.x, area.y).along, flow.place(area.reach().0, area.reach().1).along);
     (middle - half, middle + half)
 }
 
-fn is_cut(flow: Flow, words: &Words, window: (f64, f64)) -> bool {
+fn is_cut(flow: Flow, words: &PlacedText, window: (f64, f64)) -> bool {
     let (from, to) = reach(flow, words);
     [window.0, window.1].into_iter().any(|edge| from + 0.5 < edge && edge < to - 0.5)
 }

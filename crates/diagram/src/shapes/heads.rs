@@ -7,7 +7,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Trace;
 
 use crate::base::palette::hue;
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, abbreviate, bold_width, shorten, shorten_middle, width};
 use crate::base::view::{Flow, Stamps};
@@ -44,7 +44,7 @@ fn order_of_entries(pen: &mut Pen, layout: &Layout, session: &dyn Session) {
     };
     let Some(content) = shorten(&whole, text, room) else { return };
     let words =
-        Words { x: text * 0.9, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: false, content };
+        PlacedText { x: text * 0.9, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: false, content };
     pen.words("entries", "stamp", &words).title(format!("a vector clock has an entry for each: {whole}"));
 }
 
@@ -120,7 +120,7 @@ fn beside(pen: &mut Pen, layout: &Layout, session: &dyn Session, node: NodeId, n
     let put = |pen: &mut Pen, key: &str, class: &str, x: f64, y: f64, size: f64, room: f64, content: &str| {
         let wide = if class == "head-name" { size * BOLD } else { size };
         let Some(content) = shorten(content, wide, room) else { return };
-        let words = Words { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
+        let words = PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size, bold: false, content };
         let epoch = if class.contains("role") { summary.hue } else { None };
         pen.words(format!("{node}-{key}"), class, &words)
             .hue(epoch)
@@ -197,7 +197,7 @@ fn above(pen: &mut Pen, layout: &Layout, session: &dyn Session, (node, place): (
         // The outer lanes' roles stay within the picture.
         let half = width(&content, size) / 2.0;
         let x = if line == 1 { x.min((layout.lanes.size - half).floor()).max(half.ceil()) } else { x };
-        let words = Words { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
+        let words = PlacedText { x, y, anchor: Anchor::Middle, rotate: 0.0, size, bold: false, content };
         let epoch = if class == "head-role" { summary.hue } else { None };
         pen.words(format!("{node}-{line}"), class, &words)
             .hue(epoch)

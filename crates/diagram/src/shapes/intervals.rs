@@ -11,7 +11,7 @@ use crate::shapes::pen::Pen;
 /// Draws the interval of every clock that has a bound: at the playhead, or at the event that is selected on its lane. The
 /// axis is true time: what holds the moment is honest.
 pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
-    let axis = &layout.weave.axis;
+    let axis = &layout.event_layout.axis;
     for &node in layout.lanes.shown().iter().filter(|_| axis.is_timed()) {
         let (Some(across), Some(line)) = (layout.lanes.across(node), moment.trace.lane(node)) else {
             continue;
@@ -28,7 +28,8 @@ pub(crate) fn draw(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
         let (earliest, latest) = reading.interval();
         let now = i64::try_from(when.at.0).unwrap_or(i64::MAX);
         let honest = if (earliest..=latest).contains(&now) { "interval" } else { "interval lie" };
-        let along = |local: i64| axis.x_of((Ns(local.max(0) as u64), u32::MAX)).min(layout.weave.length);
+        let along =
+            |local: i64| axis.x_of((Ns(local.max(0) as u64), u32::MAX)).min(layout.event_layout.length);
         let (from, to, high) = (along(earliest), along(latest), layout.view.text_px * 0.5);
         let (near, far) = (across - high, across + high);
         let tooltip =

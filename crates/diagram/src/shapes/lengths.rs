@@ -1,7 +1,7 @@
 //! How long the events of a log lasted: a strip beside the lane for each span of a trace. Spans within others lie below them, and
 //! say what they are where there is room.
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
 use crate::layout::measures::CHUNK;
 use crate::layout::strips::Strip;
@@ -34,7 +34,7 @@ pub(crate) fn chunk(
     for strip in here().filter(|strip| strip.from >= from) {
         let Some(content) = strip.name(moment.session, pen.flow, text, known) else { continue };
         let (x, y) = (strip.from + text * 0.35, strip.far - text * 0.3);
-        let words = Words { x, y, ..Words::unplaced(content, text, false) };
+        let words = PlacedText { x, y, ..PlacedText::unplaced(content, text, false) };
         pen.words(format!("{}w", strip.event), "lasted-word", &words).target(Target::Event(strip.event));
     }
 }

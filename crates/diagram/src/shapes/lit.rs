@@ -10,7 +10,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::base::palette::lane_hue;
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Layer, Shape, Target};
 use crate::base::text::{brief, shorten, width};
 use crate::base::view::Flow;
@@ -200,8 +200,11 @@ impl<'a> Rows<'a> {
         let words = session.words(bar.event).unwrap_or_default();
         let whole = format!("{words} {}", brief(bar.to.since(bar.from)));
         let Some(content) = shorten(&whole, text, to - from - text * 0.7) else { return };
-        let words =
-            Words { x: from + text * 0.35, y: far - text * 0.4, ..Words::unplaced(content, text, false) };
+        let words = PlacedText {
+            x: from + text * 0.35,
+            y: far - text * 0.4,
+            ..PlacedText::unplaced(content, text, false)
+        };
         pen.words(format!("name {}", bar.event), "request-name", &words);
     }
 
@@ -222,7 +225,8 @@ impl<'a> Rows<'a> {
             };
             if taken.iter().all(is_free) {
                 taken.push((x, x + wide, y));
-                let words = Words { x, y: y + text * 0.35, ..Words::unplaced(content, text, false) };
+                let words =
+                    PlacedText { x, y: y + text * 0.35, ..PlacedText::unplaced(content, text, false) };
                 pen.words(format!("says {message} {}", section.from.0), "path-label", &words);
             }
         }

@@ -5,17 +5,17 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant};
 
 use crate::base::palette::{host_hue, hue};
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{grouped, width};
 use crate::content::fold::Folds;
-use crate::content::locals::Bunch;
+use crate::content::locals::FoldedEvents;
 use crate::content::names::name_of;
 use crate::content::table::is_error;
 use crate::content::titles::{lost_its_disk, title};
+use crate::layout::event_layout::{Chunk, EventLayout, events_in};
 use crate::layout::lanes::Lanes;
 use crate::layout::pulses::{Pulse, pulses_in};
-use crate::layout::weave::{Chunk, Weave, events_in};
 use crate::shapes::moment::{ASIDE, Moment};
 use crate::shapes::pen::{AGAIN, CROSS, HEART, Pen, TIMER};
 
@@ -26,21 +26,22 @@ pub(crate) const CROWDED: u32 = 260;
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
-    (lanes, weave, folds): (&Lanes, &Weave, &Folds),
+    (lanes, event_layout, folds): (&Lanes, &EventLayout, &Folds),
     pulses: &[Pulse],
     chunk: usize,
     unit: f64,
 ) {
     // Where messages are drawn together, only what was done to nodes is marked.
-    let is_dense = weave.chunks.get(chunk).is_some_and(Chunk::is_dense);
+    let is_dense = event_layout.chunks.get(chunk).is_some_and(Chunk::is_dense);
     for (lane, (node, line)) in moment.trace.lanes().enumerate() {
         let Some(across) = lanes.across_at(lane) else { continue };
-        let events = events_in(weave, lane, chunk);
+        let events = events_in(event_layout, lane, chunk);
         let crowded = events.end().saturating_sub(*events.start()) > CROWDED;
         let mut last = f64::NEG_INFINITY;
         for index in events {
             let id = EventId { node, index };
-            let (Some(x), Some(event)) = (weave.event(lane, index), line.events.get(index as usize - 1))
+            let (Some(x), Some(event)) =
+                (event_layout.event(lane, index), line.events.get(index as usize - 1))
             else {
                 continue;
             };
@@ -61,7 +62,7 @@ pub(crate) fn chunk(
     if is_dense {
         return;
     }
-    let known = weave.axis.x_of(moment.now.instant());
+    let known = event_layout.axis.x_of(moment.now.instant());
     for pulse in pulses_in(pulses, chunk) {
         let Some(across) = lanes.across_at(pulse.lane) else { continue };
         if moment.shows(pulse.stretch.from) && (!moment.hides_future || pulse.x <= known) {
@@ -176,7 +177,7 @@ fn pulse_title(moment: &Moment<'_>, pulse: &Pulse) -> String {
 pub(crate) fn mark(
     pen: &mut Pen,
     moment: &Moment<'_>,
-    (node, bunch): (NodeId, Bunch),
+    (node, bunch): (NodeId, FoldedEvents),
     place: Place,
     unit: f64,
 ) {
@@ -204,7 +205,7 @@ pub(crate) fn mark(
         .hue(host_hue(moment.session, node))
         .target(Target::Event(id))
         .title(title.clone());
-    let words = Words {
+    let words = PlacedText {
         x,
         y: y + 4.2 * unit,
         anchor: Anchor::Middle,

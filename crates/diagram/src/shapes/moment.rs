@@ -8,7 +8,7 @@ use lightcone_sim::trace::{Instant, Trace};
 use crate::base::view::Selected;
 use crate::content::focus::Marks;
 use crate::content::related::Related;
-use crate::layout::weave::Arrow;
+use crate::layout::event_layout::Arrow;
 
 /// A run is always drawn at a particular moment.
 pub(crate) struct Moment<'a> {

@@ -1,6 +1,6 @@
 //! Clients' operations as bars beside their lanes, from call to return.
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{grouped, width};
 use crate::base::view::Flow;
@@ -132,7 +132,8 @@ fn label(pen: &mut Pen, moment: &Moment<'_>, bar: &Bar, (from, to): (f64, f64), 
             Flow::LeftToRight => (x, y + dip, 0.0),
             Flow::TopToBottom => (x - dip, y, 90.0),
         };
-        let words = Words { x, y, anchor: Anchor::Start, rotate, size: text, bold: false, content: fits };
+        let words =
+            PlacedText { x, y, anchor: Anchor::Start, rotate, size: text, bold: false, content: fits };
         pen.words(format!("{}t{count}", bar.id), "op-text", &words);
     }
 }

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use lightcone_sim::decimal;
 
-use crate::base::place::{Place, Words, px};
+use crate::base::place::{Place, PlacedText, px};
 use crate::base::scene::{Geometry, Shape, Target};
 use crate::base::view::Flow;
 
@@ -107,8 +107,13 @@ impl Pen {
         PathBuilder { flow: self.flow, d: String::new() }
     }
 
-    pub fn words(&mut self, key: impl Into<String>, class: impl Into<String>, words: &Words) -> &mut Shape {
-        let &Words { x, y, anchor, rotate, size, ref content, .. } = words;
+    pub fn words(
+        &mut self,
+        key: impl Into<String>,
+        class: impl Into<String>,
+        words: &PlacedText,
+    ) -> &mut Shape {
+        let &PlacedText { x, y, anchor, rotate, size, ref content, .. } = words;
         let geometry =
             Geometry::Text { x: px(x), y: px(y), anchor, rotate: px(rotate), size, content: content.clone() };
         self.put(key.into(), class.into(), geometry)

@@ -5,13 +5,13 @@ use lightcone_sim::ids::NodeId;
 use crate::base::scene::Target;
 use crate::content::names::name_of;
 use crate::layout::measures::CHUNK;
-use crate::layout::through::Through;
+use crate::layout::through::IndirectArrow;
 use crate::shapes::arrows::head;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
 /// The chunks of which such arrows may be in sight.
-pub(crate) fn chunks(throughs: &[Through], window: (f64, f64)) -> Vec<usize> {
+pub(crate) fn chunks(throughs: &[IndirectArrow], window: (f64, f64)) -> Vec<usize> {
     let here =
         throughs.iter().filter(|one| one.shaft.from.along <= window.1 && one.shaft.to.along >= window.0);
     let mut chunks: Vec<usize> = here.map(|one| (one.shaft.from.along / CHUNK) as usize).collect();
@@ -20,7 +20,7 @@ pub(crate) fn chunks(throughs: &[Through], window: (f64, f64)) -> Vec<usize> {
 }
 
 /// Draws those that set out in a chunk.
-pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, throughs: &[Through], chunk: usize, unit: f64) {
+pub(crate) fn draw(pen: &mut Pen, moment: &Moment<'_>, throughs: &[IndirectArrow], chunk: usize, unit: f64) {
     let place = |place: usize| throughs.partition_point(|one| one.shaft.from.along < place as f64 * CHUNK);
     let name = |node: NodeId| name_of(moment.session.scenario(), node);
     for one in &throughs[place(chunk)..place(chunk + 1)] {

@@ -2,13 +2,16 @@
 //!
 //! It takes bars from either source: a [`Layout`](crate::Layout) of a run, or [`Calls`](crate::Calls) of a file.
 
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape};
 use crate::base::text::{bold_width, width, wrap};
 use crate::base::view::Flow;
 use crate::shapes::pen::{PathBuilder, Pen};
 
 pub use crate::layout::bars::Extent;
+
+#[doc(hidden)]
+pub use self::{Precedence as Before, Surface as Ground};
 
 /// Its look, beyond the rules of every diagram: a stylesheet for both themes.
 pub const CSS: &str = include_str!("witness.css");
@@ -21,7 +24,7 @@ pub struct Witness {
     /// What is wrong, in a sentence. It stands beside them.
     pub text: String,
     /// Which must come before which.
-    pub edges: Vec<Before>,
+    pub edges: Vec<Precedence>,
     /// When each takes effect.
     pub points: Vec<Effect>,
 }
@@ -39,7 +42,7 @@ pub struct Ring {
 
 /// One operation must come before another.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Before {
+pub struct Precedence {
     /// The earlier.
     pub from: u32,
     /// The later.
@@ -63,7 +66,7 @@ pub struct Effect {
 
 /// What it is drawn upon.
 #[derive(Clone, Copy, Debug)]
-pub struct Ground {
+pub struct Surface {
     /// Which way time runs.
     pub flow: Flow,
     /// Size of the smallest text.
@@ -75,49 +78,55 @@ pub struct Ground {
 }
 
 /// The shapes, in painter's order.
-pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, ground: &Ground) -> Vec<Shape> {
-    let mut pen = Pen::new(ground.flow);
-    points(&mut pen, witness, bar, ground);
+pub fn witness(witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) -> Vec<Shape> {
+    let mut pen = Pen::new(surface.flow);
+    points(&mut pen, witness, bar, surface);
     let rings: Vec<(&Ring, Extent)> =
         witness.rings.iter().filter_map(|ring| Some((ring, bar(ring.operation)?))).collect();
-    let air = ground.text_px * 0.25;
+    let air = surface.text_px * 0.25;
     let mut taken = Vec::new();
     for (ring, bar) in &rings {
         let operation = ring.operation;
         let (one, other) = (at(bar.from - air, bar.near - air), at(bar.to + air, bar.far + air));
         pen.rect(format!("ring-{operation}"), "witness-ring", one, other, air * 2.0)
             .title(ring.title.clone());
-        tag(&mut pen, ring, *bar, ground, &mut taken);
+        tag(&mut pen, ring, *bar, surface, &mut taken);
     }
-    edges(&mut pen, witness, bar, ground, &mut taken);
-    sentence(&mut pen, &witness.text, &rings.iter().map(|(_, bar)| *bar).collect::<Vec<_>>(), ground, &taken);
+    edges(&mut pen, witness, bar, surface, &mut taken);
+    sentence(
+        &mut pen,
+        &witness.text,
+        &rings.iter().map(|(_, bar)| *bar).collect::<Vec<_>>(),
+        surface,
+        &taken,
+    );
     pen.shapes
 }
 
 /// What sentences call an operation, before its bar on the screen.
-fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, ground: &Ground, taken: &mut Vec<Area>) {
+fn tag(pen: &mut Pen, ring: &Ring, bar: Extent, surface: &Surface, taken: &mut Vec<Area>) {
     if ring.tag.is_empty() {
         return;
     }
-    let (size, wide) = (ground.text_px, bold_width(&ring.tag, ground.text_px));
-    let (x, y) = match ground.flow {
+    let (size, wide) = (surface.text_px, bold_width(&ring.tag, surface.text_px));
+    let (x, y) = match surface.flow {
         Flow::LeftToRight => (bar.from - wide - size * 0.5, (bar.near + bar.far) / 2.0 + size * 0.36),
         Flow::TopToBottom => (bar.near, bar.from - size * 0.6),
     };
     taken.push([x, y - size, x + wide, y + size * 0.3]);
-    let words = Words { x, y, ..Words::unplaced(ring.tag.clone(), size, true) };
+    let words = PlacedText { x, y, ..PlacedText::unplaced(ring.tag.clone(), size, true) };
     pen.words(format!("tag-{}", ring.operation), "witness-word", &words);
 }
 
 /// A diamond for each operation, at the edge of its bar so that the words there can be read, with its place in the order
 /// where there is room.
-fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, ground: &Ground) {
-    let unit = ground.text_px / 12.0;
+fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>, surface: &Surface) {
+    let unit = surface.text_px / 12.0;
     let mut taken: Vec<Area> = Vec::new();
     for effect in &witness.points {
         let Some(bar) = bar(effect.operation) else { continue };
         let along = effect.along.map_or((bar.from + bar.to) / 2.0, |along| along.clamp(bar.from, bar.to));
-        if along < ground.window.0 || along > ground.window.1 {
+        if along < surface.window.0 || along > surface.window.1 {
             continue;
         }
         let place = at(along, bar.far);
@@ -125,17 +134,17 @@ fn points(pen: &mut Pen, witness: &Witness, bar: &dyn Fn(u32) -> Option<Extent>,
         let (key, title) = (effect.operation, format!("takes effect as number {}", effect.place));
         pen.path(format!("point-{key}"), "witness-point", diamond).title(title);
         let number = effect.place.to_string();
-        let (x, y) = ground.flow.xy(place);
-        let (x, y) = match ground.flow {
-            Flow::LeftToRight => (x + 5.0 * unit, y + ground.text_px * 1.05),
-            Flow::TopToBottom => (x + 8.0 * unit, y + ground.text_px * 0.36),
+        let (x, y) = surface.flow.xy(place);
+        let (x, y) = match surface.flow {
+            Flow::LeftToRight => (x + 5.0 * unit, y + surface.text_px * 1.05),
+            Flow::TopToBottom => (x + 8.0 * unit, y + surface.text_px * 0.36),
         };
-        let area = [x, y - ground.text_px, x + bold_width(&number, ground.text_px) + 8.0 * unit, y];
+        let area = [x, y - surface.text_px, x + bold_width(&number, surface.text_px) + 8.0 * unit, y];
         if taken.iter().rev().take(NEIGHBOURS).any(|other| overlap(&area, other)) {
             continue;
         }
         taken.push(area);
-        let words = Words { x, y, ..Words::unplaced(number, ground.text_px, true) };
+        let words = PlacedText { x, y, ..PlacedText::unplaced(number, surface.text_px, true) };
         pen.words(format!("number-{key}"), "witness-word order", &words);
     }
 }
@@ -154,10 +163,10 @@ fn edges(
     pen: &mut Pen,
     witness: &Witness,
     bar: &dyn Fn(u32) -> Option<Extent>,
-    ground: &Ground,
+    surface: &Surface,
     taken: &mut Vec<Area>,
 ) {
-    let text = ground.text_px;
+    let text = surface.text_px;
     let mut labels = Vec::new();
     for (number, edge) in witness.edges.iter().enumerate() {
         let (Some(from), Some(to)) = (bar(edge.from), bar(edge.to)) else { continue };
@@ -169,7 +178,7 @@ fn edges(
         // Where it covers no other label; else in the middle.
         let wide = width(&edge.label, text) * 1.14 + text * 0.5;
         let placed = [0.5, 0.36, 0.64, 0.24, 0.76].map(|part| {
-            let (x, y) = ground.flow.xy(along(curve, part));
+            let (x, y) = surface.flow.xy(along(curve, part));
             ((x, y), [x - wide / 2.0, y - text * 0.75, x + wide / 2.0, y + text * 0.6])
         });
         let free = placed.iter().find(|(_, area)| !taken.iter().any(|other| overlap(area, other)));
@@ -178,7 +187,12 @@ fn edges(
         labels.push((number, edge, (x, y + text * 0.36)));
     }
     for (number, edge, (x, y)) in labels {
-        let words = Words { x, y, anchor: Anchor::Middle, ..Words::unplaced(edge.label.clone(), text, true) };
+        let words = PlacedText {
+            x,
+            y,
+            anchor: Anchor::Middle,
+            ..PlacedText::unplaced(edge.label.clone(), text, true)
+        };
         pen.words(format!("label-{number}"), "witness-word", &words).title(edge.title.clone());
     }
 }
@@ -238,9 +252,9 @@ fn head(pen: &Pen, [_, control, end]: [Place; 3], long: f64) -> PathBuilder {
 }
 
 /// What is wrong, in a box beside the operations: before them on the screen if there is room, else behind them.
-fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], ground: &Ground, taken: &[Area]) {
-    let size = ground.text_px;
-    let flow = ground.flow;
+fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], surface: &Surface, taken: &[Area]) {
+    let size = surface.text_px;
+    let flow = surface.flow;
     let areas = rings.iter().map(|bar| {
         let ((x1, y1), (x2, y2)) = (flow.xy(at(bar.from, bar.near)), flow.xy(at(bar.to, bar.far)));
         [x1, y1, x2, y2]
@@ -249,7 +263,7 @@ fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], ground: &Ground, taken:
         [one[0].min(other[0]), one[1].min(other[1]), one[2].max(other[2]), one[3].max(other[3])]
     });
     let Some(whole) = whole.filter(|_| !text.is_empty()) else { return };
-    let (wide, high) = flow.xy(at(ground.size.0, ground.size.1));
+    let (wide, high) = flow.xy(at(surface.size.0, surface.size.1));
     let room = (size * 34.0).min(wide - size * 2.0).max(size * 8.0);
     let lines = wrap(text, size * 1.14, room);
     let line = size * 1.35;
@@ -262,7 +276,7 @@ fn sentence(pen: &mut Pen, text: &str, rings: &[Extent], ground: &Ground, taken:
     pen.rect("said", "witness-said", corner(x, y), corner(x + box_wide, y + box_high), size * 0.4);
     for (place, content) in lines.into_iter().enumerate() {
         let (x, y) = (x + size * 0.7, y + size * 0.4 + line * (place as f64 + 0.75));
-        let words = Words { x, y, ..Words::unplaced(content, size, true) };
+        let words = PlacedText { x, y, ..PlacedText::unplaced(content, size, true) };
         pen.words(format!("said-{place}"), "witness-sentence", &words);
     }
 }

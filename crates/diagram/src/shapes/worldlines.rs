@@ -12,11 +12,11 @@ use crate::base::scene::{Shape, Target};
 use crate::base::view::View;
 use crate::content::stale::Stale;
 use crate::content::status::status_text;
+use crate::layout::event_layout::EventLayout;
+use crate::layout::lane_spans::{LaneSpan, LaneSpanKind};
 use crate::layout::lanes::Lanes;
 use crate::layout::measures::{CHUNK, LEAD};
-use crate::layout::stills::{Still, StillKind};
 use crate::layout::ticks::ticks_of;
-use crate::layout::weave::Weave;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
@@ -24,18 +24,19 @@ use crate::shapes::pen::Pen;
 pub(crate) fn chunk(
     pen: &mut Pen,
     moment: &Moment<'_>,
-    (lanes, weave): (&Lanes, &Weave),
-    (stills, stales): (&[Still], &[Stale]),
+    (lanes, event_layout): (&Lanes, &EventLayout),
+    (lane_spans, stales): (&[LaneSpan], &[Stale]),
     chunk: usize,
     unit: f64,
 ) {
-    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(weave.end));
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(event_layout.end));
     for &node in lanes.shown() {
         let (Some(lane), Some(across)) = (moment.trace.nodes().index(node), lanes.across(node)) else {
             continue;
         };
         let Some(line) = moment.trace.lane(node) else { continue };
-        let to = if moment.hides_future { to.min(weave.axis.x_on(lane, moment.now.instant())) } else { to };
+        let to =
+            if moment.hides_future { to.min(event_layout.axis.x_on(lane, moment.now.instant())) } else { to };
         if lanes.together(node).len() > 1 {
             // A hollow lane: of several, there is no one role to show.
             for class in ["lane group", "lane-stale"].into_iter().filter(|_| from.max(LEAD) < to) {
@@ -44,7 +45,7 @@ pub(crate) fn chunk(
             }
             continue;
         }
-        for (place, span) in spans(line, weave, lane, (from, to)).into_iter().enumerate() {
+        for (place, span) in spans(line, event_layout, lane, (from, to)).into_iter().enumerate() {
             let (class, epoch) = look(line, span.status);
             let class = if node.is_client() { format!("{class} client") } else { class.to_owned() };
             pen.line(format!("{node}-{place}"), class, at(span.from, across), at(span.to, across))
@@ -53,7 +54,7 @@ pub(crate) fn chunk(
                 .title(status_text(moment.session, &node.to_string(), line, span.status));
             let stale = stales.iter().find(|stale| stale.lane == lane && stale.status == span.status);
             if let Some(stale) = stale {
-                let from = weave.axis.x_on(lane, stale.since).max(span.from);
+                let from = event_layout.axis.x_on(lane, stale.since).max(span.from);
                 if from < span.to {
                     pen.line(
                         format!("{node}-{place}-stale"),
@@ -64,10 +65,12 @@ pub(crate) fn chunk(
                 }
             }
         }
-        for still in stills.iter().filter(|still| still.lane == lane && moment.shows(still.since)) {
-            let (a, b) = (still.from.max(from), still.to.min(to));
+        for lane_span in
+            lane_spans.iter().filter(|lane_span| lane_span.lane == lane && moment.shows(lane_span.since))
+        {
+            let (a, b) = (lane_span.from.max(from), lane_span.to.min(to));
             if a < b {
-                mark(pen, (node, still), (a, b), across, unit);
+                mark(pen, (node, lane_span), (a, b), across, unit);
             }
         }
     }
@@ -82,20 +85,27 @@ pub(crate) struct Span {
 }
 
 /// The parts of a lane between two places.
-pub(crate) fn spans(line: &Lane, weave: &Weave, lane: usize, (from, to): (f64, f64)) -> Vec<Span> {
+pub(crate) fn spans(
+    line: &Lane,
+    event_layout: &EventLayout,
+    lane: usize,
+    (from, to): (f64, f64),
+) -> Vec<Span> {
     let x_of = |place: usize| match line.statuses.get(place)?.0 {
         // A sketch's nodes are there before their first event.
         0 => Some(LEAD),
-        index => weave.event(lane, index),
+        index => event_layout.event(lane, index),
     };
-    let first = line
-        .statuses
-        .partition_point(|&(index, _)| index == 0 || weave.event(lane, index).is_some_and(|x| x < from));
+    let first = line.statuses.partition_point(|&(index, _)| {
+        index == 0 || event_layout.event(lane, index).is_some_and(|x| x < from)
+    });
     let mut spans = Vec::new();
     // Before it starts for the first time a node is not down: it is not there.
     let start = line.statuses.iter().position(|(_, status)| status.is_some()).unwrap_or(usize::MAX);
     for status in first.saturating_sub(1).max(start)..line.statuses.len() {
-        let (Some(begin), end) = (x_of(status), x_of(status + 1).unwrap_or(weave.end)) else { continue };
+        let (Some(begin), end) = (x_of(status), x_of(status + 1).unwrap_or(event_layout.end)) else {
+            continue;
+        };
         if begin >= to {
             break;
         }
@@ -125,23 +135,23 @@ pub(crate) fn look(line: &Lane, status: usize) -> (&'static str, Option<u8>) {
 /// Marks a part of a lane on which its node stands still, waits for its disk or is byzantine.
 pub(crate) fn mark(
     pen: &mut Pen,
-    (node, still): (NodeId, &Still),
+    (node, lane_span): (NodeId, &LaneSpan),
     (from, to): (f64, f64),
     across: f64,
     unit: f64,
 ) {
-    let begin = still.from as i64;
-    match still.kind {
-        StillKind::Lies => {
+    let begin = lane_span.from as i64;
+    match lane_span.kind {
+        LaneSpanKind::Lies => {
             let beside = across - 4.5 * unit;
             pen.line(format!("{node}-lies-{begin}"), "lane-lies", at(from, beside), at(to, beside))
                 .title(format!("{node} is byzantine: it may say anything"));
         }
-        StillKind::Writes => {
+        LaneSpanKind::Writes => {
             rails(pen, &format!("{node}-write-{begin}"), (from, to), across, (unit, false))
                 .title("writes to its disk, and waits");
         }
-        StillKind::Stands => {
+        LaneSpanKind::Stands => {
             rails(pen, &format!("{node}-still-{begin}"), (from, to), across, (unit, true))
                 .title("stands still");
         }
@@ -175,14 +185,14 @@ fn rails<'pen>(
 pub(crate) fn ticks(
     pen: &mut Pen,
     moment: &Moment<'_>,
-    (lanes, weave): (&Lanes, &Weave),
+    (lanes, event_layout): (&Lanes, &EventLayout),
     (view, px_per_s): (&View, f64),
     (chunk, until): (usize, f64),
 ) {
     let unit = view.text_px / 12.0;
     for &node in lanes.shown().iter().filter(|_| !moment.trace.is_sketch()) {
         let (Some(across), Some(line)) = (lanes.across(node), moment.trace.lane(node)) else { continue };
-        let (ticks, step) = ticks_of(line, weave, (view, px_per_s), chunk);
+        let (ticks, step) = ticks_of(line, event_layout, (view, px_per_s), chunk);
         let mut way = pen.way();
         for tick in ticks.iter().filter(|tick| tick.x <= until) {
             let length = if tick.is_long { 6.5 } else { 4.5 };

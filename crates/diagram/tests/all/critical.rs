@@ -2,7 +2,7 @@
 
 use crate::common::{raft, run};
 use lightcone_diagram::critical::{CriticalPath, critical_path, request_of, requests, slowest};
-use lightcone_diagram::overlay::Two;
+use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::slower::slower;
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::pauses;
@@ -126,8 +126,8 @@ fn beside_a_good_run_a_bad_one_says_what_took_longer() {
         trace(&[("GET /order", None, 0, 20 + stock), ("UPDATE stock 7", Some(0), 10, 10 + stock)])
     };
     let (good, bad) = (run(4_000), run(700_000));
-    let two = Two { first: &*good, second: &*bad, names: ["good", "bad"] };
+    let two = RunPair { first: &*good, second: &*bad, names: ["good", "bad"] };
     let found = slower(two).expect("something took longer");
     assert_eq!(found.sentence(two.names), "UPDATE stock 7 at web took 4 ms in good and 700 ms in bad.");
-    assert_eq!(slower(Two { second: &*good, ..two }), None);
+    assert_eq!(slower(RunPair { second: &*good, ..two }), None);
 }

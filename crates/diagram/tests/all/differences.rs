@@ -2,7 +2,7 @@
 
 use crate::common::{self, layer, raft, run};
 use lightcone_diagram::differences::{Difference, Differences, Texts};
-use lightcone_diagram::overlay::Two;
+use lightcone_diagram::overlay::RunPair;
 use lightcone_diagram::{Frame, Layout, Space, View};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -17,8 +17,8 @@ fn log(lines: &[&str]) -> Box<dyn Session> {
     common::log(lines, &[])
 }
 
-fn two(runs: &[Box<dyn Session>; 2]) -> Two<'_> {
-    Two { first: &*runs[0], second: &*runs[1], names: NAMES }
+fn two(runs: &[Box<dyn Session>; 2]) -> RunPair<'_> {
+    RunPair { first: &*runs[0], second: &*runs[1], names: NAMES }
 }
 
 fn sentences(runs: &[Box<dyn Session>; 2], found: &Differences) -> Vec<String> {

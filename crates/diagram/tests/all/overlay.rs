@@ -1,7 +1,7 @@
 //! Tests overlays: common events appear once, the others on their run's side, all on one time axis.
 
 use crate::common::*;
-use lightcone_diagram::overlay::{Overlay, Side, Two};
+use lightcone_diagram::overlay::{Overlay, RunPair, Side};
 use lightcone_diagram::{Flow, Frame, Geometry, Layout, Scene, Selected, Shape, Target, TimeScale, View};
 use lightcone_sim::compare::Common;
 use lightcone_sim::ids::{EventId, NodeId};
@@ -23,8 +23,8 @@ fn crashed(at: Ns) -> [Box<dyn Session>; 2] {
     [calm, run(scenario)]
 }
 
-fn two(runs: &[Box<dyn Session>; 2]) -> Two<'_> {
-    Two { first: &*runs[0], second: &*runs[1], names: ["First", "Branch 2"] }
+fn two(runs: &[Box<dyn Session>; 2]) -> RunPair<'_> {
+    RunPair { first: &*runs[0], second: &*runs[1], names: ["First", "Branch 2"] }
 }
 
 fn whole(runs: &[Box<dyn Session>; 2], view: &View) -> (Overlay, Scene) {

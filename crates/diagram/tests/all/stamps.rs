@@ -3,7 +3,7 @@
 use lightcone_diagram::{
     Frame, Geometry, Layout, Stamps, Target, View, can_format, format_logical_clock, with_ghosts,
 };
-use lightcone_sim::causality::logical::Ghosts;
+use lightcone_sim::causality::logical::LogicalClocks;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
@@ -107,7 +107,7 @@ fn dotted_version_vectors_and_interval_tree_clocks_stand_as_their_papers_write_t
         let view = View { stamps, ..View::default() };
         let words = stamped(&*session, &view);
         assert!(!words.is_empty());
-        let mut ghosts = Ghosts::new();
+        let mut ghosts = LogicalClocks::new();
         for (event, shown) in words {
             assert!(shown.starts_with(begins), "{shown}");
             let clocks = ghosts.of(session.trace(), event.parse().unwrap()).unwrap();

@@ -1,7 +1,7 @@
 //! Tests keyboard navigation: every mark is reachable and described.
 
 use crate::common::*;
-use lightcone_diagram::{Layout, Selected, Target, View, Way};
+use lightcone_diagram::{Direction, Layout, Selected, Target, View};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
 use lightcone_sim::time::Ns;
@@ -23,13 +23,13 @@ fn from_the_first_mark_of_a_lane_one_comes_to_each_that_is_drawn_and_back() {
     let drawn = scene(&*session, &View::default(), Ns::ms(1_500));
     for (lane, _) in trace.lanes() {
         let from = Selected::Event(EventId { node: lane, index: 1 });
-        let first = layout.walk(trace, from, Way::First, END).expect("a first mark");
+        let first = layout.walk(trace, from, Direction::First, END).expect("a first mark");
         let mut walked = vec![first];
-        while let Some(next) = layout.walk(trace, walked[walked.len() - 1], Way::On, END) {
+        while let Some(next) = layout.walk(trace, walked[walked.len() - 1], Direction::On, END) {
             assert!(walked.len() < 10_000 && node(next) == lane);
             walked.push(next);
         }
-        assert_eq!(Some(walked[walked.len() - 1]), layout.walk(trace, first, Way::Last, END));
+        assert_eq!(Some(walked[walked.len() - 1]), layout.walk(trace, first, Direction::Last, END));
         let marks = crate::common::layer(&drawn, "marks").filter_map(|shape| match shape.target {
             Some(Target::Event(id)) if id.node == lane => Some(Selected::Event(id)),
             Some(Target::Message(id)) if id.node == lane => Some(Selected::Message(id)),
@@ -42,7 +42,7 @@ fn from_the_first_mark_of_a_lane_one_comes_to_each_that_is_drawn_and_back() {
         reached.sort();
         assert_eq!(reached, marks, "on {lane}");
         for pair in walked.windows(2) {
-            assert_eq!(layout.walk(trace, pair[1], Way::Back, END), Some(pair[0]));
+            assert_eq!(layout.walk(trace, pair[1], Direction::Back, END), Some(pair[0]));
         }
         for mark in walked {
             let description = layout.describe(&*session, mark, END);
@@ -60,15 +60,15 @@ fn across_one_comes_to_the_nearest_mark_of_the_next_lane_as_lanes_stand() {
     let view = View { order, hidden_nodes: hidden, ..View::default() };
     let layout = Layout::new(&*session, &view, SPACE);
     let from = Selected::Event(EventId { node: "C".parse().expect("a node"), index: 1 });
-    let down = layout.walk(trace, from, Way::Down, END).expect("a mark below");
+    let down = layout.walk(trace, from, Direction::Down, END).expect("a mark below");
     assert_eq!(node(down).to_string(), "E", "the lane that is hidden is passed over");
-    assert_eq!(layout.walk(trace, from, Way::Up, END), None);
+    assert_eq!(layout.walk(trace, from, Direction::Up, END), None);
     let x = |mark| layout.mark_at(trace, mark).expect("a place").0;
     let nearest = x(down) - x(from);
-    let mut mark = layout.walk(trace, down, Way::First, END);
+    let mut mark = layout.walk(trace, down, Direction::First, END);
     while let Some(other) = mark {
         assert!((x(other) - x(from)).abs() >= nearest.abs());
-        mark = layout.walk(trace, other, Way::On, END);
+        mark = layout.walk(trace, other, Direction::On, END);
     }
 }
 
@@ -80,7 +80,7 @@ fn what_is_to_come_is_neither_gone_to_nor_told_in_a_quiz() {
     let now = Key::end_of(Ns::ms(700));
     for (lane, _) in trace.lanes() {
         let from = Selected::Event(EventId { node: lane, index: 1 });
-        if let Some(Selected::Event(last)) = layout.walk(trace, from, Way::Last, now) {
+        if let Some(Selected::Event(last)) = layout.walk(trace, from, Direction::Last, now) {
             assert!(trace.event(last).expect("an event").key <= now);
         }
     }

@@ -1,7 +1,7 @@
 //! Tests histories drawn as bars, with a verdict's witness.
 
 use lightcone_diagram::calls::{Call, Calls, Fate, Part};
-use lightcone_diagram::witness::{Before, Effect, Extent, Ground, Ring, Witness, witness};
+use lightcone_diagram::witness::{Effect, Extent, Precedence, Ring, Surface, Witness, witness};
 use lightcone_diagram::{Flow, Geometry, Shape};
 
 /// So many clients that take turns, each operation begun before the one before it ends.
@@ -80,7 +80,7 @@ fn contradiction(flow: Flow) -> (Vec<Shape>, Extent, Extent) {
         Extent { from: 240.0, to: 400.0, near: 160.0, far: 180.0 },
     );
     let edge =
-        |from, to, label: &str| Before { from, to, label: label.to_owned(), title: "because".to_owned() };
+        |from, to, label: &str| Precedence { from, to, label: label.to_owned(), title: "because".to_owned() };
     let ring = |operation| Ring { operation, tag: String::new(), title: "read".to_owned() };
     let told = Witness {
         rings: vec![ring(0), ring(1)],
@@ -89,8 +89,8 @@ fn contradiction(flow: Flow) -> (Vec<Shape>, Extent, Extent) {
         points: Vec::new(),
     };
     let bar = |place: u32| [one, other].get(place as usize).copied();
-    let ground = Ground { flow, text_px: 12.0, size: (800.0, 600.0), window: (0.0, 800.0) };
-    (witness(&told, &bar, &ground), one, other)
+    let surface = Surface { flow, text_px: 12.0, size: (800.0, 600.0), window: (0.0, 800.0) };
+    (witness(&told, &bar, &surface), one, other)
 }
 
 #[test]
@@ -119,11 +119,11 @@ fn a_contradiction_is_ringed_said_in_a_sentence_and_its_edges_do_not_cover_each_
 fn a_point_stands_on_the_bar_whose_operation_takes_effect_there() {
     let (_, one, _) = contradiction(Flow::LeftToRight);
     let effect = |along| Effect { operation: 0, along, place: 1 };
-    let ground =
-        Ground { flow: Flow::LeftToRight, text_px: 12.0, size: (800.0, 600.0), window: (0.0, 800.0) };
+    let surface =
+        Surface { flow: Flow::LeftToRight, text_px: 12.0, size: (800.0, 600.0), window: (0.0, 800.0) };
     for (along, x) in [(Some(250.0), 250.0), (Some(10.0), one.from), (None, (one.from + one.to) / 2.0)] {
         let told = Witness { points: vec![effect(along)], ..Witness::default() };
-        let shapes = witness(&told, &|_| Some(one), &ground);
+        let shapes = witness(&told, &|_| Some(one), &surface);
         let path = match &classes(&shapes, "witness-point")[0].geometry {
             Geometry::Path(path) => path.clone(),
             other => panic!("{other:?}"),

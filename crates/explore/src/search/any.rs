@@ -2,7 +2,7 @@
 
 use lightcone_sim::scenario::Scenario;
 
-use super::{Exploration, Found, Growing, Limits, Progress, Report, Strategy};
+use super::{Counterexample, Exploration, Growth, Limits, Progress, Report, Strategy};
 use crate::choice::Intervention;
 use crate::minimal::minimise;
 use crate::space::{AnySpace, TooBig};
@@ -12,7 +12,7 @@ use crate::story::{ReplayError, build_scenario};
 pub struct AnySearch {
     space: AnySpace,
     exploration: Exploration,
-    shortened: Option<Found>,
+    shortened: Option<Counterexample>,
 }
 
 impl AnySearch {
@@ -43,7 +43,7 @@ impl AnySearch {
     }
 
     /// Which parts of a state keep growing, the worst first.
-    pub fn growing(&self) -> Vec<Growing> {
+    pub fn growing(&self) -> Vec<Growth> {
         self.exploration.growing(&self.space.0)
     }
 
@@ -53,7 +53,7 @@ impl AnySearch {
     }
 
     /// The scenario that plays a path. `base` has protocol, parameters and nodes.
-    pub fn scenario(&self, base: &Scenario, found: &Found) -> Result<Scenario, ReplayError> {
+    pub fn scenario(&self, base: &Scenario, found: &Counterexample) -> Result<Scenario, ReplayError> {
         build_scenario(&self.space.0, base, found)
     }
 }

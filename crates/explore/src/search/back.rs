@@ -3,7 +3,7 @@
 use lightcone_sim::explored::Broken;
 
 use super::exploration::Exploration;
-use super::{Found, Progress};
+use super::{Counterexample, Progress};
 use crate::space::{NEVER_STUCK, StateSpace};
 
 impl Exploration {
@@ -41,7 +41,7 @@ impl Exploration {
         let of_run = || space.broken_between(&before, &real).or_else(|| space.broken(&real));
         let Broken { property, text } =
             if broken.property == NEVER_STUCK { broken } else { of_run().unwrap_or(broken) };
-        self.found = Some(Found { property, text, start, path });
+        self.found = Some(Counterexample { property, text, start, path });
         self.progress = Progress::Broken;
     }
 

@@ -6,7 +6,7 @@ use super::back::stuck;
 use super::level::Level;
 use super::visited::{NONE, Visited};
 use super::walk::Walk;
-use super::{Found, Limits, Order, Progress, Report, Strategy};
+use super::{Counterexample, Limits, Order, Progress, Report, Strategy};
 use crate::space::{Batch, StateSpace, TooBig};
 
 /// After so many states it is looked how much memory is taken.
@@ -41,7 +41,7 @@ pub(super) struct Exploration {
     pub(super) state: Vec<u32>,
     pub(super) room: Vec<u32>,
     pub(super) progress: Progress,
-    pub(super) found: Option<Found>,
+    pub(super) found: Option<Counterexample>,
 }
 
 impl Exploration {
@@ -57,7 +57,12 @@ impl Exploration {
                 continue;
             }
             if let Some(broken) = space.broken(&state).filter(|_| found.is_none()) {
-                found = Some(Found { property: broken.property, text: broken.text, start, path: Vec::new() });
+                found = Some(Counterexample {
+                    property: broken.property,
+                    text: broken.text,
+                    start,
+                    path: Vec::new(),
+                });
             }
             let alike = space.canonical(&mut state);
             if !visited.is_new(space.print(&state)) {
@@ -102,8 +107,8 @@ impl Exploration {
     pub fn run(&mut self, space: &mut StateSpace, states: u64) -> Result<Progress, TooBig> {
         space.check_ends()?;
         #[cfg(not(target_family = "wasm"))]
-        if self.is_together() {
-            return self.run_together(space, states);
+        if self.is_parallel() {
+            return self.run_parallel(space, states);
         }
         for _ in 0..states {
             if self.progress != Progress::More {

@@ -10,7 +10,7 @@ use crate::space::StateSpace;
 
 /// Part of a state that has kept growing.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Growing {
+pub enum Growth {
     /// There are more and more messages under way.
     Messages {
         /// How many there were in a state, in the mean, half as many steps from the beginning.
@@ -33,14 +33,14 @@ pub enum Growing {
     },
 }
 
-impl fmt::Display for Growing {
+impl fmt::Display for Growth {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Growing::Messages { before, now, most } => write!(
+            Growth::Messages { before, now, most } => write!(
                 f,
                 "messages under way: {before:.1} per state at half the depth, {now:.1} now, most often {most}"
             ),
-            Growing::Field { name, nodes, values, late } => {
+            Growth::Field { name, nodes, values, late } => {
                 let nodes: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
                 let nodes = nodes.join(", ");
                 write!(f, "`{name}` of {nodes}: {values} values so far, {late} of them found recently")
@@ -56,15 +56,15 @@ const MOST: usize = 3;
 
 impl Exploration {
     /// What keeps growing, the worst first; nothing if no part stands out.
-    pub fn growing(&self, space: &StateSpace) -> Vec<Growing> {
-        let mut growing: Vec<Growing> = self.messages(space).into_iter().collect();
+    pub fn growing(&self, space: &StateSpace) -> Vec<Growth> {
+        let mut growing: Vec<Growth> = self.messages(space).into_iter().collect();
         let mut fields = fields(space);
         fields.sort_by_key(|(late, _)| std::cmp::Reverse(*late));
         growing.extend(fields.into_iter().map(|(_, field)| field).take(MOST));
         growing
     }
 
-    fn messages(&self, space: &StateSpace) -> Option<Growing> {
+    fn messages(&self, space: &StateSpace) -> Option<Growth> {
         let fixed = space.fixed() as f64;
         let (half, last) = (*self.lengths.get(self.lengths.len() / 2)?, *self.lengths.last()?);
         let (before, now) = (half - fixed, last - fixed);
@@ -82,13 +82,13 @@ impl Exploration {
             }
         }
         let (&most, _) = counts.iter().max_by_key(|(_, count)| **count)?;
-        let (from, to, label) = space.model.letter_words(most);
-        Some(Growing::Messages { before, now, most: format!("{from} → {to}: {label}") })
+        let (from, to, label) = space.model.envelope_words(most);
+        Some(Growth::Messages { before, now, most: format!("{from} → {to}: {label}") })
     }
 }
 
 /// Fields that take new values in the later half of a node's states, with how many.
-fn fields(space: &StateSpace) -> Vec<(usize, Growing)> {
+fn fields(space: &StateSpace) -> Vec<(usize, Growth)> {
     let states = space.tables.locals.len();
     let mut of_nodes: BTreeMap<usize, Vec<Vec<(&'static str, String)>>> = BTreeMap::new();
     for number in (0..states).step_by(states / SAMPLE + 1) {
@@ -117,7 +117,7 @@ fn fields(space: &StateSpace) -> Vec<(usize, Growing)> {
     }
     let fields = growing
         .into_iter()
-        .map(|(name, (nodes, (late, values)))| (late, Growing::Field { name, nodes, values, late }));
+        .map(|(name, (nodes, (late, values)))| (late, Growth::Field { name, nodes, values, late }));
     fields.collect()
 }
 

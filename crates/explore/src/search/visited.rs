@@ -1,7 +1,7 @@
 //! States that were visited.
 
+use super::fingerprints::FingerprintSet;
 use super::packed;
-use super::prints::Prints;
 
 /// No parent: an initial state.
 pub(super) const NONE: u32 = u32::MAX;
@@ -12,7 +12,7 @@ const INDEX_EVERY: usize = 256;
 /// Every state that was met: its fingerprint, and the way to it. States are numbered in the order in which they came.
 #[derive(Debug, Default)]
 pub(super) struct Visited {
-    prints: Prints,
+    fingerprints: FingerprintSet,
     len: usize,
     /// Two packed numbers for each state: how far its parent is from that of the state before, and which of the parent's choices
     /// led to it. Each is mostly one byte.
@@ -25,12 +25,12 @@ pub(super) struct Visited {
 impl Visited {
     /// Whether a state has been visited.
     pub fn has(&self, print: u64) -> bool {
-        self.prints.has(print)
+        self.fingerprints.has(print)
     }
 
     /// Whether a state is new, which it then no longer is. A new one is to be [added](Visited::add).
     pub fn is_new(&mut self, print: u64) -> bool {
-        self.prints.insert(print)
+        self.fingerprints.insert(print)
     }
 
     /// Gives the next number to a state that a choice of its parent leads to.
@@ -52,12 +52,12 @@ impl Visited {
     }
 
     /// Has memory fetch at once what will be asked for next, one after the other.
-    pub fn expect(&self, prints: impl Iterator<Item = u64>) {
-        std::hint::black_box(prints.fold(0, |all, print| all ^ self.prints.nearby(print)));
+    pub fn expect(&self, fingerprints: impl Iterator<Item = u64>) {
+        std::hint::black_box(fingerprints.fold(0, |all, print| all ^ self.fingerprints.nearby(print)));
     }
 
     pub fn bytes(&self) -> u64 {
-        self.prints.bytes() + (self.ways.capacity() + size_of_val(&self.index[..])) as u64
+        self.fingerprints.bytes() + (self.ways.capacity() + size_of_val(&self.index[..])) as u64
     }
 
     /// The parent of a state, and the choice that led from there.

@@ -5,7 +5,7 @@ use lightcone_sim::explored::Broken;
 use super::back::stuck;
 use super::exploration::Exploration;
 use super::visited::NONE;
-use super::{Found, Progress, WALK};
+use super::{Counterexample, Progress, WALK};
 use crate::choice::Choice;
 use crate::intern::scattered;
 use crate::space::{StateSpace, TooBig};
@@ -107,7 +107,7 @@ impl Exploration {
 
     fn end_walk(&mut self, broken: Broken) {
         let (start, path) = (self.walk.start, std::mem::take(&mut self.walk.path));
-        self.found = Some(Found { property: broken.property, text: broken.text, start, path });
+        self.found = Some(Counterexample { property: broken.property, text: broken.text, start, path });
         self.progress = Progress::Broken;
     }
 }

@@ -11,7 +11,7 @@ pub(crate) struct Batch {
     words: Vec<u32>,
     entries: Vec<Entry>,
     /// What has not been worked out so far: while there is any, states are missing, too.
-    pub missing: Vec<Missing>,
+    pub missing: Vec<CacheMiss>,
     /// How many steps that were set off at once, one by the other, lie around what is looked up here.
     depth: u32,
     /// Whether steps set one another off without end.
@@ -37,7 +37,7 @@ struct Entry {
 
 /// Something that has not been worked out so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Missing {
+pub(crate) enum CacheMiss {
     /// A step of the node at a place, in a state.
     Step { place: usize, local: u32, input: Input },
     /// What has been so once, once a node is in a state.

@@ -4,11 +4,11 @@
 //! before: the state itself is written out only if it is new. So it is with every step after which messages simply set out.
 //! Where more is to be decided (messages seen at once, links that are cut, queues), states are written out as before.
 
-use super::batch::{Batch, Missing};
+use super::batch::{Batch, CacheMiss};
 use super::{BITS, StateSpace, counter_print};
 use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
-use crate::tables::{Input, Outcome};
+use crate::tables::{Input, Transition};
 
 /// What sets a step going changes, too.
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,7 +33,7 @@ pub(super) struct Trigger {
 
 /// A state from which steps are taken.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Before<'a> {
+pub(super) struct SourceState<'a> {
     pub state: &'a [u32],
     /// Its fingerprint, where steps are told as changes.
     pub print: u64,
@@ -62,13 +62,13 @@ impl StateSpace {
     }
 
     /// A state from which steps are taken.
-    pub(super) fn before<'a>(&self, state: &'a [u32]) -> Before<'a> {
-        Before { state, print: if self.changes_simply { self.print(state) } else { 0 } }
+    pub(super) fn before<'a>(&self, state: &'a [u32]) -> SourceState<'a> {
+        SourceState { state, print: if self.changes_simply { self.print(state) } else { 0 } }
     }
 
     /// A node takes a step, whose first outcome has this number.
     #[inline(always)]
-    pub(super) fn set_going(&self, before: Before<'_>, trigger: Trigger, first: u32, out: &mut Batch) {
+    pub(super) fn set_going(&self, before: SourceState<'_>, trigger: Trigger, first: u32, out: &mut Batch) {
         let mut number = first;
         loop {
             let outcome = self.tables.outcome(number);
@@ -93,7 +93,7 @@ impl StateSpace {
     }
 
     #[inline(always)]
-    fn push_change(&self, before: Before<'_>, trigger: Trigger, number: u32, out: &mut Batch) {
+    fn push_change(&self, before: SourceState<'_>, trigger: Trigger, number: u32, out: &mut Batch) {
         let (Trigger { place, deed, cause, .. }, state) = (trigger, before.state);
         let outcome = self.tables.outcome(number);
         let (local, mut history) = (outcome.local, state[self.at_history()]);
@@ -103,7 +103,7 @@ impl StateSpace {
             replace(self.tables.locals.print(state[place]), self.tables.locals.print(local));
         }
         let Some(after) = self.history_with(history, local) else {
-            return out.missing.push(Missing::History { history, local });
+            return out.missing.push(CacheMiss::History { history, local });
         };
         if after != history {
             replace(self.histories.print(history), self.histories.print(after));
@@ -125,14 +125,15 @@ impl StateSpace {
     /// What a step adds to the fingerprint of the messages under way.
     #[inline(always)]
     fn network_change(&self, before: &[u32], cause: Cause, number: u32) -> u64 {
-        let (network, letters) = (&before[self.fixed()..], &self.tables.letters);
-        let mut change = cause.taken.map_or(0, |taken| letters.print(network[taken as usize]).wrapping_neg());
+        let (network, envelopes) = (&before[self.fixed()..], &self.tables.envelopes);
+        let mut change =
+            cause.taken.map_or(0, |taken| envelopes.print(network[taken as usize]).wrapping_neg());
         let is_set = matches!(self.rules.network, Network::Set | Network::InboxSet);
         for &message in self.tables.sends(number) {
             // Where sets are kept, one that is under way is not sent again, unless it is the one that has come.
             let there = if is_set { network.binary_search(&message).ok() } else { None };
             if there.is_none_or(|there| cause.taken == Some(there as u32)) {
-                change = change.wrapping_add(letters.print(message));
+                change = change.wrapping_add(envelopes.print(message));
             }
         }
         change
@@ -228,6 +229,6 @@ impl StateSpace {
 }
 
 /// What a step adds to the calls and answers that are counted for its client.
-fn counted(cause: Cause, outcome: Outcome) -> u32 {
+fn counted(cause: Cause, outcome: Transition) -> u32 {
     u32::from(cause.is_call) * CALL + u32::from(outcome.replies)
 }

@@ -143,8 +143,8 @@ impl<P: Explored> Space<P> {
     /// The message that arrives: from whom, to whom, and what it says.
     pub fn letter(&self, deed: Intervention) -> Option<(NodeId, NodeId, &P::Msg)> {
         let Intervention::Deliver(message) = deed else { return None };
-        let letter = self.typed().letter(message);
-        Some((letter.from, letter.to, &letter.msg))
+        let envelope = self.typed().envelope(message);
+        Some((envelope.from, envelope.to, &envelope.msg))
     }
 
     /// A deed in words.

@@ -4,22 +4,22 @@ use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::single_step::Answers;
 
 use super::StateSpace;
-use super::batch::Missing;
-use crate::model::{Step, Stepped};
-use crate::tables::{Input, LOST, Outcome, WAITS};
+use super::batch::CacheMiss;
+use crate::model::{Step, StepEffects};
+use crate::tables::{Input, LOST, Transition, WAITS};
 
 impl StateSpace {
     /// Works out what was missing.
-    pub fn learn(&mut self, missing: &mut Vec<Missing>) {
+    pub fn learn(&mut self, missing: &mut Vec<CacheMiss>) {
         for missing in missing.drain(..) {
             match missing {
-                Missing::Step { place, local, input } => {
+                CacheMiss::Step { place, local, input } => {
                     self.step(place, local, input);
                 }
-                Missing::History { history, local } => self.learn_history(history, local),
-                Missing::Explanations { history, by } => self.learn_seen(history, by),
-                Missing::Lies { message } => self.learn_lies(message),
-                Missing::Arrival { to, local, message } => self.learn_arrival(to, local, message),
+                CacheMiss::History { history, local } => self.learn_history(history, local),
+                CacheMiss::Explanations { history, by } => self.learn_seen(history, by),
+                CacheMiss::Lies { message } => self.learn_lies(message),
+                CacheMiss::Arrival { to, local, message } => self.learn_arrival(to, local, message),
             }
         }
     }
@@ -30,14 +30,14 @@ impl StateSpace {
             return first;
         }
         let first = match input {
-            Input::Message(letter) if !self.model.takes(place, local, letter) => WAITS,
+            Input::Message(envelope) if !self.model.takes(place, local, envelope) => WAITS,
             Input::Message(_) if !self.tables.about(local).is_up => LOST,
             _ => {
                 let first = self.tables.outcomes();
                 match input {
                     Input::Crash | Input::Amnesia | Input::Tick => {
                         let local = self.model.befall(&mut self.tables, place, local, input);
-                        let outcome = Outcome::new(local, 0, None);
+                        let outcome = Transition::new(local, 0, None);
                         self.tables.keep_outcome(outcome, Vec::new(), &[], Vec::new());
                     }
                     _ => self.work_out(place, local, input),
@@ -77,11 +77,11 @@ impl StateSpace {
     /// Takes a step in one way and keeps its outcome. Tells what was answered, and how many effects it would have had without a
     /// crash.
     fn take(&mut self, step: Step, answers: Answers) -> (Answers, u32) {
-        let Stepped { local, sends, replies, returned, answers, effects_in_all } =
+        let StepEffects { local, sends, replies, returned, answers, effects_in_all } =
             self.model.step(&mut self.tables, step, answers);
         // More effects than that no step has: a crash after so many is none.
         let crash_after = step.crash_after.map(|after| u16::try_from(after).unwrap_or(u16::MAX));
-        let outcome = Outcome::new(local, replies, crash_after);
+        let outcome = Transition::new(local, replies, crash_after);
         self.tables.keep_outcome(outcome, sends, answers.given(), returned);
         (answers, effects_in_all)
     }
@@ -92,10 +92,10 @@ impl StateSpace {
     }
 
     /// Whether a node takes a message now.
-    pub(super) fn takes(&self, place: usize, local: u32, letter: u32) -> bool {
-        match self.tables.find(local, Input::Message(letter)) {
+    pub(super) fn takes(&self, place: usize, local: u32, envelope: u32) -> bool {
+        match self.tables.find(local, Input::Message(envelope)) {
             Some(first) => first != WAITS,
-            None => self.model.takes(place, local, letter),
+            None => self.model.takes(place, local, envelope),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Servers that lie.
 
 use super::StateSpace;
-use super::batch::{Batch, Missing};
+use super::batch::{Batch, CacheMiss};
 use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
 
@@ -20,7 +20,7 @@ impl StateSpace {
                 continue;
             }
             let Some(lies) = self.tables.lies(message) else {
-                out.missing.push(Missing::Lies { message });
+                out.missing.push(CacheMiss::Lies { message });
                 continue;
             };
             for &lie in lies {

@@ -27,7 +27,7 @@ use self::symmetry::Symmetry;
 use crate::assumptions::{ASKED_FOR, AnyAssumptions, Budgets, Kind, Network, Ticks, Watched};
 use crate::choice::Intervention;
 use crate::intern::{Interner, Memo, scattered};
-use crate::model::{Model, Traits, Whole};
+use crate::model::{Model, SystemState, Traits};
 use crate::played::Runs;
 use crate::start::AnyStart;
 use crate::tables::{Input, MOST_OPS, Tables};
@@ -252,7 +252,7 @@ impl StateSpace {
         }
         let fixed = self.fixed();
         for &(id, to) in &start.traffic.under_way {
-            if let Some(message) = self.model.letter_in(&mut self.tables, run, id, to) {
+            if let Some(message) = self.model.envelope_in(&mut self.tables, run, id, to) {
                 self.rules.network.add(&mut state, fixed, message, &self.tables);
             }
         }
@@ -379,7 +379,7 @@ impl StateSpace {
         history.milestones.iter().map(|&milestone| self.tables.milestone(milestone)).collect()
     }
 
-    fn whole<'a>(&'a self, state: &'a [u32]) -> Whole<'a> {
-        Whole { locals: self.locals(state), milestones: self.milestones(state) }
+    fn whole<'a>(&'a self, state: &'a [u32]) -> SystemState<'a> {
+        SystemState { locals: self.locals(state), milestones: self.milestones(state) }
     }
 }

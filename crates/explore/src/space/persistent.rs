@@ -23,7 +23,7 @@
 use super::{Batch, StateSpace};
 use crate::assumptions::{Kind, Network, Watched};
 use crate::choice::Intervention;
-use crate::tables::{Input, Outcome};
+use crate::tables::{Input, Transition};
 
 /// So many steps are looked at before a candidate is given up.
 const MOST: usize = 1_000;
@@ -37,11 +37,11 @@ struct Candidate {
 }
 
 /// All that can happen without a candidate's deeds, and more.
-struct Free {
+struct Reachable {
     /// By place: states that the node can come to.
     locals: Vec<Vec<u32>>,
     /// By receiver: messages that can be under way.
-    letters: Vec<Vec<u32>>,
+    envelopes: Vec<Vec<u32>>,
     /// What a node may yet take, by its state.
     open: Vec<(usize, u32, Input)>,
     steps: usize,
@@ -109,8 +109,8 @@ impl StateSpace {
     fn doer(&self, deed: Intervention) -> Option<(usize, Input)> {
         let place = |node| self.tables.nodes.index(node);
         match deed {
-            Intervention::Deliver(letter) => {
-                Some((usize::from(self.tables.ends(letter).1), Input::Message(letter)))
+            Intervention::Deliver(envelope) => {
+                Some((usize::from(self.tables.ends(envelope).1), Input::Message(envelope)))
             }
             Intervention::Fire(node, timer) => Some((place(node)?, Input::Timer(timer))),
             Intervention::Call(node, number) => Some((place(node)?, Input::Op(number))),
@@ -161,8 +161,8 @@ impl StateSpace {
             }
         }
         // Who sees at once what is sent to it would be part of the deed.
-        let sees = |&letter: &u32| {
-            let to = usize::from(self.tables.ends(letter).1);
+        let sees = |&envelope: &u32| {
+            let to = usize::from(self.tables.ends(envelope).1);
             to < self.len() && self.tables.sees_at_once(to)
         };
         if sends.iter().any(sees) {
@@ -170,9 +170,9 @@ impl StateSpace {
         }
         let candidate = Candidate { place, inputs, sends };
         let (nodes, fixed) = (self.len(), self.fixed());
-        let mut free = Free {
+        let mut free = Reachable {
             locals: vec![Vec::new(); nodes],
-            letters: vec![Vec::new(); nodes],
+            envelopes: vec![Vec::new(); nodes],
             open: Vec::new(),
             steps: 0,
         };
@@ -180,11 +180,11 @@ impl StateSpace {
             self.come_to(&mut free, state, place, local);
         }
         let under_way =
-            state[fixed..].iter().all(|&letter| self.set_out(&mut free, &candidate, letter, true));
+            state[fixed..].iter().all(|&envelope| self.set_out(&mut free, &candidate, envelope, true));
         under_way && self.all_commutes(&mut free, &candidate, state)
     }
 
-    fn all_commutes(&mut self, free: &mut Free, candidate: &Candidate, state: &[u32]) -> bool {
+    fn all_commutes(&mut self, free: &mut Reachable, candidate: &Candidate, state: &[u32]) -> bool {
         while let Some((place, local, input)) = free.open.pop() {
             let is_own = place == candidate.place;
             // A client calls once the call before has its answer.
@@ -193,8 +193,8 @@ impl StateSpace {
             if is_own && (waits || candidate.inputs.contains(&input)) {
                 continue;
             }
-            if let Input::Message(letter) = input
-                && !self.takes(place, local, letter)
+            if let Input::Message(envelope) = input
+                && !self.takes(place, local, envelope)
             {
                 continue;
             }
@@ -214,8 +214,8 @@ impl StateSpace {
                 if !crashed && self.tables.about(after).is_within {
                     self.come_to(free, state, place, after);
                     for sent in 0..self.tables.sends(outcome).len() {
-                        let letter = self.tables.sends(outcome)[sent];
-                        if !self.set_out(free, candidate, letter, false) {
+                        let envelope = self.tables.sends(outcome)[sent];
+                        if !self.set_out(free, candidate, envelope, false) {
                             return false;
                         }
                     }
@@ -230,12 +230,13 @@ impl StateSpace {
     }
 
     /// A node can be in this state: there it may take whatever can be under way to it.
-    fn come_to(&mut self, free: &mut Free, state: &[u32], place: usize, local: u32) {
+    fn come_to(&mut self, free: &mut Reachable, state: &[u32], place: usize, local: u32) {
         if free.locals[place].contains(&local) {
             return;
         }
         free.locals[place].push(local);
-        free.open.extend(free.letters[place].iter().map(|&letter| (place, local, Input::Message(letter))));
+        free.open
+            .extend(free.envelopes[place].iter().map(|&envelope| (place, local, Input::Message(envelope))));
         if !self.is_spent(state, Kind::Timer) {
             let timers = self.tables.timers_set(local).iter();
             free.open.extend(timers.map(|&timer| (place, local, Input::Timer(timer))));
@@ -248,28 +249,36 @@ impl StateSpace {
     }
 
     /// A message can be under way. Tells whether that leaves the candidate as it is.
-    fn set_out(&mut self, free: &mut Free, candidate: &Candidate, letter: u32, is_there: bool) -> bool {
-        let to = usize::from(self.tables.ends(letter).1);
-        let is_taken = candidate.inputs.contains(&Input::Message(letter));
+    fn set_out(
+        &mut self,
+        free: &mut Reachable,
+        candidate: &Candidate,
+        envelope: u32,
+        is_there: bool,
+    ) -> bool {
+        let to = usize::from(self.tables.ends(envelope).1);
+        let is_taken = candidate.inputs.contains(&Input::Message(envelope));
         if self.rules.network == Network::InboxSet
-            && (candidate.sends.contains(&letter) || (is_taken && !is_there))
+            && (candidate.sends.contains(&envelope) || (is_taken && !is_there))
         {
             // Sent again while it waits, it is one; sent when it has been taken out, it comes once more.
             return false;
         }
         // Behind one that the candidate takes, it waits.
         let is_behind = |&input: &Input| match input {
-            Input::Message(first) => first != letter && self.tables.link(first) == self.tables.link(letter),
+            Input::Message(first) => {
+                first != envelope && self.tables.link(first) == self.tables.link(envelope)
+            }
             _ => false,
         };
         if self.rules.network == Network::Fifo && candidate.inputs.iter().any(is_behind) {
             return true;
         }
-        if to >= self.len() || free.letters[to].contains(&letter) {
+        if to >= self.len() || free.envelopes[to].contains(&envelope) {
             return true;
         }
-        free.letters[to].push(letter);
-        free.open.extend(free.locals[to].iter().map(|&local| (to, local, Input::Message(letter))));
+        free.envelopes[to].push(envelope);
+        free.open.extend(free.locals[to].iter().map(|&local| (to, local, Input::Message(envelope))));
         true
     }
 
@@ -280,8 +289,8 @@ impl StateSpace {
         let both = self.outcome(place, after_one, other);
         let turned = self.outcome(place, after_other, one);
         let (Some((end, then)), Some((turned_end, turned_then))) = (both, turned) else { return false };
-        let meets = |&letter: &u32| {
-            let link = self.tables.link(letter);
+        let meets = |&envelope: &u32| {
+            let link = self.tables.link(envelope);
             self.rules.network == Network::Fifo
                 && sent_other.iter().any(|&other| self.tables.link(other) == link)
         };
@@ -291,7 +300,7 @@ impl StateSpace {
     /// What becomes of a node that takes something, if it can, in the one way in which that comes out: and what it sends.
     fn outcome(&mut self, place: usize, local: u32, input: Input) -> Option<(u32, Vec<u32>)> {
         let can = match input {
-            Input::Message(letter) => self.takes(place, local, letter),
+            Input::Message(envelope) => self.takes(place, local, envelope),
             Input::Timer(timer) => self.tables.timers_set(local).contains(&timer),
             _ => false,
         };
@@ -299,7 +308,7 @@ impl StateSpace {
             return None;
         }
         let outcome = self.step(place, local, input);
-        let Outcome { local, replies, .. } = self.tables.outcome(outcome);
+        let Transition { local, replies, .. } = self.tables.outcome(outcome);
         let is_plain =
             self.tables.outcome(outcome).is_last && replies == 0 && self.tables.about(local).is_within;
         is_plain.then(|| (local, self.tables.sends(outcome).to_vec()))

@@ -1,10 +1,10 @@
 //! What may happen next in a state, and the states that this leads to.
 //!
 //! All of it is looked up, so that several threads can do so at once. What has not been worked out so far is noted
-//! ([`Missing`]); once it has been, the same is looked up again.
+//! ([`CacheMiss`]); once it has been, the same is looked up again.
 
-use super::batch::{Batch, Missing};
-use super::change::{Before, Cause, Trigger};
+use super::batch::{Batch, CacheMiss};
+use super::change::{Cause, SourceState, Trigger};
 use super::{BITS, StateSpace, TooBig};
 use crate::assumptions::{Kind, Network};
 use crate::choice::{Intervention, Move};
@@ -59,7 +59,7 @@ impl StateSpace {
     fn find(&self, state: &[u32], place: usize, input: Input, out: &mut Batch) -> Option<u32> {
         let found = self.tables.find(state[place], input);
         if found.is_none() {
-            out.missing.push(Missing::Step { place, local: state[place], input });
+            out.missing.push(CacheMiss::Step { place, local: state[place], input });
         }
         found
     }
@@ -70,7 +70,7 @@ impl StateSpace {
         let history = self.history_with(state[at], local);
         match history {
             Some(history) => (state[place], state[at]) = (local, history),
-            None => out.missing.push(Missing::History { history: state[at], local }),
+            None => out.missing.push(CacheMiss::History { history: state[at], local }),
         }
         history.is_some()
     }
@@ -88,7 +88,7 @@ impl StateSpace {
             match self.history_seen(state[at], by) {
                 Some(history) => state[at] = history,
                 None => {
-                    out.missing.push(Missing::Explanations { history: state[at], by });
+                    out.missing.push(CacheMiss::Explanations { history: state[at], by });
                     return false;
                 }
             }
@@ -166,7 +166,7 @@ impl StateSpace {
                     kept += 1;
                 }
                 Some(false) => {}
-                None => out.missing.push(Missing::Arrival { to, local: state[to], message }),
+                None => out.missing.push(CacheMiss::Arrival { to, local: state[to], message }),
             }
         }
         state.truncate(kept);
@@ -229,7 +229,7 @@ impl StateSpace {
         if self.is_endless { Err(TooBig(text.to_owned())) } else { Ok(()) }
     }
 
-    fn messages(&self, before: Before<'_>, out: &mut Batch) {
+    fn messages(&self, before: SourceState<'_>, out: &mut Batch) {
         let now = before.state;
         let network = &now[self.fixed()..];
         for (place, &message) in network.iter().enumerate() {
@@ -255,7 +255,7 @@ impl StateSpace {
         }
     }
 
-    fn timers(&self, before: Before<'_>, out: &mut Batch) {
+    fn timers(&self, before: SourceState<'_>, out: &mut Batch) {
         let now = before.state;
         if self.is_spent(now, Kind::Timer) {
             return;
@@ -314,7 +314,7 @@ impl StateSpace {
         out.give_back(next);
     }
 
-    fn calls(&self, before: Before<'_>, out: &mut Batch) {
+    fn calls(&self, before: SourceState<'_>, out: &mut Batch) {
         let now = before.state;
         let cause = Cause { is_call: true, ..Cause::default() };
         for client in 0..self.tables.calls.len() {

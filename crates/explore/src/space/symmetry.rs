@@ -25,9 +25,9 @@ const NONE: u32 = u32::MAX;
 
 /// What a number names.
 #[derive(Clone, Copy, Debug)]
-enum Thing {
+enum IdKind {
     Local,
-    Letter,
+    Envelope,
     History,
 }
 
@@ -169,15 +169,15 @@ impl StateSpace {
         symmetry.marks.resize(symmetry.members.len(), 0);
         let (nodes, fixed) = (self.len(), self.fixed());
         for &local in &state[..nodes] {
-            self.add_classes(symmetry, Thing::Local, local);
+            self.add_classes(symmetry, IdKind::Local, local);
         }
-        self.add_classes(symmetry, Thing::History, state[self.at_history()]);
-        for &letter in &state[fixed..] {
-            self.add_classes(symmetry, Thing::Letter, letter);
+        self.add_classes(symmetry, IdKind::History, state[self.at_history()]);
+        for &envelope in &state[fixed..] {
+            self.add_classes(symmetry, IdKind::Envelope, envelope);
         }
     }
 
-    fn add_classes(&mut self, symmetry: &mut Symmetry, thing: Thing, number: u32) {
+    fn add_classes(&mut self, symmetry: &mut Symmetry, thing: IdKind, number: u32) {
         let count = symmetry.members.len();
         let at = number as usize * count;
         if symmetry.classes[thing as usize].get(at).is_none_or(|&class| class == NONE) {
@@ -192,7 +192,7 @@ impl StateSpace {
     }
 
     /// Gives a pair of a thing and a member a class, and the same to all pairs that renamings make of it.
-    fn classify(&mut self, symmetry: &mut Symmetry, thing: Thing, number: u32, member: usize) {
+    fn classify(&mut self, symmetry: &mut Symmetry, thing: IdKind, number: u32, member: usize) {
         let count = symmetry.members.len();
         let is_new = |symmetry: &mut Symmetry, number: u32, member: usize| {
             let classes = &mut symmetry.classes[thing as usize];
@@ -226,7 +226,7 @@ impl StateSpace {
     }
 
     /// The number that a thing has after a change of places.
-    fn renamed(&mut self, symmetry: &mut Symmetry, thing: Thing, swap: usize, number: u32) -> u32 {
+    fn renamed(&mut self, symmetry: &mut Symmetry, thing: IdKind, swap: usize, number: u32) -> u32 {
         let known = symmetry.renamed[thing as usize][swap].get(number as usize);
         if let Some(&known) = known.filter(|&&known| known != NONE) {
             return known;
@@ -239,9 +239,9 @@ impl StateSpace {
             node => node,
         };
         let renamed = match thing {
-            Thing::Local => self.model.renamed_local(&mut self.tables, number, &names),
-            Thing::Letter => self.model.renamed_letter(&mut self.tables, number, &names),
-            Thing::History => {
+            IdKind::Local => self.model.renamed_local(&mut self.tables, number, &names),
+            IdKind::Envelope => self.model.renamed_envelope(&mut self.tables, number, &names),
+            IdKind::History => {
                 let history = &self.history[number as usize];
                 let (milestones, orders) = (history.milestones.clone(), history.orders);
                 let mut milestones: Vec<u32> = milestones
@@ -284,18 +284,18 @@ impl StateSpace {
                 place if place == two => one,
                 place => place,
             };
-            to[usize::from(there)] = self.renamed(symmetry, Thing::Local, swap, local);
+            to[usize::from(there)] = self.renamed(symmetry, IdKind::Local, swap, local);
         }
         let (at_history, at_cut) = (self.at_history(), self.at_cut());
-        to[at_history] = self.renamed(symmetry, Thing::History, swap, state[at_history]);
+        to[at_history] = self.renamed(symmetry, IdKind::History, swap, state[at_history]);
         to[at_cut] = self.swapped_cut(state[at_cut], one, two);
-        for &letter in &state[fixed..] {
-            let letter = self.renamed(symmetry, Thing::Letter, swap, letter);
-            to.push(letter);
+        for &envelope in &state[fixed..] {
+            let envelope = self.renamed(symmetry, IdKind::Envelope, swap, envelope);
+            to.push(envelope);
         }
         match self.rules.network {
             // What is on one link keeps its order.
-            Network::Fifo => to[fixed..].sort_by_key(|&letter| self.tables.link(letter)),
+            Network::Fifo => to[fixed..].sort_by_key(|&envelope| self.tables.link(envelope)),
             _ => to[fixed..].sort_unstable(),
         }
     }

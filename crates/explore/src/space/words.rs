@@ -20,8 +20,8 @@ impl StateSpace {
             Intervention::Drop(message) => self.of_message("lost: ", message),
             Intervention::Duplicate(message) => self.of_message("doubled: ", message),
             Intervention::Lie(message, lie) => {
-                let (from, to, label) = self.model.letter_words(message);
-                format!("{from} lies to {to}: {} instead of {label}", self.model.letter_words(lie).2)
+                let (from, to, label) = self.model.envelope_words(message);
+                format!("{from} lies to {to}: {} instead of {label}", self.model.envelope_words(lie).2)
             }
             Intervention::Fire(node, timer) => format!("{node}: {}", self.model.timer_words(timer)),
             Intervention::Call(client, number) => {
@@ -46,7 +46,7 @@ impl StateSpace {
     }
 
     fn of_message(&self, what: &str, message: u32) -> String {
-        let (from, to, label) = self.model.letter_words(message);
+        let (from, to, label) = self.model.envelope_words(message);
         format!("{what}{from} → {to}: {label}")
     }
 }

@@ -11,7 +11,7 @@ use lightcone_sim::time::Ns;
 
 /// What each node does is drawn from a seed, by what it is and what comes.
 #[derive(Debug)]
-struct Drawn {
+struct RandomProtocol {
     seed: u64,
     /// Nobody is told apart by its name.
     alike: bool,
@@ -20,13 +20,13 @@ struct Drawn {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Mind {
+struct RandomState {
     mood: u8,
     steps: u8,
     last: Option<NodeId>,
 }
 
-impl Drawn {
+impl RandomProtocol {
     /// A number drawn for these words.
     fn draw(&self, words: &[u64], below: u64) -> u64 {
         let mut word = self.seed;
@@ -43,7 +43,13 @@ impl Drawn {
         if self.alike { 7 } else { u64::from(node.number()) }
     }
 
-    fn go(&self, mind: &mut Mind, input: u64, from: Option<NodeId>, ctx: &mut Ctx<'_, Drawn>) {
+    fn go(
+        &self,
+        mind: &mut RandomState,
+        input: u64,
+        from: Option<NodeId>,
+        ctx: &mut Ctx<'_, RandomProtocol>,
+    ) {
         if mind.steps == self.steps {
             return;
         }
@@ -71,9 +77,9 @@ impl Drawn {
     }
 }
 
-impl Protocol for Drawn {
+impl Protocol for RandomProtocol {
     type Params = ();
-    type State = Mind;
+    type State = RandomState;
     type Stable = ();
     type Msg = u8;
     type Timer = ();
@@ -83,16 +89,21 @@ impl Protocol for Drawn {
     const TITLE: &'static str = "Drawn";
     const SUMMARY: &'static str = "Whatever comes of a seed";
 
-    fn new((): (), _: Nodes) -> Result<Drawn, String> {
-        Ok(Drawn { seed: 0, alike: false, steps: 3 })
+    fn new((): (), _: Nodes) -> Result<RandomProtocol, String> {
+        Ok(RandomProtocol { seed: 0, alike: false, steps: 3 })
     }
 
-    fn boot(&self, ctx: &mut Ctx<'_, Drawn>) -> Mind {
+    fn boot(&self, ctx: &mut Ctx<'_, RandomProtocol>) -> RandomState {
         ctx.set_timer((), Ns::ms(1), Ns::ms(9));
-        Mind::default()
+        RandomState::default()
     }
 
-    fn on(&self, mind: &mut Mind, event: Event<'_, Drawn>, ctx: &mut Ctx<'_, Drawn>) {
+    fn on(
+        &self,
+        mind: &mut RandomState,
+        event: Event<'_, RandomProtocol>,
+        ctx: &mut Ctx<'_, RandomProtocol>,
+    ) {
         match event {
             Event::Message { from, msg } => self.go(mind, u64::from(*msg), Some(from), ctx),
             Event::Timer(()) => self.go(mind, 8, None, ctx),
@@ -104,15 +115,15 @@ impl Protocol for Drawn {
 const FIRST: &str = "what came first";
 const AT_ONCE: &str = "at once";
 
-fn mood(local: &Local<Drawn>) -> u8 {
+fn mood(local: &Local<RandomProtocol>) -> u8 {
     local.state.as_ref().map_or(0, |mind| mind.mood)
 }
 
-impl Explored for Drawn {
+impl Explored for RandomProtocol {
     const PROPERTIES: &'static [&'static str] = &[FIRST, AT_ONCE];
     const LOOKS_AT_ALL: bool = true;
 
-    fn milestones(&self, me: NodeId, local: &Local<Drawn>) -> Vec<Milestone> {
+    fn milestones(&self, me: NodeId, local: &Local<RandomProtocol>) -> Vec<Milestone> {
         let Some(mind) = local.state.as_ref().filter(|mind| mind.mood == 3 && mind.steps == self.steps)
         else {
             return Vec::new();
@@ -121,17 +132,17 @@ impl Explored for Drawn {
         vec![Milestone { property: FIRST, about: 0, is, text: format!("{me} says {is}") }]
     }
 
-    fn always(&self, world: &World<'_, Drawn>) -> Result<(), Broken> {
+    fn always(&self, world: &World<'_, RandomProtocol>) -> Result<(), Broken> {
         let crowd = world.nodes.iter().filter(|(_, local)| mood(local) == 2).count();
         let text = || "Two are in mood 2.".to_owned();
         if crowd >= 2 { Err(Broken { property: AT_ONCE, text: text() }) } else { Ok(()) }
     }
 
-    fn may_end(&self, world: &World<'_, Drawn>) -> bool {
+    fn may_end(&self, world: &World<'_, RandomProtocol>) -> bool {
         self.draw(&[9], 2) == 0 || world.nodes.iter().all(|(_, local)| mood(local) != 1)
     }
 
-    fn looks_alike(&self, one: &Local<Drawn>, other: &Local<Drawn>) -> bool {
+    fn looks_alike(&self, one: &Local<RandomProtocol>, other: &Local<RandomProtocol>) -> bool {
         (mood(one) == 2) == (mood(other) == 2)
     }
 
@@ -139,7 +150,7 @@ impl Explored for Drawn {
         if self.alike { Ok(vec![nodes.iter().collect()]) } else { Err("each is drawn by its name") }
     }
 
-    fn renamed(&self, local: &Local<Drawn>, names: &Names<'_>) -> Local<Drawn> {
+    fn renamed(&self, local: &Local<RandomProtocol>, names: &Names<'_>) -> Local<RandomProtocol> {
         let mut renamed = local.clone();
         if let Some(mind) = &mut renamed.state {
             mind.last = mind.last.map(names);
@@ -148,7 +159,13 @@ impl Explored for Drawn {
     }
 }
 
-fn explored(drawn: Drawn, network: Network, budgets: Budgets, watched: &str, strategy: Strategy) -> Report {
+fn explored(
+    drawn: RandomProtocol,
+    network: Network,
+    budgets: Budgets,
+    watched: &str,
+    strategy: Strategy,
+) -> Report {
     let nodes = Nodes { servers: 3, clients: 0 };
     let watched = Watched::Only(watched.to_owned());
     let (ops, idle_waits, ticks, narrowed) = (Vec::new(), false, None, None);
@@ -171,7 +188,7 @@ fn compare(seeds: std::ops::Range<u64>, alike: bool, symmetry: bool, por: bool) 
             _ => Budgets::default(),
         };
         let watched = ["never stuck", FIRST, AT_ONCE][seed as usize / 20 % 3];
-        let drawn = || Drawn { seed, alike, steps: 2 };
+        let drawn = || RandomProtocol { seed, alike, steps: 2 };
         let plain = explored(drawn(), network, budgets, watched, Strategy::default());
         if !plain.finished && plain.found.is_none() {
             continue;

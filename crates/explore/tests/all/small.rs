@@ -1,8 +1,8 @@
 //! A system so small that its states can be counted by hand.
 
 use lightcone_explore::{
-    Assumptions, Budgets, Choice, Found, Intervention, Limits, Network, Progress, Report, Search, Space,
-    Watched, minimal,
+    Assumptions, Budgets, Choice, Counterexample, Intervention, Limits, Network, Progress, Report, Search,
+    Space, Watched, minimal,
 };
 use lightcone_sim::explored::{Explored, Milestone, World};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -309,7 +309,7 @@ fn a_story_that_went_astray_is_made_as_short_as_the_shortest() {
     for left_out in 0..short.path.len() {
         let mut path = short.path.clone();
         path.remove(left_out);
-        let broken = Found { path: path.clone(), ..short.clone() };
+        let broken = Counterexample { path: path.clone(), ..short.clone() };
         assert_eq!(minimal::shortened(search.space_mut(), &broken).path, path);
     }
 }

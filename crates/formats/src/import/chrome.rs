@@ -18,11 +18,11 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use self::ends::Bound;
-use self::flows::{Flows, Point, Role, Tie};
+use self::flows::{BindingPoint, Flows, Point, Role};
 use super::attributes::push_value;
 use super::json::Json;
 use super::lax::{id, text, us_as_ns};
-use super::{BadTrace, Detail, Event, Lanes, Outside, counted};
+use super::{BadTrace, Detail, Event, ExternalTrace, Lanes, counted};
 
 #[derive(Deserialize)]
 struct Entry {
@@ -96,7 +96,7 @@ struct Entries {
 }
 
 /// Reads a trace.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut entries) = (Json::new(text).allow_truncation(), Entries::default());
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
@@ -153,16 +153,16 @@ async fn with_flows(
     events: Vec<Event>,
     Flows { messages, backward, late }: Flows,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     let lanes = || Lanes { names: names.clone(), ..Lanes::default() };
     let mut whole = None;
     if !backward.is_empty() {
         let all = [&messages[..], &backward].concat();
-        whole = Outside::of_messages(lanes(), events.clone(), all, pause).await.ok();
+        whole = ExternalTrace::of_messages(lanes(), events.clone(), all, pause).await.ok();
     }
     let (mut trace, lost) = match whole {
         Some(trace) => (trace, late),
-        None => (Outside::of_messages(lanes(), events, messages, pause).await?, late + backward.len()),
+        None => (ExternalTrace::of_messages(lanes(), events, messages, pause).await?, late + backward.len()),
     };
     if lost > 0 {
         let flows = counted(lost, "flow was", "flows were");
@@ -248,7 +248,8 @@ impl Entries {
                 let Some(id) = flow_id(&entry) else { return };
                 let flow = format!("{} {} {id}", entry.cat, entry.name);
                 let (place, lane) = (self.points.len(), self.lane(&entry));
-                let tie = if phase == "f" && entry.bp != "e" { Tie::Next } else { Tie::Around };
+                let tie =
+                    if phase == "f" && entry.bp != "e" { BindingPoint::Next } else { BindingPoint::Around };
                 let role = Role::of(phase != "s", phase != "f");
                 self.points.push(Point { flow, place, at: ns(&entry.ts), lane, slice: None, role, tie });
             }

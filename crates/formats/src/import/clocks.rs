@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 
 use lightcone_sim::pauses;
 
-use super::{BadTrace, Event, Lanes, Outside};
+use super::{BadTrace, Event, ExternalTrace, Lanes};
 
 /// A vector clock as a file has it: lanes and their numbers.
 pub(super) type Clock = Vec<(u32, u64)>;
@@ -36,14 +36,14 @@ pub(super) enum Search {
     All,
 }
 
-impl Outside {
+impl ExternalTrace {
     /// A trace of events, each with its clock. Their order in the file means nothing.
     pub(super) async fn of_clocks(
         lanes: Lanes,
         events: Vec<(Event, Clock)>,
         pause: &impl AsyncFn(),
-    ) -> Result<Outside, BadTrace> {
-        let built = Outside::build(lanes.names, events, Search::First, pause).await;
+    ) -> Result<ExternalTrace, BadTrace> {
+        let built = ExternalTrace::build(lanes.names, events, Search::First, pause).await;
         built.map_err(|mut conflicts| conflicts.swap_remove(0).bad)
     }
 
@@ -53,7 +53,7 @@ impl Outside {
         events: Vec<(Event, Clock)>,
         search: Search,
         pause: &impl AsyncFn(),
-    ) -> Result<Outside, Vec<Conflict>> {
+    ) -> Result<ExternalTrace, Vec<Conflict>> {
         let mut conflicts = Vec::new();
         let mut lines: Vec<Vec<(u64, u32)>> = vec![Vec::new(); names.len()];
         for ((event, clock), number) in events.iter().zip(0..) {
@@ -113,7 +113,7 @@ impl Outside {
         let lines =
             lines.into_iter().map(|line| line.into_iter().map(|(_, event)| event).collect()).collect();
         let events = events.into_iter().map(|(event, _)| event).collect();
-        let mut trace = Outside { lanes: names, events, lines, places, ..Outside::default() };
+        let mut trace = ExternalTrace { lanes: names, events, lines, places, ..ExternalTrace::default() };
         trace.messages = trace.explain(&pasts, search, pause).await?;
         drop(pasts);
         // Clocks that agree have no circle.

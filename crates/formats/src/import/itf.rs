@@ -13,7 +13,7 @@ use super::json::Json;
 use super::lax::whole;
 use super::lenient::Contradictions;
 use super::states::{Behaviour, State, trace};
-use super::{BadTrace, Outside, tla};
+use super::{BadTrace, ExternalTrace, tla};
 
 /// What a trace has beside its states.
 #[derive(Default, Deserialize)]
@@ -38,7 +38,7 @@ pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut states) = (Json::new(text), Vec::new());
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();

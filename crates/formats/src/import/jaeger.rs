@@ -12,7 +12,7 @@ use super::attributes::{is_true, push};
 use super::json::Json;
 use super::lax::{or_default, text, us_as_ns};
 use super::spans::{Id, Processes, Span, UNKNOWN, trace};
-use super::{BadTrace, Outside};
+use super::{BadTrace, ExternalTrace};
 
 #[derive(Deserialize)]
 struct Trace {
@@ -133,7 +133,7 @@ impl JaegerSpan {
 }
 
 /// Reads traces.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut processes, mut spans) = (Json::new(text), Processes::default(), Vec::new());
     let unknown = processes.of_resource(UNKNOWN, |_| None);
     let mut each = |json: &mut Json<'_>| {

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
-use super::{BadTrace, Outside, not_json};
+use super::{BadTrace, ExternalTrace, not_json};
 
 /// So many bytes are read between two pauses.
 const PORTION: usize = 1 << 16;
@@ -52,7 +52,7 @@ impl Cuts {
     }
 
     /// The trace with a note on the cuts.
-    pub fn noted(self, mut trace: Outside) -> Outside {
+    pub fn noted(self, mut trace: ExternalTrace) -> ExternalTrace {
         match self.count {
             0 => {}
             1 => trace.note(cut_off(self.first_line)),

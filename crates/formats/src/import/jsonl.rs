@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::attributes::push_value;
 use super::json::Cuts;
-use super::{BadTrace, Detail, Event, Lanes, Outside, numbered};
+use super::{BadTrace, Detail, Event, ExternalTrace, Lanes, numbered};
 
 #[derive(Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
@@ -59,7 +59,7 @@ impl Span {
 }
 
 /// Reads JSON lines.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut lanes, mut events, mut messages) = (Lanes::default(), Vec::new(), Vec::new());
     let mut places: BTreeMap<String, u32> = BTreeMap::new();
     // Messages by the events that sent them, and those that have come to a node since its last event.
@@ -104,6 +104,6 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         places.insert(id, place);
     }
     cuts.check(events.len())?;
-    let trace = Outside::of_messages(lanes.named(&services), events, messages, pause).await?;
-    Ok(cuts.noted(Outside { details, ..trace }))
+    let trace = ExternalTrace::of_messages(lanes.named(&services), events, messages, pause).await?;
+    Ok(cuts.noted(ExternalTrace { details, ..trace }))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::clocks::{Clock, Conflict, Search};
-use super::{BadTrace, Event, Lanes, Outside};
+use super::{BadTrace, Event, ExternalTrace, Lanes};
 
 /// What becomes of events whose clocks contradict each other.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,14 +27,14 @@ impl Contradictions {
         lanes: Lanes,
         mut events: Vec<(Event, Clock)>,
         pause: &impl AsyncFn(),
-    ) -> Result<Outside, BadTrace> {
+    ) -> Result<ExternalTrace, BadTrace> {
         if self == Contradictions::Refused {
-            return Outside::of_clocks(lanes, events, pause).await;
+            return ExternalTrace::of_clocks(lanes, events, pause).await;
         }
         let mut out = BTreeSet::new();
         for _ in 0..ROUNDS {
             let conflicts =
-                match Outside::build(lanes.names.clone(), events.clone(), Search::All, pause).await {
+                match ExternalTrace::build(lanes.names.clone(), events.clone(), Search::All, pause).await {
                     Ok(mut trace) => {
                         trace.notes.extend(left_out(&out));
                         return Ok(trace);

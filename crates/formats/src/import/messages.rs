@@ -3,16 +3,16 @@
 use lightcone_sim::pauses;
 use lightcone_sim::vectors::Pasts;
 
-use super::{BadTrace, Event, Lanes, Outside};
+use super::{BadTrace, Event, ExternalTrace, Lanes};
 
-impl Outside {
+impl ExternalTrace {
     /// A trace of events, each lane's in order, and of messages from event to event.
     pub(super) async fn of_messages(
         lanes: Lanes,
         events: Vec<Event>,
         messages: Vec<(u32, u32)>,
         pause: &impl AsyncFn(),
-    ) -> Result<Outside, BadTrace> {
+    ) -> Result<ExternalTrace, BadTrace> {
         let mut lines = vec![Vec::new(); lanes.names.len()];
         let mut places = Vec::with_capacity(events.len());
         for (event, number) in events.iter().zip(0..) {
@@ -20,7 +20,8 @@ impl Outside {
             line.push(number);
             places.push(line.len() as u32);
         }
-        let mut trace = Outside { lanes: lanes.names, events, lines, places, messages, ..Outside::default() };
+        let mut trace =
+            ExternalTrace { lanes: lanes.names, events, lines, places, messages, ..ExternalTrace::default() };
         pause().await;
         trace.pasts = trace.follow(pause).await?;
         Ok(trace)

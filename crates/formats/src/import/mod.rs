@@ -1,6 +1,6 @@
 //! Imports logs of real systems and exported runs as worldlines, events and a happens-before relation.
 //!
-//! Whatever a file has, vector clocks, messages or states, becomes an [`Outside`]. A file that cannot be read, in which nothing
+//! Whatever a file has, vector clocks, messages or states, becomes an [`ExternalTrace`]. A file that cannot be read, in which nothing
 //! is found, or that contradicts itself, is refused with the line.
 
 mod attributes;
@@ -38,8 +38,11 @@ use lightcone_sim::vectors::Pasts;
 pub use self::foreign::foreign;
 pub use self::kind::Kind;
 pub use self::open::{MAX_LOG, Reading, open};
-pub use self::run::{Opened, opened, scenario, scenario_with_pauses};
+pub use self::run::{ImportedRun, opened, scenario, scenario_with_pauses};
 pub use self::shiviz::{Parser, Recorded, unread};
+
+#[doc(hidden)]
+pub use crate::compat::import::*;
 
 /// Why a trace could not be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +80,7 @@ impl std::error::Error for BadTrace {}
 /// What happened on one line, as a file has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// On whose line: a place in [`Outside::lanes`].
+    /// On whose line: a place in [`ExternalTrace::lanes`].
     pub lane: u32,
     /// What happened.
     pub label: String,
@@ -103,7 +106,7 @@ struct Detail {
 
 /// A trace from outside.
 #[derive(Clone, Debug, Default)]
-pub struct Outside {
+pub struct ExternalTrace {
     lanes: Vec<String>,
     events: Vec<Event>,
     /// The events of each lane in order.
@@ -121,7 +124,7 @@ pub struct Outside {
     notes: Vec<String>,
 }
 
-impl Outside {
+impl ExternalTrace {
     /// What the trace is about, where it says so: the assertion that failed, or the property that is violated at its end.
     pub fn about(&self) -> Option<&str> {
         self.about.as_deref()
@@ -155,7 +158,7 @@ impl Outside {
         &self.events
     }
 
-    /// The events of a lane in order, as places in [`Outside::events`].
+    /// The events of a lane in order, as places in [`ExternalTrace::events`].
     pub fn lane(&self, lane: u32) -> &[u32] {
         self.lines.get(lane as usize).map_or(&[], Vec::as_slice)
     }

@@ -44,10 +44,10 @@ impl Reading {
         Reading { how, contradictions: Contradictions::Refused, size: 0 }
     }
 
-    /// The same, which leaves out events whose clocks contradict others, where it would refuse the file. [`Outside::notes`] names
+    /// The same, which leaves out events whose clocks contradict others, where it would refuse the file. [`ExternalTrace::notes`] names
     /// their lines.
     ///
-    /// [`Outside::notes`]: super::Outside::notes
+    /// [`ExternalTrace::notes`]: super::ExternalTrace::notes
     pub fn without_contradictions(self) -> Reading {
         Reading { contradictions: Contradictions::LeftOut, ..self }
     }

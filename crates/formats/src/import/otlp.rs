@@ -18,7 +18,7 @@ use super::json::Json;
 use super::kind::has_key;
 use super::lax::{or_default, text, whole};
 use super::spans::{Id, Processes, Span, trace};
-use super::{BadTrace, Outside, counted, not_json};
+use super::{BadTrace, ExternalTrace, counted, not_json};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -173,7 +173,7 @@ struct Link {
 pub(super) const LISTS: [&str; 3] = ["resourceSpans", "resource_spans", "batches"];
 
 /// Reads spans.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut spans) = (Json::new(text), Spans::default());
     let has_list = LISTS[..2].iter().any(|list| has_key(text, list));
     let is_console = !has_list && console::is_console(|key| has_key(text, key));

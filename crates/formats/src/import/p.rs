@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::json::Json;
 use super::lax::whole;
 use super::lenient::Contradictions;
-use super::{BadTrace, Event, Lanes, Outside};
+use super::{BadTrace, Event, ExternalTrace, Lanes};
 
 #[derive(Deserialize)]
 struct Step {
@@ -32,7 +32,7 @@ pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
-) -> Result<Vec<Outside>, BadTrace> {
+) -> Result<Vec<ExternalTrace>, BadTrace> {
     let (mut json, mut traces) = (Json::new(text), Vec::new());
     let mut inner = json.clone();
     if inner.takes(b'[') && inner.begins(b'[') {
@@ -53,7 +53,7 @@ async fn schedule(
     json: &mut Json<'_>,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     let (mut lanes, mut events, mut about) = (Lanes::default(), Vec::new(), None);
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
@@ -88,5 +88,5 @@ async fn schedule(
     }
     json.cuts.check(events.len())?;
     let trace = contradictions.trace(lanes, events, pause).await?;
-    Ok(json.cuts.noted(Outside { about, ..trace }))
+    Ok(json.cuts.noted(ExternalTrace { about, ..trace }))
 }

@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use super::json::Cuts;
 use super::lenient::Contradictions;
-use super::{BadTrace, Event, Lanes, Outside, numbered};
+use super::{BadTrace, Event, ExternalTrace, Lanes, numbered};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -39,7 +39,7 @@ pub(super) async fn read(
     text: &str,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     let (mut lanes, mut events, mut cuts) = (Lanes::default(), Vec::new(), Cuts::default());
     for (line, step) in numbered(text) {
         pauses::after(line as usize, pause).await;

@@ -8,13 +8,13 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::validate::{BadScenario, MAX_TEXT};
 use serde_json::{Map, Value};
 
-use super::{BadTrace, Outside};
+use super::{BadTrace, ExternalTrace};
 use crate::text::exact_time;
 
 /// A trace as a run, and what its reader is to know.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Opened {
+pub struct ImportedRun {
     /// The scenario that opens it.
     pub scenario: Scenario,
     /// What was guessed, moved or left out, one sentence each without a full stop.
@@ -26,13 +26,13 @@ pub struct Opened {
 }
 
 /// The scenario that opens a trace as a run like any other. `title` is what the trace is called: its file's name.
-pub fn scenario(trace: &Outside, title: &str) -> Result<Scenario, BadTrace> {
+pub fn scenario(trace: &ExternalTrace, title: &str) -> Result<Scenario, BadTrace> {
     pauses::at_once(scenario_with_pauses(trace, title, &pauses::none))
 }
 
 /// The same, a portion at a time.
 pub async fn scenario_with_pauses(
-    trace: &Outside,
+    trace: &ExternalTrace,
     title: &str,
     pause: &impl AsyncFn(),
 ) -> Result<Scenario, BadTrace> {
@@ -40,7 +40,11 @@ pub async fn scenario_with_pauses(
 }
 
 /// The same, with what its reader is to know. What the trace is about stands at its last event, as a note.
-pub async fn opened(trace: &Outside, title: &str, pause: &impl AsyncFn()) -> Result<Opened, BadTrace> {
+pub async fn opened(
+    trace: &ExternalTrace,
+    title: &str,
+    pause: &impl AsyncFn(),
+) -> Result<ImportedRun, BadTrace> {
     let recording = recording(trace, pause).await.map_err(|bad| BadTrace::new(None, bad.to_string()))?;
     let (recording, moved) = recording;
     // A violation stands at the last event, where a log opens anyway.
@@ -61,11 +65,11 @@ pub async fn opened(trace: &Outside, title: &str, pause: &impl AsyncFn()) -> Res
     }
     let scale = || ("scale".to_owned(), Value::from("true"));
     let view = trace.details.iter().any(|detail| detail.lasted.is_some()).then(scale).into_iter().collect();
-    Ok(Opened { scenario, notes, view, notable })
+    Ok(ImportedRun { scenario, notes, view, notable })
 }
 
 /// The note on events whose time is before that of an earlier event of their host. Spans have a note of their own.
-fn steps_back(trace: &Outside) -> Option<String> {
+fn steps_back(trace: &ExternalTrace) -> Option<String> {
     if !trace.details.is_empty() || !trace.is_timed() {
         return None;
     }
@@ -85,7 +89,7 @@ fn steps_back(trace: &Outside) -> Option<String> {
 }
 
 /// Which clocks were set forward, so that nothing is heard before it was said.
-fn clocks(trace: &Outside, moved: &[Ns]) -> Option<String> {
+fn clocks(trace: &ExternalTrace, moved: &[Ns]) -> Option<String> {
     /// So many are named.
     const NAMED: usize = 5;
     let all = || trace.lanes.iter().zip(moved).filter(|&(_, &by)| by > Ns::ZERO);
@@ -116,7 +120,10 @@ fn rounded(time: Ns) -> Ns {
     Ns(time.0.saturating_add(step / 2) / step * step)
 }
 
-async fn recording(trace: &Outside, pause: &impl AsyncFn()) -> Result<(Recording, Vec<Ns>), BadScenario> {
+async fn recording(
+    trace: &ExternalTrace,
+    pause: &impl AsyncFn(),
+) -> Result<(Recording, Vec<Ns>), BadScenario> {
     // As in the file, but each lane in its own order.
     let mut lines: Vec<_> = trace.lines.iter().map(|line| line.iter()).collect();
     let order: Vec<u32> =

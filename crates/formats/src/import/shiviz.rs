@@ -12,7 +12,7 @@ use super::clocks::Clock;
 use super::json::cut_off;
 use super::lenient::Contradictions;
 use super::pattern::{DELIMITER, KNOWN, of_json_line, regex};
-use super::{BadTrace, Event, Lanes, Outside, foreign};
+use super::{BadTrace, Event, ExternalTrace, Lanes, foreign};
 
 /// How many lines of a log a guess is tried on. (Events take a line or two.)
 const SAMPLE: usize = 400;
@@ -77,7 +77,7 @@ pub struct Recorded {
     /// What the log calls it.
     pub name: Option<String>,
     /// What happened.
-    pub trace: Outside,
+    pub trace: ExternalTrace,
     /// Lines that hold something, but no event, by number.
     pub unread: Vec<u32>,
 }
@@ -186,14 +186,14 @@ impl Pieces {
 }
 
 /// Where one execution ends and the next, which has this name, begins.
-struct Parting {
+struct Separator {
     from: usize,
     to: usize,
     name: Option<String>,
 }
 
 impl Parser {
-    fn parting(&self, text: &str, from: usize) -> Option<Parting> {
+    fn parting(&self, text: &str, from: usize) -> Option<Separator> {
         let delimiter = self.delimiter.as_ref()?;
         // To look for a few letters is quick.
         if self.is_guessed && !text[from..].contains("=== ") {
@@ -202,7 +202,7 @@ impl Parser {
         let found = delimiter.captures_at(text, from)?;
         let whole = found.get(0).filter(|whole| !whole.is_empty())?;
         let name = found.name("trace").map(|name| name.as_str().trim().to_owned());
-        Some(Parting { from: whole.start(), to: whole.end(), name })
+        Some(Separator { from: whole.start(), to: whole.end(), name })
     }
 }
 

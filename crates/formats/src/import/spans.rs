@@ -16,7 +16,7 @@ use lightcone_sim::pauses;
 
 pub(super) use self::processes::Processes;
 use super::attributes::push;
-use super::{BadTrace, Detail, Event, Outside, counted};
+use super::{BadTrace, Detail, Event, ExternalTrace, counted};
 
 /// The service of a span that names none.
 pub(super) const UNKNOWN: &str = "unknown";
@@ -151,7 +151,7 @@ pub(super) async fn trace(
     processes: &Processes,
     mut spans: Vec<Span>,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     let mut all_notes = Vec::new();
     merge::merge(&mut spans, processes, &mut all_notes);
     pause().await;
@@ -194,7 +194,7 @@ pub(super) async fn trace(
     let details = spans.iter_mut().zip(parents).zip(0..).map(detail).collect();
     let event = |span: Span| Event { lane: span.lane, label: span.name, at: span.at, line: span.line };
     let mut trace =
-        Outside::of_messages(lanes, spans.into_iter().map(event).collect(), messages, pause).await?;
+        ExternalTrace::of_messages(lanes, spans.into_iter().map(event).collect(), messages, pause).await?;
     trace.details = details;
     trace.notes = all_notes;
     Ok(trace)

@@ -16,7 +16,7 @@ use self::label::label;
 use super::clocks::Clock;
 use super::lenient::Contradictions;
 use super::tla::Value;
-use super::{BadTrace, Event, Lanes, Outside, counted};
+use super::{BadTrace, Event, ExternalTrace, Lanes, counted};
 
 /// A state, and the step that led to it.
 #[derive(Default)]
@@ -47,13 +47,13 @@ pub(super) async fn trace(
     Behaviour { states, about, back_to }: Behaviour,
     contradictions: Contradictions,
     pause: &impl AsyncFn(),
-) -> Result<Outside, BadTrace> {
+) -> Result<ExternalTrace, BadTrace> {
     if states.is_empty() {
         return Err(BadTrace::new(None, "there is no state in this trace"));
     }
     let mut notes = Vec::new();
     let (mut trace, firsts) = match clocked(&states, &mut notes) {
-        Some(Clocked { lanes, events, firsts }) => {
+        Some(ClockedEvents { lanes, events, firsts }) => {
             (contradictions.trace(lanes, events, pause).await?, firsts)
         }
         None => steps(&with_nodes(states), pause).await?,
@@ -62,14 +62,14 @@ pub(super) async fn trace(
     // The step out of the state to which the trace returns is the first that repeats.
     let repeated = back_to.and_then(|state| firsts.get(state.checked_add(1)?).copied());
     trace.repeats_from = repeated.filter(|&event| (event as usize) < trace.events.len());
-    Ok(Outside { about, ..trace })
+    Ok(ExternalTrace { about, ..trace })
 }
 
 /// An event for each node that a step changes. Also returns how many events come before the step to each state.
 async fn steps(
     (states, nodes): &(Vec<State>, Vec<String>),
     pause: &impl AsyncFn(),
-) -> Result<(Outside, Vec<u32>), BadTrace> {
+) -> Result<(ExternalTrace, Vec<u32>), BadTrace> {
     let (mut lanes, mut events, mut messages, mut firsts) =
         (Lanes::default(), Vec::new(), Vec::new(), vec![0]);
     for node in nodes {
@@ -109,12 +109,12 @@ async fn steps(
             sent.entry(message).or_default().push_back(first + from as u32);
         }
     }
-    Ok((Outside::of_messages(lanes, events, messages, pause).await?, firsts))
+    Ok((ExternalTrace::of_messages(lanes, events, messages, pause).await?, firsts))
 }
 
 /// The events of a trace that was made for ShiViz.
 #[derive(Default)]
-struct Clocked {
+struct ClockedEvents {
     lanes: Lanes,
     events: Vec<(Event, Clock)>,
     /// How many events come before the step to each state.
@@ -122,8 +122,8 @@ struct Clocked {
 }
 
 /// Reads the variables `Host` and `Clock`, if the states have them.
-fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<Clocked> {
-    let (mut all, mut last, mut idle) = (Clocked::default(), None, Vec::new());
+fn clocked(states: &[State], notes: &mut Vec<String>) -> Option<ClockedEvents> {
+    let (mut all, mut last, mut idle) = (ClockedEvents::default(), None, Vec::new());
     for (place, state) in states.iter().enumerate() {
         all.firsts.push(all.events.len() as u32);
         let stamp = stamp(state);

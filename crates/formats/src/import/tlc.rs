@@ -35,7 +35,7 @@ pub(super) fn has_state(text: &str) -> bool {
 
 /// One error trace.
 #[derive(Default)]
-struct Named {
+struct ErrorTrace {
     name: Option<String>,
     behaviour: Behaviour,
 }
@@ -48,9 +48,9 @@ const KEPT_PER_BYTE: usize = 100;
 #[derive(Default)]
 struct Output {
     /// With `-continue` or `-simulate`, TLC prints several.
-    behaviours: Vec<Named>,
+    behaviours: Vec<ErrorTrace>,
     /// The name and the error of the behaviour whose first state is still to come.
-    next: Named,
+    next: ErrorTrace,
     /// The variable that is being read: its name and its lines so far.
     variable: Option<(String, String)>,
     /// About how many bytes each variable of the behaviour takes, their sum, and that sum over all states.
@@ -110,7 +110,7 @@ impl Output {
             self.behaviours.push(std::mem::take(&mut self.next));
             (self.sizes, self.state_size) = (BTreeMap::new(), 0);
         }
-        if let Some(Named { behaviour, .. }) = self.behaviours.last_mut() {
+        if let Some(ErrorTrace { behaviour, .. }) = self.behaviours.last_mut() {
             let variables = behaviour.states.last().map(|state| state.variables.clone()).unwrap_or_default();
             behaviour.states.push(State { action: action.to_owned(), variables, line });
             self.kept = self.kept.saturating_add(self.state_size);
@@ -143,7 +143,7 @@ impl Output {
     /// Notes how an infinite behaviour goes on after its last state.
     fn end_behaviour(&mut self, how: &str, back_to: Option<u32>) {
         self.end_state();
-        if let Some(Named { behaviour, .. }) = self.behaviours.last_mut() {
+        if let Some(ErrorTrace { behaviour, .. }) = self.behaviours.last_mut() {
             behaviour.back_to = back_to.and_then(|state| (state as usize).checked_sub(1));
             match &mut behaviour.about {
                 Some(about) => about.extend([" ", how, "."]),
@@ -177,7 +177,7 @@ pub(super) async fn read(
     };
     last.behaviour.about = last.behaviour.about.take().or(output.next.behaviour.about);
     let mut executions = Vec::new();
-    for Named { name, behaviour } in output.behaviours {
+    for ErrorTrace { name, behaviour } in output.behaviours {
         let trace = trace(behaviour, contradictions, pause).await?;
         executions.push(Recorded { name, trace, unread: Vec::new() });
     }

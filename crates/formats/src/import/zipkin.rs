@@ -12,7 +12,7 @@ use super::attributes::{push, push_value};
 use super::json::Json;
 use super::lax::{or_default, text, us_as_ns};
 use super::spans::{Id, Processes, Span, UNKNOWN, trace};
-use super::{BadTrace, Outside};
+use super::{BadTrace, ExternalTrace};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -100,7 +100,7 @@ enum Entry {
 }
 
 /// Reads spans.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut json, mut processes, mut spans) = (Json::new(text), Processes::with_gaps(), Vec::new());
     let mut each = |json: &mut Json<'_>| {
         let line = json.line();
@@ -134,7 +134,7 @@ fn ns(us: &Value) -> Option<u64> {
 }
 
 /// The part of a span that one service recorded.
-struct Half<'a> {
+struct SpanHalf<'a> {
     endpoint: &'a Endpoint,
     at: Option<u64>,
     lasted: Option<u64>,
@@ -148,13 +148,13 @@ impl ZipkinSpan {
         ns(&self.annotations.iter().find(|annotation| annotation.value == value)?.timestamp)
     }
 
-    fn halves(&self) -> Vec<Half<'_>> {
+    fn halves(&self) -> Vec<SpanHalf<'_>> {
         // The first version: the client sends and receives, the server receives and sends.
         let side = |begin: &str, end: &str| {
             let annotation = self.annotations.iter().find(|annotation| annotation.value == begin)?;
             let at = ns(&annotation.timestamp);
             let lasted = self.time_of(end).zip(at).and_then(|(end, at)| end.checked_sub(at));
-            Some(Half {
+            Some(SpanHalf {
                 endpoint: annotation.endpoint.named()?,
                 at,
                 lasted,
@@ -162,14 +162,14 @@ impl ZipkinSpan {
                 is_fragment: false,
             })
         };
-        let mut halves: Vec<Half<'_>> = side("cs", "cr").into_iter().chain(side("sr", "ss")).collect();
+        let mut halves: Vec<SpanHalf<'_>> = side("cs", "cr").into_iter().chain(side("sr", "ss")).collect();
         if halves.is_empty() {
             // The tags `ca`, `sa` and `ma` name the other side.
             let tags = self.binary_annotations.iter().filter(|tag| !matches!(&*tag.key, "ca" | "sa" | "ma"));
             let annotated =
                 || self.annotations.iter().chain(tags).find_map(|annotation| annotation.endpoint.named());
             let first = || self.annotations.iter().filter_map(|annotation| ns(&annotation.timestamp)).min();
-            halves.push(Half {
+            halves.push(SpanHalf {
                 endpoint: self.local_endpoint.named().or_else(annotated).unwrap_or(&self.local_endpoint),
                 is_fragment: ns(&self.timestamp).is_none_or(|ns| ns == 0),
                 at: ns(&self.timestamp).or_else(first),
@@ -198,7 +198,7 @@ fn take(span: &ZipkinSpan, line: u32, processes: &mut Processes, spans: &mut Vec
     // The tag `error` is there only where something went wrong, whatever it says.
     let failed =
         span.tags.contains_key("error") || span.binary_annotations.iter().any(|tag| tag.key == "error");
-    for Half { endpoint, at, lasted, is_server, is_fragment } in span.halves() {
+    for SpanHalf { endpoint, at, lasted, is_server, is_fragment } in span.halves() {
         spans.push(Span {
             lane: processes.place(endpoint.parts(is_server)),
             at,

@@ -15,6 +15,9 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 
+#[doc(hidden)]
+pub use crate::compat::picture::*;
+
 /// The least distance between lanes, in px, so that words lie over nothing else.
 const LANE_GAP_PX: f64 = 76.0;
 /// The same on paper, where room is scarce.
@@ -116,7 +119,7 @@ impl Picture {
     }
 
     /// Gives everything its place, once for all moments.
-    pub fn lay(&self, session: &dyn Session) -> Laid {
+    pub fn lay(&self, session: &dyn Session) -> PictureLayout {
         let mut view = self.view.clone();
         let gap = if matches!(self.size, Size::Column | Size::Page) { PAPER_GAP_PX } else { LANE_GAP_PX };
         view.lane_gap_px = view.lane_gap_px.max(gap);
@@ -147,13 +150,13 @@ impl Picture {
         let until = session.trace().reached().max(session.scenario().until);
         let first = self.from.map_or(Key::START, Key::end_of);
         let last = Key::end_of(self.to.map_or(until, |to| to.min(until)));
-        Laid { layout, part, sheet, theme: self.theme, ends: (first, last) }
+        PictureLayout { layout, part, sheet, theme: self.theme, ends: (first, last) }
     }
 }
 
 /// A picture of one run in which everything has its place. It can be drawn at any moment of that run, always of one size.
 #[derive(Debug)]
-pub struct Laid {
+pub struct PictureLayout {
     layout: Layout,
     /// What is seen of the time axis, in px of the body.
     part: (f64, f64),
@@ -163,7 +166,7 @@ pub struct Laid {
     ends: (Key, Key),
 }
 
-impl Laid {
+impl PictureLayout {
     /// The picture at a moment: what comes later is faint. It is a complete SVG document.
     pub fn svg(&self, session: &dyn Session, now: Key) -> String {
         svg_on(&self.scene(session, now), self.theme, self.part, self.sheet)

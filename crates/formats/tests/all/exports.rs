@@ -16,7 +16,7 @@ use std::path::Path;
 use crate::common::{default, everything, run};
 use crate::flows::flows;
 use lightcone_formats::export::{Format, export};
-use lightcone_formats::import::{self, BadTrace, Kind, Outside};
+use lightcone_formats::import::{self, BadTrace, ExternalTrace, Kind};
 use lightcone_formats::picture::Picture;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
@@ -31,12 +31,12 @@ const RUNS: u64 = 200;
 const EVENTS: u64 = 150;
 
 /// What a file of one execution holds.
-fn trace(kind: Kind, text: &str) -> Result<Outside, BadTrace> {
+fn trace(kind: Kind, text: &str) -> Result<ExternalTrace, BadTrace> {
     import::open(kind, text, None).map(|mut executions| executions.remove(0).trace)
 }
 
 /// Reads a text as what it is; `None`: the format says too little.
-fn read_back(format: Format, text: &str) -> Option<Result<Outside, BadTrace>> {
+fn read_back(format: Format, text: &str) -> Option<Result<ExternalTrace, BadTrace>> {
     match format {
         Format::ShiViz => Some(trace(Kind::ShiViz, text)),
         Format::Otlp => Some(trace(Kind::Otlp, text)),
@@ -47,7 +47,7 @@ fn read_back(format: Format, text: &str) -> Option<Result<Outside, BadTrace>> {
 }
 
 /// What differs between the past of every event here and in the run, if anything does.
-fn difference(session: &dyn Session, until: Ns, outside: &Outside) -> Option<String> {
+fn difference(session: &dyn Session, until: Ns, outside: &ExternalTrace) -> Option<String> {
     let trace = session.trace();
     let names = outside.lanes().iter().zip(0..);
     // `Ada (A)` is A.
@@ -163,7 +163,7 @@ fn the_messages_of_a_shiviz_log_are_found_again_in_its_clocks() {
     let outside = trace(Kind::ShiViz, &log).expect("a log");
     let by_hand = trace(Kind::Jsonl, &export(session.as_ref(), Format::Jsonl, until)).expect("lines");
     assert!(!outside.messages().is_empty() && outside.messages().len() <= by_hand.messages().len());
-    let sent = |trace: &Outside, &(from, to): &(u32, u32)| {
+    let sent = |trace: &ExternalTrace, &(from, to): &(u32, u32)| {
         [from, to].map(|event| trace.lanes()[trace.events()[event as usize].lane as usize].clone())
     };
     let real: Vec<[String; 2]> = by_hand.messages().iter().map(|message| sent(&by_hand, message)).collect();

@@ -8,7 +8,7 @@ mod spans;
 mod states;
 
 use lightcone_formats::export::{Format, export};
-use lightcone_formats::import::{self, Kind, Opened, Outside, Reading};
+use lightcone_formats::import::{self, ExternalTrace, ImportedRun, Kind, Reading};
 use lightcone_sim::pauses;
 use lightcone_sim::recorded::ENTRY;
 use lightcone_sim::scenario::Action;
@@ -17,23 +17,23 @@ use lightcone_sim::session::Session;
 use crate::flows::flows;
 
 /// Opens a file of any kind, and returns its contents.
-fn read(text: &str) -> Result<Outside, String> {
+fn read(text: &str) -> Result<ExternalTrace, String> {
     let text = lightcone_decode::text(text.as_bytes()).map_err(|why| why.to_string())?.text;
     let kind = Kind::of(&text).ok_or("of no kind")?;
     let read = import::open(kind, &text, None).map_err(|bad| bad.to_string())?;
     read.into_iter().next().map(|recorded| recorded.trace).ok_or("nothing".to_owned())
 }
 
-fn trace(text: &str) -> Outside {
+fn trace(text: &str) -> ExternalTrace {
     read(text).unwrap_or_else(|why| panic!("{why}: {text}"))
 }
 
-fn opened(trace: &Outside) -> Opened {
+fn opened(trace: &ExternalTrace) -> ImportedRun {
     pauses::at_once(import::opened(trace, "a file", &pauses::none)).expect("a run")
 }
 
 /// The run of a trace, to its end.
-fn run(trace: &Outside) -> Box<dyn Session> {
+fn run(trace: &ExternalTrace) -> Box<dyn Session> {
     let scenario = opened(trace).scenario;
     let until = scenario.until;
     let mut run = (ENTRY.start)(scenario).expect("a valid scenario");
@@ -42,24 +42,24 @@ fn run(trace: &Outside) -> Box<dyn Session> {
 }
 
 /// Events, hosts and messages.
-fn extent(trace: &Outside) -> (usize, usize, usize) {
+fn extent(trace: &ExternalTrace) -> (usize, usize, usize) {
     (trace.events().len(), trace.lanes().len(), trace.messages().len())
 }
 
 /// `host: event`
-fn lines(trace: &Outside) -> Vec<String> {
+fn lines(trace: &ExternalTrace) -> Vec<String> {
     let line = |event: &import::Event| format!("{}: {}", trace.lanes()[event.lane as usize], event.label);
     trace.events().iter().map(line).collect()
 }
 
 /// `sender's label > receiver's label`
-fn arrows(trace: &Outside) -> Vec<String> {
+fn arrows(trace: &ExternalTrace) -> Vec<String> {
     let label = |event: u32| &trace.events()[event as usize].label;
     trace.messages().iter().map(|&(from, to)| format!("{} > {}", label(from), label(to))).collect()
 }
 
 /// The length in ns of the span with this label, whether it failed, and its attributes without its own id.
-fn details(trace: &Outside, label: &str) -> (Option<u64>, bool, String) {
+fn details(trace: &ExternalTrace, label: &str) -> (Option<u64>, bool, String) {
     let run = run(trace);
     let event = run.trace().order().iter().find(|&&event| run.words(event) == Some(label)).expect(label);
     let span = run.span(*event);
@@ -292,7 +292,7 @@ fn a_call_of_zipkin_has_two_halves_under_one_number() {
         span("3", "2", 16, "store", ""),
     ];
     let new = trace(&format!("[{}]", list.join(",")));
-    let from = |trace: &Outside| {
+    let from = |trace: &ExternalTrace| {
         let lane = |event: u32| trace.lanes()[trace.events()[event as usize].lane as usize].clone();
         trace.messages().iter().map(|&(from, to)| format!("{} {}", lane(from), lane(to))).collect::<Vec<_>>()
     };

@@ -1,8 +1,8 @@
 //! The logs of Maelstrom's nodes open as a run, whichever library wrote them.
 
-use lightcone_formats::import::{self, Kind, Outside};
+use lightcone_formats::import::{self, ExternalTrace, Kind};
 
-fn open(text: &str) -> Outside {
+fn open(text: &str) -> ExternalTrace {
     assert_eq!(Kind::of(text), Some(Kind::Maelstrom));
     let trace = import::open(Kind::Maelstrom, text, None).unwrap().remove(0).trace;
     import::scenario(&trace, "logs").unwrap();
@@ -10,7 +10,7 @@ fn open(text: &str) -> Outside {
 }
 
 /// Each arrow as `sender > the receiver's words`.
-fn arrows(trace: &Outside) -> Vec<String> {
+fn arrows(trace: &ExternalTrace) -> Vec<String> {
     let arrow = |&(from, to): &(u32, u32)| {
         let [from, to] = [from, to].map(|event| &trace.events()[event as usize]);
         format!("{} > {}: {}", trace.lanes()[from.lane as usize], trace.lanes()[to.lane as usize], to.label)

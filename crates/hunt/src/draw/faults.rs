@@ -8,7 +8,7 @@ use lightcone_sim::order::Key;
 use lightcone_sim::promise::{Hazard, Hazards};
 use lightcone_sim::scenario::fill_op;
 use lightcone_sim::scenario::{Action, Entry, How, Latency, Scenario};
-use lightcone_sim::session::PendingWhat;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Trace;
 
@@ -270,8 +270,8 @@ impl<'a> Aim<'a> {
     fn fire(&mut self, at: Ns) -> Option<Action> {
         let timers = self.parent.session.pending(Key::end_of(at)).into_iter().filter_map(|pending| {
             match pending.what {
-                PendingWhat::Timer(timer) => Some(timer),
-                PendingWhat::Message { .. } => None,
+                PendingItem::Timer(timer) => Some(timer),
+                PendingItem::Message { .. } => None,
             }
         });
         self.dice.pick(&timers.collect::<Vec<_>>()).map(|&timer| Action::Fire { timer })

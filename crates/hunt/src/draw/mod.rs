@@ -25,7 +25,7 @@ const LOOK_AHEAD: Ns = Ns::ms(500);
 
 /// Why a moment matters.
 #[derive(Clone, Copy, Debug)]
-enum Occasion {
+enum MomentKind {
     /// A server begins to lead.
     Lead,
     /// A server changes its role or epoch.
@@ -37,10 +37,10 @@ enum Occasion {
     Any,
 }
 
-impl Occasion {
+impl MomentKind {
     /// The list to draw from. An occasion that is listed twice is twice as likely.
-    const ALL: [Occasion; 9] = {
-        use Occasion::{Any, Change, Lead, Receipt, Return};
+    const ALL: [MomentKind; 9] = {
+        use MomentKind::{Any, Change, Lead, Receipt, Return};
         [Lead, Lead, Change, Change, Return, Receipt, Receipt, Receipt, Any]
     };
 }
@@ -53,7 +53,7 @@ pub(crate) struct Mix {
     /// The kinds to draw from. A kind that is listed twice is twice as likely.
     kinds: Vec<Kind>,
     /// Half of the faults come on such an occasion.
-    favourite: Occasion,
+    favourite: MomentKind,
     /// At most so many calls follow each fault, at servers on either side of it.
     calls: u64,
     /// About how long faults last.
@@ -81,7 +81,7 @@ impl Mix {
         if self.kinds.len() < 2 {
             self.kinds = allowed;
         }
-        self.favourite = dice.one_of(Occasion::ALL);
+        self.favourite = dice.one_of(MomentKind::ALL);
     }
 
     /// A mix of the kinds of faults that a failing run has.
@@ -92,7 +92,7 @@ impl Mix {
         Mix {
             hazards,
             kinds,
-            favourite: Occasion::Any,
+            favourite: MomentKind::Any,
             calls: 0,
             span: Ns::ms(500),
             ops: [ops, Vec::new()],
@@ -200,18 +200,18 @@ pub(crate) fn forget_after(scenario: &mut Scenario, at: Ns, first_entry: u32) {
 }
 
 /// A moment that matters, soon after `from`.
-fn moment(moments: &Moments, from: Ns, span: Ns, favourite: Occasion, dice: &mut Dice) -> Option<Moment> {
+fn moment(moments: &Moments, from: Ns, span: Ns, favourite: MomentKind, dice: &mut Dice) -> Option<Moment> {
     let reach = dice.one_of([Ns::ms(60), Ns(span.0 / 2), span, span + span]);
     for _ in 0..6 {
-        let list = match if dice.percent(50) { favourite } else { dice.one_of(Occasion::ALL) } {
-            Occasion::Lead => &moments.leads,
-            Occasion::Change => &moments.changes,
-            Occasion::Return => &moments.returns,
+        let list = match if dice.percent(50) { favourite } else { dice.one_of(MomentKind::ALL) } {
+            MomentKind::Lead => &moments.leads,
+            MomentKind::Change => &moments.changes,
+            MomentKind::Return => &moments.returns,
 
-            Occasion::Receipt => {
+            MomentKind::Receipt => {
                 moments.receipts.values().nth(dice.place(moments.receipts.len())).unwrap_or(&moments.all)
             }
-            Occasion::Any => &moments.all,
+            MomentKind::Any => &moments.all,
         };
         let later = &list[list.partition_point(|&(at, _)| at < from)..];
         let near = later.partition_point(|&(at, _)| at <= from + reach).max(2).min(later.len());

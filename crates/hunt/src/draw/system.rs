@@ -7,7 +7,7 @@ use lightcone_sim::scenario::{
 use lightcone_sim::time::Ns;
 use serde_json::Value;
 
-use super::{Mix, Occasion};
+use super::{Mix, MomentKind};
 use crate::dice::Dice;
 use crate::hunt::Hunt;
 use crate::script;
@@ -56,7 +56,7 @@ pub(crate) fn system(hunt: &Hunt, seed: u64, is_first: bool, dice: &mut Dice) ->
     let mut mix = Mix {
         hazards,
         kinds: Vec::new(),
-        favourite: Occasion::Any,
+        favourite: MomentKind::Any,
         calls: dice.one_of([0, 0, 2, 4, 8]),
         span: long_span.unwrap_or_else(|| Ns::ms(dice.one_of([100, 300, 500, 500, 800, 1_500]))),
         ops: [ops, rare_ops],

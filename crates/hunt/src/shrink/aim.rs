@@ -6,7 +6,7 @@
 use lightcone_sim::ids::{EntryId, EventId, MsgId, NodeId, TimerId};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario, Target};
-use lightcone_sim::session::{PendingWhat, Session};
+use lightcone_sim::session::{PendingItem, Session};
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
 
@@ -146,7 +146,7 @@ fn nearest(session: &dyn Session, target: &Target, at: Ns, was: &Description) ->
         Target::Timer(TimerId { node, .. }) => {
             let pending = session.pending(Key::end_of(at.since(Ns(1)))).into_iter();
             let timer = |what| match what {
-                PendingWhat::Timer(timer) if timer.node == node => {
+                PendingItem::Timer(timer) if timer.node == node => {
                     Some((timer.seq, at, Target::Timer(timer)))
                 }
                 _ => None,

@@ -35,7 +35,7 @@ const MANY_FAULTS: usize = 25;
 const SLACK: Ns = Ns::ms(400);
 
 /// The smallest failing run so far.
-struct Best {
+struct SmallestFailure {
     trial: Trial,
     failure: Failure,
     size: Size,
@@ -64,7 +64,7 @@ struct Size {
 pub struct Shrinker {
     hunt: Hunt,
     original: Finding,
-    best: Option<Best>,
+    best: Option<SmallestFailure>,
     edits: VecDeque<Edit>,
     /// Whether the run has become smaller since the list of edits was made.
     has_shrunk: bool,
@@ -223,7 +223,7 @@ impl Shrinker {
             self.misses = 0;
         }
         if is_smaller || is_random && before.is_some_and(|before| weight(size) == weight(before)) {
-            self.best = Some(Best { trial, failure, size, moments: None });
+            self.best = Some(SmallestFailure { trial, failure, size, moments: None });
             self.has_shrunk = true;
         }
     }

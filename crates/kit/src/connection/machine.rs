@@ -9,7 +9,7 @@ use lightcone_sim::time::Ns;
 
 use super::end::{End, Phase, Refused};
 use super::segment::{Number, Pair, Segment};
-use super::usual::{Transport, Usual};
+use super::usual::{ConnectionDefaults, Transport};
 use super::{Connected, Host, Timer};
 use crate::list::List;
 
@@ -34,7 +34,7 @@ fn fate(count: usize, resend: bool) -> String {
     }
 }
 
-impl<P: Protocol, U: Usual> Connected<P, U> {
+impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
     /// The protocol inside sends a message.
     pub(super) fn hand_in(&self, host: &mut HostOf<P>, to: NodeId, msg: P::Msg, ctx: &mut Ctx<'_, Self>) {
         // Nobody needs a connection to itself.

@@ -19,7 +19,7 @@ mod usual;
 use std::marker::PhantomData;
 
 use lightcone_sim::ids::{NodeId, Nodes};
-use lightcone_sim::layer::{Beside, Layer, Meaning, joined};
+use lightcone_sim::layer::{Layer, LayerParams, Meaning, joined};
 use lightcone_sim::monitor::Monitor;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::Promises;
@@ -30,7 +30,10 @@ use lightcone_sim::sorted::Map;
 pub use end::End;
 pub use segment::{Number, Pair, Segment};
 use usual::MEANINGS;
-pub use usual::{Alone, OnRequest, Options, OrDatagrams, Settings, Transport, Usual};
+pub use usual::{Alone, ConnectionDefaults, OnRequest, Options, OrDatagrams, Settings, Transport};
+
+#[doc(hidden)]
+pub use crate::compat::connection::*;
 
 /// A protocol over connections, or over datagrams; `U` says what is usual.
 #[derive(Debug)]
@@ -72,11 +75,11 @@ pub enum Timer<T> {
     Read(NodeId),
 }
 
-impl<P: Protocol, U: Usual> Connected<P, U> {
+impl<P: Protocol, U: ConnectionDefaults> Connected<P, U> {
     const MEANINGS: [Meaning; 24] = joined(&MEANINGS, P::PARAMS);
 }
 
-impl<P: Protocol, U: Usual> Layer<P> for Connected<P, U> {
+impl<P: Protocol, U: ConnectionDefaults> Layer<P> for Connected<P, U> {
     fn inside(&self) -> &P {
         &self.inside
     }
@@ -98,8 +101,8 @@ impl<P: Protocol, U: Usual> Layer<P> for Connected<P, U> {
     }
 }
 
-impl<P: Protocol, U: Usual> Protocol for Connected<P, U> {
-    type Params = Beside<Settings<U>, P::Params>;
+impl<P: Protocol, U: ConnectionDefaults> Protocol for Connected<P, U> {
+    type Params = LayerParams<Settings<U>, P::Params>;
     type State = Host<P::State, P::Msg>;
     type Stable = P::Stable;
     type Msg = Segment<P::Msg>;

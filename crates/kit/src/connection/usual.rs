@@ -60,7 +60,7 @@ pub(super) const MEANINGS: [Meaning; 6] = [
 ];
 
 /// For what a protocol is over connections: that decides what is usual.
-pub trait Usual: Clone + Debug + PartialEq + 'static {
+pub trait ConnectionDefaults: Clone + Debug + PartialEq + 'static {
     /// What carries messages where nothing else is asked for.
     const TRANSPORT: Transport;
     /// Whether what was unacknowledged is sent again on a new connection where nothing else is asked for.
@@ -73,7 +73,7 @@ pub trait Usual: Clone + Debug + PartialEq + 'static {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Alone;
 
-impl Usual for Alone {
+impl ConnectionDefaults for Alone {
     const TRANSPORT: Transport = Transport::Connections;
     const RESEND: bool = true;
     const COLOURS: bool = true;
@@ -83,7 +83,7 @@ impl Usual for Alone {
 #[derive(Clone, Debug, PartialEq)]
 pub struct OrDatagrams;
 
-impl Usual for OrDatagrams {
+impl ConnectionDefaults for OrDatagrams {
     const TRANSPORT: Transport = Transport::Datagrams;
     const RESEND: bool = true;
     const COLOURS: bool = true;
@@ -94,7 +94,7 @@ impl Usual for OrDatagrams {
 #[derive(Clone, Debug, PartialEq)]
 pub struct OnRequest;
 
-impl Usual for OnRequest {
+impl ConnectionDefaults for OnRequest {
     const TRANSPORT: Transport = Transport::Datagrams;
     const RESEND: bool = false;
     const COLOURS: bool = false;
@@ -104,7 +104,7 @@ impl Usual for OnRequest {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings<U>(pub Options, pub PhantomData<fn() -> U>);
 
-impl<U: Usual> Default for Settings<U> {
+impl<U: ConnectionDefaults> Default for Settings<U> {
     fn default() -> Self {
         let options = Options {
             transport: U::TRANSPORT,

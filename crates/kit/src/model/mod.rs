@@ -14,6 +14,9 @@ use serde_json::Value;
 pub use query::{Exploring, Query, Setup};
 pub use settings::{FAULTS, Question, Setting, Settings, UNIT};
 
+#[doc(hidden)]
+pub use crate::compat::model::*;
+
 /// A protocol whose schedules can be searched. Most are so by being [`Modelled`]. The others need more: another network, or a
 /// search that leaves out schedules.
 pub trait Searched {
@@ -41,12 +44,12 @@ pub struct Model {
     /// Makes the search of a question.
     pub ask: fn(Context<'_>) -> Result<Query, String>,
     /// How a scenario of its protocol is searched; `None`: only the small system can be.
-    pub of_runs: Option<OfRuns>,
+    pub of_runs: Option<ScenarioSearch>,
 }
 
 /// How a scenario that somebody looks at is searched.
 #[derive(Clone, Copy, Debug)]
-pub struct OfRuns {
+pub struct ScenarioSearch {
     /// The properties that are watched.
     pub properties: &'static [&'static str],
     /// Whether clients' calls can be held to an object.
@@ -65,10 +68,10 @@ pub struct OfRuns {
     pub make: fn(&Scenario) -> Result<AnyModel, BadScenario>,
 }
 
-impl OfRuns {
+impl ScenarioSearch {
     /// What suits most protocols.
-    pub const fn usual<P: Explored>() -> OfRuns {
-        OfRuns {
+    pub const fn usual<P: Explored>() -> ScenarioSearch {
+        ScenarioSearch {
             properties: P::PROPERTIES,
             has_object: P::OBJECT.is_some(),
             timers: None,
@@ -104,7 +107,7 @@ impl Model {
             settings: &[],
             broken_by: &[],
             ask,
-            of_runs: Some(OfRuns::usual::<P>()),
+            of_runs: Some(ScenarioSearch::usual::<P>()),
         }
     }
 

@@ -2,8 +2,8 @@
 
 use lightcone_explore::story::ReplayError;
 use lightcone_explore::{
-    ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Found, Growing,
-    Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
+    ASKED_FOR, AnyAssumptions, AnyModel, AnySearch, AnySpace, AnyStart, Budgets, Choice, Counterexample,
+    Growth, Intervention, Limits, NEVER_STUCK, Network, Progress, Report, Strategy, Ticks, TooBig, Watched,
 };
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::Nodes;
@@ -18,28 +18,28 @@ pub trait Exploring {
     fn report(&self) -> Report;
 
     /// Which parts of a state keep growing, the worst first.
-    fn growing(&self) -> Vec<Growing> {
+    fn growing(&self) -> Vec<Growth> {
         Vec::new()
     }
 
     /// What happens on the way to what was found, a line each.
-    fn story(&self, found: &Found) -> Vec<String>;
+    fn story(&self, found: &Counterexample) -> Vec<String>;
 
     /// The scenario in which what was found happens.
-    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError>;
+    fn scenario(&self, found: &Counterexample) -> Result<Scenario, ReplayError>;
 
     /// The properties that are watched and must never break.
     fn properties(&self) -> Vec<&'static str>;
 }
 
 /// A search, and the scenario whose protocol it goes through.
-struct Held {
+struct ActiveSearch {
     search: AnySearch,
     base: Scenario,
     properties: Vec<&'static str>,
 }
 
-impl Exploring for Held {
+impl Exploring for ActiveSearch {
     fn run(&mut self, states: u64) -> Result<Progress, TooBig> {
         self.search.run(states)
     }
@@ -48,15 +48,15 @@ impl Exploring for Held {
         self.search.report()
     }
 
-    fn growing(&self) -> Vec<Growing> {
+    fn growing(&self) -> Vec<Growth> {
         self.search.growing()
     }
 
-    fn story(&self, found: &Found) -> Vec<String> {
+    fn story(&self, found: &Counterexample) -> Vec<String> {
         lines(&found.path, &|step| self.search.words(step))
     }
 
-    fn scenario(&self, found: &Found) -> Result<Scenario, ReplayError> {
+    fn scenario(&self, found: &Counterexample) -> Result<Scenario, ReplayError> {
         self.search.scenario(&self.base, found)
     }
 
@@ -145,7 +145,7 @@ impl Setup {
         }
         let search = AnySearch::new(space, self.limits, self.strategy).map_err(|error| error.to_string())?;
         let properties = watched_among(self.properties, &self.watched);
-        Ok(Query { search: Box::new(Held { search, base: self.base, properties }), assumed })
+        Ok(Query { search: Box::new(ActiveSearch { search, base: self.base, properties }), assumed })
     }
 }
 

@@ -137,7 +137,7 @@ impl fmt::Display for Ret {
 
 /// What the state machine answers to a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum ApplyResult {
     /// It was executed, now or when it came first.
     Done(Ret),
     /// It was not executed: the client's session is past this number. Only a client that has lost its disk, and with
@@ -169,36 +169,36 @@ struct Session {
 
 impl Machine {
     /// Executes a request, unless it was executed before.
-    pub fn execute(&mut self, request: &Request) -> Outcome {
+    pub fn execute(&mut self, request: &Request) -> ApplyResult {
         self.executed(request).unwrap_or_else(|| self.execute_again(request))
     }
 
     /// Executes a request, whether or not it was executed before: what a state machine without sessions does.
-    pub fn execute_again(&mut self, request: &Request) -> Outcome {
+    pub fn execute_again(&mut self, request: &Request) -> ApplyResult {
         let ret = self.perform(&request.op);
         self.record(request, ret)
     }
 
     /// Keeps a request's answer in the session of its client.
-    pub fn record(&mut self, request: &Request, ret: Ret) -> Outcome {
+    pub fn record(&mut self, request: &Request, ret: Ret) -> ApplyResult {
         if self.executed(request).is_some() {
             self.repeated = Some((request.client, request.serial));
-            return Outcome::Done(ret);
+            return ApplyResult::Done(ret);
         }
         let session = Session { serial: request.serial, id: request.id, ret: ret.clone() };
         Arc::make_mut(&mut self.sessions).insert(request.client, session);
-        Outcome::Done(ret)
+        ApplyResult::Done(ret)
     }
 
     /// What the session of the request's client already knows about it; `None` if it is new.
-    pub fn executed(&self, request: &Request) -> Option<Outcome> {
+    pub fn executed(&self, request: &Request) -> Option<ApplyResult> {
         let session = self.sessions.get(&request.client)?;
         if request.serial > session.serial {
             None
         } else if request.serial == session.serial && request.id == session.id {
-            Some(Outcome::Done(session.ret.clone()))
+            Some(ApplyResult::Done(session.ret.clone()))
         } else {
-            Some(Outcome::Stale { latest: session.serial })
+            Some(ApplyResult::Stale { latest: session.serial })
         }
     }
 
@@ -307,7 +307,7 @@ mod tests {
         ];
         for (serial, (op, expected)) in (1..).zip(story) {
             match machine.execute(&request(serial, op)) {
-                Outcome::Done(ret) => assert_eq!(ret.to_string(), expected, "{op}"),
+                ApplyResult::Done(ret) => assert_eq!(ret.to_string(), expected, "{op}"),
                 other => panic!("{op}: {other:?}"),
             }
         }
@@ -321,7 +321,7 @@ mod tests {
         assert_eq!(machine.execute(&append), first);
         assert_eq!(machine.values().collect::<Vec<_>>(), [("x", "1")]);
         machine.execute(&request(2, "get x"));
-        assert_eq!(machine.execute(&append), Outcome::Stale { latest: Serial(2) });
+        assert_eq!(machine.execute(&append), ApplyResult::Stale { latest: Serial(2) });
         assert_eq!(machine.values().collect::<Vec<_>>(), [("x", "1")]);
     }
 

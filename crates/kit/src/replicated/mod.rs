@@ -11,5 +11,8 @@ pub use entry::{
     Command, Entry, Index, LastMembers, Members, Request, Sent, Serial, Snapshot, Term, command_text,
 };
 pub use log::Log;
-pub use machine::{Machine, NIL, Op, Outcome, Ret, store};
+pub use machine::{ApplyResult, Machine, NIL, Op, Ret, store};
 pub use record::Record;
+
+#[doc(hidden)]
+pub use crate::compat::replicated::*;

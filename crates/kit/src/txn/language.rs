@@ -24,6 +24,9 @@ use lightcone_sim::time::Ns;
 
 use super::items::{Constraint, Items, Key};
 
+#[doc(hidden)]
+pub use crate::compat::txn_language::*;
+
 /// How long the text of a transaction is at most.
 const LONGEST: usize = 400;
 
@@ -38,7 +41,7 @@ pub struct Op {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
     /// Reads.
-    Read(How, Items),
+    Read(ReadMode, Items),
     /// Writes.
     Write(Key, Amount),
     /// Appends to a list.
@@ -55,7 +58,7 @@ pub enum Step {
 
 /// In which way something is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum How {
+pub enum ReadMode {
     /// As the isolation level has it.
     Plainly,
     /// Through the cursor, which moves there.
@@ -66,13 +69,13 @@ pub enum How {
     LookingBack,
 }
 
-impl How {
+impl ReadMode {
     /// The word for it.
     pub fn verb(self) -> &'static str {
         match self {
-            How::Plainly | How::LookingBack => "r",
-            How::ByCursor => "fetch",
-            How::ForUpdate => "lock",
+            ReadMode::Plainly | ReadMode::LookingBack => "r",
+            ReadMode::ByCursor => "fetch",
+            ReadMode::ForUpdate => "lock",
         }
     }
 }
@@ -116,7 +119,7 @@ impl FromStr for Op {
 impl Op {
     /// Whether it only reads.
     pub fn writes_nothing(&self) -> bool {
-        !self.steps.iter().any(|step| step.writes() || matches!(step, Step::Read(How::ForUpdate, _)))
+        !self.steps.iter().any(|step| step.writes() || matches!(step, Step::Read(ReadMode::ForUpdate, _)))
     }
 }
 
@@ -151,9 +154,9 @@ impl FromStr for Step {
         let number = |word: &str| word.parse::<i64>().map_err(|_| format!("`{word}` is no whole number"));
         let words: Vec<&str> = text.split_whitespace().collect();
         Ok(match words[..] {
-            ["r", items] => Step::Read(How::Plainly, items.parse()?),
-            ["fetch", key] => Step::Read(How::ByCursor, Items::One(key.parse()?)),
-            ["lock", key] => Step::Read(How::ForUpdate, Items::One(key.parse()?)),
+            ["r", items] => Step::Read(ReadMode::Plainly, items.parse()?),
+            ["fetch", key] => Step::Read(ReadMode::ByCursor, Items::One(key.parse()?)),
+            ["lock", key] => Step::Read(ReadMode::ForUpdate, Items::One(key.parse()?)),
             ["w", key, by] if by.starts_with(['+', '-']) => {
                 Step::Write(key.parse()?, Amount::By(number(by)?))
             }

@@ -6,15 +6,18 @@ use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 
 use super::items::{Items, Key, Seen, Value};
-use super::language::How;
+use super::language::ReadMode;
 use crate::tree::TreeMap;
 use crate::words::TextOr;
+
+#[doc(hidden)]
+pub use crate::compat::txn_outcome::*;
 
 /// What a transaction asks the store for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {
     /// To read.
-    Read(How, Items),
+    Read(ReadMode, Items),
     /// To write this.
     Write(Key, i64),
     /// To append this to a list.
@@ -43,16 +46,16 @@ impl Request {
 
 /// How a transaction ended.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum TxnOutcome {
     /// All of it took effect.
     Committed,
     /// None of it did.
-    Aborted(Why),
+    Aborted(AbortReason),
 }
 
 /// Why a transaction did not take effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Why {
+pub enum AbortReason {
     /// It waited for this client's transaction, and that for it.
     Deadlock(NodeId),
     /// Since it began, another has committed a write of this.
@@ -82,7 +85,7 @@ pub struct Txn {
 
 /// A transaction's action, as reported to its client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Did {
+pub enum ActionResult {
     /// It read this.
     Read(Items, Seen),
     /// It wrote this.
@@ -95,35 +98,35 @@ pub enum Did {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// It committed, and did this.
-    Committed(Vec<Did>),
+    Committed(Vec<ActionResult>),
     /// It did not take effect.
-    Aborted(Why),
+    Aborted(AbortReason),
 }
 
-impl fmt::Display for Why {
+impl fmt::Display for AbortReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Why::Deadlock(other) => write!(f, "deadlock with {other}"),
-            Why::FirstCommitterWins(key) => write!(f, "another wrote {key} and committed first"),
-            Why::Forgotten => f.write_str("the store has crashed meanwhile"),
-            Why::Silence => f.write_str("its client was silent for too long"),
-            Why::NumberedBefore => f.write_str("its client has had later ones"),
-            Why::Wanted => f.write_str("it gave up"),
-            Why::Unless(condition) => write!(f, "not {condition}"),
-            Why::Other(reason) => f.write_str(reason),
+            AbortReason::Deadlock(other) => write!(f, "deadlock with {other}"),
+            AbortReason::FirstCommitterWins(key) => write!(f, "another wrote {key} and committed first"),
+            AbortReason::Forgotten => f.write_str("the store has crashed meanwhile"),
+            AbortReason::Silence => f.write_str("its client was silent for too long"),
+            AbortReason::NumberedBefore => f.write_str("its client has had later ones"),
+            AbortReason::Wanted => f.write_str("it gave up"),
+            AbortReason::Unless(condition) => write!(f, "not {condition}"),
+            AbortReason::Other(reason) => f.write_str(reason),
         }
     }
 }
 
-impl fmt::Display for Did {
+impl fmt::Display for ActionResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Did::Read(items @ Items::One(key), seen) => {
+            ActionResult::Read(items @ Items::One(key), seen) => {
                 write!(f, "r {items} {}", shown(seen.get(key)))
             }
-            Did::Read(items, seen) => write!(f, "r {items} {}", listed(seen)),
-            Did::Write(key, value) => write!(f, "w {key} {value}"),
-            Did::Append(key, element) => write!(f, "append {key} {element}"),
+            ActionResult::Read(items, seen) => write!(f, "r {items} {}", listed(seen)),
+            ActionResult::Write(key, value) => write!(f, "w {key} {value}"),
+            ActionResult::Append(key, element) => write!(f, "append {key} {element}"),
         }
     }
 }

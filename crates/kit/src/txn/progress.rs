@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 
 use super::items::{Items, Key, Seen, Value};
 use super::language::{Amount, Op, Step};
-use crate::txn::outcome::{Did, Outcome, Request, Ret, Why};
+use crate::txn::outcome::{AbortReason, ActionResult, Request, Ret, TxnOutcome};
 
 /// A transaction under way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -15,9 +15,9 @@ pub struct Progress {
     /// The last value that it has read or written of each item.
     pub known: Seen,
     /// Its reads and writes so far.
-    did: Vec<Did>,
+    did: Vec<ActionResult>,
     /// Why it gives up, if it does so by itself.
-    gives_up: Option<Why>,
+    gives_up: Option<AbortReason>,
 }
 
 /// The next thing to do for a transaction.
@@ -50,13 +50,13 @@ impl Progress {
                     ctx.note(|| {
                         format!("By what the transaction has read, {constraint} does not hold. It aborts.")
                     });
-                    self.gives_up = Some(Why::Unless(constraint.to_string()));
+                    self.gives_up = Some(AbortReason::Unless(constraint.to_string()));
                     Request::Abort
                 }
                 Step::Commit => Request::Commit,
                 Step::Wait(span) => return Next::Wait(*span),
                 Step::Abort => {
-                    self.gives_up = Some(Why::Wanted);
+                    self.gives_up = Some(AbortReason::Wanted);
                     Request::Abort
                 }
             });
@@ -95,9 +95,9 @@ impl Progress {
             Request::Read(_, items) => self.sees(items, seen),
             Request::Write(key, value) => {
                 self.known.insert(key.clone(), Value::Number(value));
-                self.did.push(Did::Write(key, value));
+                self.did.push(ActionResult::Write(key, value));
             }
-            Request::Append(key, element) => self.did.push(Did::Append(key, element)),
+            Request::Append(key, element) => self.did.push(ActionResult::Append(key, element)),
             Request::Commit | Request::Abort => {}
         }
     }
@@ -105,14 +105,14 @@ impl Progress {
     fn sees(&mut self, items: Items, seen: &Seen) {
         let before = self.known.iter().filter(|(key, _)| !items.has(key));
         self.known = before.chain(seen).map(|(key, value)| (key.clone(), value.clone())).collect();
-        self.did.push(Did::Read(items, seen.clone()));
+        self.did.push(ActionResult::Read(items, seen.clone()));
     }
 
     /// The result for its client when it ends.
-    pub fn end(self, outcome: &Outcome) -> Ret {
+    pub fn end(self, outcome: &TxnOutcome) -> Ret {
         match outcome {
-            Outcome::Committed => Ret::Committed(self.did),
-            Outcome::Aborted(why) => Ret::Aborted(self.gives_up.unwrap_or_else(|| why.clone())),
+            TxnOutcome::Committed => Ret::Committed(self.did),
+            TxnOutcome::Aborted(why) => Ret::Aborted(self.gives_up.unwrap_or_else(|| why.clone())),
         }
     }
 }

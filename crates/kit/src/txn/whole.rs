@@ -9,8 +9,11 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use crate::txn::items::{Items, Key};
-use crate::txn::language::{self, Amount, How};
+use crate::txn::language::{self, Amount, ReadMode};
 use crate::words::TextOr;
+
+#[doc(hidden)]
+pub use crate::compat::txn_whole::*;
 
 /// How long a value is at most.
 const VALUE_LENGTH: usize = 16;
@@ -59,7 +62,7 @@ impl Step {
     /// The step of a transaction that no server has to agree to.
     fn of(step: language::Step) -> Result<Step, String> {
         match step {
-            language::Step::Read(How::Plainly, items) => Ok(Step::Read(items)),
+            language::Step::Read(ReadMode::Plainly, items) => Ok(Step::Read(items)),
             language::Step::Write(key, Amount::To(value)) => Ok(Step::Write(key, value.to_string().into())),
             language::Step::Wait(span) => Ok(Step::Wait(span)),
             step => Err(format!(
@@ -95,14 +98,14 @@ impl fmt::Display for Step {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Ret {
     /// It is done, and this was read and written.
-    Done(Vec<(Items, Did)>, bool),
+    Done(Vec<(Items, ActionResult)>, bool),
     /// No server has answered.
     NoAnswer,
 }
 
 /// What was done to items.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Did {
+pub enum ActionResult {
     /// They were read: what there is of them, by key.
     Read(Map<Key, EcoString>),
     /// This was written.
@@ -120,14 +123,14 @@ impl fmt::Display for Ret {
         match self {
             Ret::NoAnswer => f.write_str("no answer"),
             Ret::Done(did, true) => match did.first() {
-                Some((items, Did::Read(seen))) => f.write_str(&read(items, seen)),
+                Some((items, ActionResult::Read(seen))) => f.write_str(&read(items, seen)),
                 _ => f.write_str("ok"),
             },
             Ret::Done(did, false) if did.is_empty() => f.write_str("ok"),
             Ret::Done(did, false) => {
                 let mut words = did.iter().map(|(items, did)| match did {
-                    Did::Read(seen) => format!("r {items} {}", read(items, seen)),
-                    Did::Write(value) => format!("w {items} {value}"),
+                    ActionResult::Read(seen) => format!("r {items} {}", read(items, seen)),
+                    ActionResult::Write(value) => format!("w {items} {value}"),
                 });
                 f.write_str(&words.join(", "))
             }

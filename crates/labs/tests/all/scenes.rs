@@ -2,7 +2,7 @@
 
 use lightcone_diagram::focus;
 use lightcone_labs::{
-    Beat, Checked, Judge, Lab, Room, Scene, Scenes, Selection, check, check_strictly, read,
+    Beat, CheckReport, Judge, Lab, Room, Scene, Scenes, Selection, check, check_strictly, read,
 };
 use lightcone_protocols::all;
 use lightcone_sim::ids::NodeId;
@@ -65,7 +65,7 @@ fn question(keys: &str, right: &str, wrong: &str) -> String {
     )
 }
 
-fn failures(checked: Checked) -> String {
+fn failures(checked: CheckReport) -> String {
     checked.claims.into_iter().filter(|claim| !claim.holds).map(|claim| claim.text + "\n").collect()
 }
 

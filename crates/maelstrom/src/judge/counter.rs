@@ -1,6 +1,6 @@
 //! The counters: each final read is the sum of the acknowledged deltas and of any of those with an unknown outcome.
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 
 use super::{Calls, Figures, Findings, evidence, set};
 use crate::record::Record;
@@ -19,7 +19,7 @@ pub struct CounterFigures {
 pub(super) fn check(record: &Record, calls: &Calls) -> Findings {
     let operations = &calls.history.operations;
     let sure: i64 = calls.succeeded("add").filter_map(|(_, add)| add.asked.as_i64()).sum();
-    let unsure = operations.iter().filter(|add| add.f == "add" && add.outcome == Outcome::Unknown);
+    let unsure = operations.iter().filter(|add| add.f == "add" && add.outcome == OpStatus::Unknown);
     let unsure: Vec<i64> = unsure.filter_map(|add| add.asked.as_i64()).collect();
     let acceptable = unsure.iter().fold(vec![(sure, sure)], |ranges, &delta| with_optional(ranges, delta));
     let reads = calls.succeeded("read").map(|(place, _)| place);

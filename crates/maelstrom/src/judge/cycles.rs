@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use lightcone_check::{History, Outcome, Relation};
+use lightcone_check::{History, OpStatus, Relation};
 
 /// The search at one level follows so many edges at most. Maelstrom ignores a search that times out, too.
 const MAX_STEPS: u64 = 2_000_000;
@@ -72,7 +72,7 @@ impl Graph {
     pub fn add_sessions(&mut self, history: &History) {
         let mut latest = BTreeMap::new();
         for (to, operation) in
-            history.operations.iter().enumerate().filter(|(_, it)| it.outcome == Outcome::Ok)
+            history.operations.iter().enumerate().filter(|(_, it)| it.outcome == OpStatus::Ok)
         {
             if let Some(from) = latest.insert(operation.process, to) {
                 self.add(Dependency { from, to, relation: Relation::Session, version: (0, None) });
@@ -85,7 +85,7 @@ impl Graph {
         let operations = &history.operations;
         // The transactions that have not ended, and those that have and that no ended one follows.
         let (mut open, mut frontier) = (Vec::<usize>::new(), Vec::<usize>::new());
-        for (to, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == Outcome::Ok) {
+        for (to, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == OpStatus::Ok) {
             frontier.extend(open.extract_if(.., |&mut other| operations[other].is_before(operation)));
             if let Some(&youngest) = frontier.iter().max() {
                 frontier.retain(|&other| !operations[other].is_before(&operations[youngest]));

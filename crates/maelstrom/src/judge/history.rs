@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::{History, Operation, Outcome};
+use lightcone_check::{History, OpStatus, Operation};
 use serde_json::Value;
 
 use crate::record::{Entry, Error, PartyId, Record, Role, Workload};
@@ -42,19 +42,19 @@ impl Calls {
                     key: has_key.then(|| entry.value[0].to_string().into()),
                     asked: value(entry),
                     told: Value::Null,
-                    outcome: Outcome::Unknown,
+                    outcome: OpStatus::Unknown,
                     began: position as u32,
                     ended: None,
                 });
             } else if let (Some(outcome), Some(operation)) = (entry.outcome, operations.get_mut(*latest)) {
                 calls.completions[*latest] = position;
                 operation.outcome = outcome;
-                operation.ended = (outcome != Outcome::Unknown).then_some(position as u32);
+                operation.ended = (outcome != OpStatus::Unknown).then_some(position as u32);
                 operation.told = match outcome {
-                    Outcome::Ok => value(entry),
+                    OpStatus::Ok => value(entry),
                     // With an error, a failed `cas` says nothing about the register, as in Knossos.
-                    Outcome::Fail => "error".into(),
-                    Outcome::Unknown => Value::Null,
+                    OpStatus::Fail => "error".into(),
+                    OpStatus::Unknown => Value::Null,
                 };
             }
         }
@@ -92,6 +92,6 @@ impl Calls {
     /// The operations called `f` that succeeded, with their places.
     pub fn succeeded<'a>(&'a self, f: &'a str) -> impl Iterator<Item = (usize, &'a Operation)> {
         let operations = self.history.operations.iter().enumerate();
-        operations.filter(move |(_, operation)| operation.f == f && operation.outcome == Outcome::Ok)
+        operations.filter(move |(_, operation)| operation.f == f && operation.outcome == OpStatus::Ok)
     }
 }

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lightcone_check::{Edge, Evidence, History, Model, Operation, Outcome, Relation};
+use lightcone_check::{Edge, Evidence, History, Model, OpStatus, Operation, Relation};
 use serde_json::Value;
 
 use super::cycles::{Dependency, Graph, Level};
@@ -62,7 +62,7 @@ pub(super) fn anomaly(history: &History, model: Model) -> Option<Evidence> {
 
 /// The steps of a transaction: whether each writes, and the version.
 fn steps(operation: &Operation) -> impl Iterator<Item = (bool, Version)> {
-    let value = if operation.outcome == Outcome::Ok { &operation.told } else { &operation.asked };
+    let value = if operation.outcome == OpStatus::Ok { &operation.told } else { &operation.asked };
     // No client writes anything but a small number, so one other number can stand for all other values.
     let number = |value: &Value| (!value.is_null()).then(|| value.as_i64().unwrap_or(i64::MIN));
     let steps = value.as_array().into_iter().flatten();
@@ -102,11 +102,11 @@ impl<'h> Facts<'h> {
     }
 
     fn add(&mut self, place: usize, operation: &Operation) {
-        let is_ok = operation.outcome == Outcome::Ok;
+        let is_ok = operation.outcome == OpStatus::Ok;
         let (mut state, mut written, mut first_reads) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
         for (is_write, version @ (key, value)) in steps(operation) {
             let before = state.insert(key, value);
-            if is_write && operation.outcome == Outcome::Fail {
+            if is_write && operation.outcome == OpStatus::Fail {
                 self.hidden.insert(version, (place, "G1a"));
             } else if is_write {
                 let overwritten = written.insert(key, value).filter(|_| is_ok);
@@ -137,7 +137,7 @@ impl<'h> Facts<'h> {
 
     fn dirty_read(&self) -> Option<Evidence> {
         let operations = self.history.operations.iter().enumerate();
-        operations.filter(|(_, operation)| operation.outcome == Outcome::Ok).find_map(
+        operations.filter(|(_, operation)| operation.outcome == OpStatus::Ok).find_map(
             |(reader, operation)| {
                 steps(operation).filter(|(is_write, _)| !is_write).find_map(|(_, version)| {
                     let &(writer, anomaly) = self.hidden.get(&version).filter(|hidden| hidden.0 != reader)?;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::{Evidence, Operation, Outcome};
+use lightcone_check::{Evidence, OpStatus, Operation};
 use serde_json::Value;
 
 use super::{Calls, Figures, Findings, evidence};
@@ -112,7 +112,7 @@ pub(super) fn unread(record: &Record, calls: &Calls) -> Option<Evidence> {
     let is_unread = |&place: &usize| {
         let [call, end] = calls.entries(record, place);
         call.is_final
-            && end.outcome != Some(Outcome::Ok)
+            && end.outcome != Some(OpStatus::Ok)
             && end.error != Some(crate::record::Error::Interrupted)
     };
     let read = (0..calls.history.operations.len()).find(is_unread)?;
@@ -124,7 +124,7 @@ pub(super) fn unread(record: &Record, calls: &Calls) -> Option<Evidence> {
 fn follow(record: &Record, calls: &Calls) -> (Vec<Trail>, Vec<Evidence>) {
     let operations = &calls.history.operations;
     let trail = |(add, operation): (usize, &Operation)| {
-        let known = operation.ended.filter(|_| operation.outcome == Outcome::Ok).map(|ended| (ended, add));
+        let known = operation.ended.filter(|_| operation.outcome == OpStatus::Ok).map(|ended| (ended, add));
         let value = operation.asked.as_i64().filter(|_| operation.f != "read")?;
         Some(Trail { value, add, known, last_present: None, last_absent: None, missed_by: None })
     };

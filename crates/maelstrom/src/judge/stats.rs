@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::{Evidence, Outcome};
+use lightcone_check::{Evidence, OpStatus};
 
 use super::{Calls, evidence};
 use crate::record::{Availability, Record};
@@ -29,11 +29,11 @@ impl Tally {
         self.ok + self.fail + self.info
     }
 
-    fn add(&mut self, outcome: Outcome) {
+    fn add(&mut self, outcome: OpStatus) {
         *match outcome {
-            Outcome::Ok => &mut self.ok,
-            Outcome::Fail => &mut self.fail,
-            Outcome::Unknown => &mut self.info,
+            OpStatus::Ok => &mut self.ok,
+            OpStatus::Fail => &mut self.fail,
+            OpStatus::Unknown => &mut self.info,
         } += 1;
     }
 }
@@ -85,7 +85,11 @@ impl Stats {
         let examples = |f: Option<&str>| -> Vec<usize> {
             let operations = calls.history.operations.iter().enumerate();
             let of_kind = operations.filter(|(_, call)| f.is_none_or(|f| call.f == f));
-            of_kind.filter(|(_, call)| call.outcome != Outcome::Ok).map(|(at, _)| at).take(EXAMPLES).collect()
+            of_kind
+                .filter(|(_, call)| call.outcome != OpStatus::Ok)
+                .map(|(at, _)| at)
+                .take(EXAMPLES)
+                .collect()
         };
         let never = |(f, tally): (&str, Tally)| {
             let text = format!("No `{f}` succeeded, of {} tried. At least one must.", tally.count());

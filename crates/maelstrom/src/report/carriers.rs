@@ -20,14 +20,14 @@ const TUPLE: usize = 3;
 type Field = (String, String);
 type Contents = BTreeMap<Field, Vec<i64>>;
 
-pub(super) struct Carriers {
+pub(super) struct ElementFields {
     rejected: BTreeSet<Field>,
     /// False if the nodes send no elements, or encode them, for example as ranges.
     pub are_known: bool,
 }
 
-impl Carriers {
-    pub fn infer(record: &Record, calls: &Calls) -> Carriers {
+impl ElementFields {
+    pub fn infer(record: &Record, calls: &Calls) -> ElementFields {
         let elements: BTreeSet<i64> =
             calls.history.operations.iter().filter_map(|it| it.asked.as_i64()).collect();
         let mut room = SAMPLE;
@@ -49,7 +49,7 @@ impl Carriers {
         }
         let narrow = variety.iter().filter(|(field, numbers)| 2 * numbers.len() < widest[field.0.as_str()]);
         rejected.extend(narrow.map(|(&field, _)| field.clone()));
-        Carriers { rejected, are_known: !variety.is_empty() }
+        ElementFields { rejected, are_known: !variety.is_empty() }
     }
 
     pub fn carries(&self, message: &Message, element: i64) -> bool {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_diagram::Theme;
 use lightcone_diagram::chart::{Axis, Chart, Mark, Series, Span};
 
@@ -53,9 +53,9 @@ fn series(
     let mut groups: BTreeMap<_, Vec<[&Entry; 2]>> = BTreeMap::new();
     for (place, operation) in calls.history.operations.iter().enumerate() {
         let outcome = match operation.outcome {
-            Outcome::Ok => "ok",
-            Outcome::Fail => "fail",
-            Outcome::Unknown => "info",
+            OpStatus::Ok => "ok",
+            OpStatus::Fail => "fail",
+            OpStatus::Unknown => "info",
         };
         groups
             .entry((outcome != "ok", operation.f.as_str(), outcome))

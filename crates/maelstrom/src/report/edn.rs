@@ -3,7 +3,7 @@
 use std::fmt::{self, Display, Formatter};
 use std::io::{self, Write};
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use serde_json::Value;
 
 use crate::numbers;
@@ -39,7 +39,7 @@ impl<'a> Edn<'a> {
         let style = match entry.f {
             _ if entry.process.is_none() && entry.value.is_string() => Style::Keyword,
             _ if entry.process.is_none() && entry.value[0] == "isolated" => Style::Tagged,
-            "echo" if entry.outcome == Some(Outcome::Ok) => Style::Body,
+            "echo" if entry.outcome == Some(OpStatus::Ok) => Style::Body,
             "txn" | "send" | "poll" => Style::Steps,
             _ => Style::Plain,
         };

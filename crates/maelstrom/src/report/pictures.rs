@@ -10,7 +10,7 @@ use lightcone_sim::recorded;
 use lightcone_sim::time::Ns;
 use serde_json::Map;
 
-use super::recording::{Drawn, IN_STORY, draw};
+use super::recording::{IN_STORY, RecordedStory, draw};
 use super::selection::Selection;
 use super::story::Story;
 use super::{CAVEAT, summary};
@@ -50,7 +50,11 @@ pub(super) fn html(
 }
 
 /// Opens on the story's events around its focus, or else on the first requests.
-fn document(record: &Record, story: Option<&Story>, Drawn { scenario, times, focus }: Drawn) -> Document {
+fn document(
+    record: &Record,
+    story: Option<&Story>,
+    RecordedStory { scenario, times, focus }: RecordedStory,
+) -> Document {
     let middle = focus.map_or(record.began.unwrap_or(0), |(_, at)| at);
     let middle = times.partition_point(|&(at, _)| at < middle).min(times.len() - 1);
     let before = if focus.is_some() { IN_SIGHT * 2 / 3 } else { 0 };

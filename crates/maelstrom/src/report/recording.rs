@@ -26,7 +26,7 @@ const AT_ONCE: Nanos = 2_000_000;
 pub(super) const IN_STORY: &str = "story=yes";
 
 /// A recording, and where its story is.
-pub(super) struct Drawn {
+pub(super) struct RecordedStory {
     pub scenario: Scenario,
     /// The time of each event, in order, and whether it belongs to the story.
     pub times: Vec<(Nanos, bool)>,
@@ -77,7 +77,7 @@ impl Event {
 }
 
 /// Something that happened at one time.
-enum Happening {
+enum TimelineEvent {
     Sent(MessageId),
     Delivered(MessageId),
     /// An event that is complete as it is, and the operation that it ends.
@@ -106,7 +106,7 @@ pub(super) fn draw(
     calls: &Calls,
     (selection, story): (&Selection, Option<&Story>),
     (title, remark): (&str, Option<&str>),
-) -> Result<Drawn, String> {
+) -> Result<RecordedStory, String> {
     let workers =
         record.history.iter().filter_map(|it| Some((it.client?, record.worker(it.process?)))).collect();
     let body =
@@ -124,9 +124,9 @@ pub(super) fn draw(
     builder.start_receivers(&happenings);
     for (at, happening) in happenings {
         match happening {
-            Happening::Sent(id) => builder.send(id),
-            Happening::Delivered(id) => builder.deliver(id, at),
-            Happening::Other(event, operation) => {
+            TimelineEvent::Sent(id) => builder.send(id),
+            TimelineEvent::Delivered(id) => builder.deliver(id, at),
+            TimelineEvent::Other(event, operation) => {
                 builder.endings.extend(operation.map(|place| (place, builder.events.len())));
                 builder.events.push(event);
             }
@@ -162,11 +162,11 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn lane_of(&self, happening: &Happening) -> Lane {
+    fn lane_of(&self, happening: &TimelineEvent) -> Lane {
         match happening {
-            Happening::Sent(id) => self.sender(self.message(*id)),
-            Happening::Delivered(id) => self.lane(self.message(*id).dest),
-            Happening::Other(event, _) => event.lane,
+            TimelineEvent::Sent(id) => self.sender(self.message(*id)),
+            TimelineEvent::Delivered(id) => self.lane(self.message(*id).dest),
+            TimelineEvent::Other(event, _) => event.lane,
         }
     }
 
@@ -175,17 +175,17 @@ impl<'a> Builder<'a> {
         calls: &Calls,
         selection: &Selection,
         story: Option<&Story>,
-    ) -> Vec<(Nanos, Happening)> {
+    ) -> Vec<(Nanos, TimelineEvent)> {
         let record = self.record;
         let mut all = Vec::new();
         for &id in self.bodies.keys() {
             let message = self.message(id);
             let first = if let Fate::Delivered(at) = message.fate { Some(at) } else { None };
-            all.push((message.sent, Happening::Sent(id)));
+            all.push((message.sent, TimelineEvent::Sent(id)));
             let deliveries = first.into_iter().chain(message.copy_delivered);
-            all.extend(deliveries.map(|at| (at.max(message.sent), Happening::Delivered(id))));
+            all.extend(deliveries.map(|at| (at.max(message.sent), TimelineEvent::Delivered(id))));
         }
-        let mut add = |event: Event, operation| all.push((event.at, Happening::Other(event, operation)));
+        let mut add = |event: Event, operation| all.push((event.at, TimelineEvent::Other(event, operation)));
         for line in selection.lines.iter().map(|&at| &record.logs[at]) {
             let event = Event::new(Lane::Server(line.node), line.time, shortened(&line.text, KEPT));
             add(Event { attributes: vec!["from=stderr".to_owned()], ..event }, None);
@@ -217,7 +217,7 @@ impl<'a> Builder<'a> {
                 let event = Event::new(Lane::Faults, fault.from, story::fault(record, &fault.kind));
                 all.push((
                     fault.from,
-                    Happening::Other(Event { lasted: Some(until - fault.from), ..event }, None),
+                    TimelineEvent::Other(Event { lasted: Some(until - fault.from), ..event }, None),
                 ));
             }
         }
@@ -225,11 +225,11 @@ impl<'a> Builder<'a> {
     }
 
     /// A lane begins at its first event. Starts those that a lost message would otherwise not find.
-    fn start_receivers(&mut self, happenings: &[(Nanos, Happening)]) {
+    fn start_receivers(&mut self, happenings: &[(Nanos, TimelineEvent)]) {
         let mut begun: BTreeSet<Lane> = self.events.iter().map(|event| event.lane).collect();
         for (_, happening) in happenings {
             begun.insert(self.lane_of(happening));
-            let &Happening::Sent(id) = happening else { continue };
+            let &TimelineEvent::Sent(id) = happening else { continue };
             let (message, lane) = (self.message(id), self.lane(self.message(id).dest));
             if matches!(message.fate, Fate::Lost(..)) && begun.insert(lane) {
                 self.events.push(Event::new(lane, 0, "start".to_owned()));
@@ -352,7 +352,7 @@ impl<'a> Builder<'a> {
         focus: Option<usize>,
         told: &[usize],
         calls: &Calls,
-    ) -> Result<Drawn, String> {
+    ) -> Result<RecordedStory, String> {
         let lanes_of =
             |event: &Event| event.lost.iter().map(|lost| lost.0).chain([event.lane]).collect::<Vec<_>>();
         let in_story: BTreeSet<Lane> =
@@ -397,6 +397,6 @@ impl<'a> Builder<'a> {
             }
         }
         let times = self.events.iter().map(|it| (it.at, it.is_in_story)).collect();
-        Ok(Drawn { scenario, times, focus: focus.map(|event| (ids[event], self.events[event].at)) })
+        Ok(RecordedStory { scenario, times, focus: focus.map(|event| (ids[event], self.events[event].at)) })
     }
 }

@@ -1,11 +1,11 @@
 //! Explains a lost element: who knew it, and where it stopped spreading.
 //!
 //! Between nodes, anything goes. So a message counts as carrying an element if its sender knew the element and its body has that
-//! number in one of the [`Carriers`]. The sentences say "with 7 in it", which is true whatever the number meant.
+//! number in one of the [`ElementFields`]. The sentences say "with 7 in it", which is true whatever the number meant.
 
 use std::collections::BTreeMap;
 
-use super::carriers::Carriers;
+use super::carriers::ElementFields;
 use super::story::{Story, names};
 use super::{faults, moment, stale};
 use crate::judge::Calls;
@@ -30,7 +30,7 @@ pub(super) fn explain(record: &Record, calls: &Calls, story: &mut Story) -> Opti
     let (having, without) = (names(record, &having), names(record, &lacking));
     story.causes.push(format!("In their last reads, {having} had {value}; {without} did not."));
     stale::explain(record, calls, &[read], story);
-    let carriers = Carriers::infer(record, calls);
+    let carriers = ElementFields::infer(record, calls);
     let spread = Spread::of(record, |message| carriers.carries(message, value), (origin, began), asked);
     story.messages.extend(spread.first_receipts.iter().take(DRAWN));
     let cut: Vec<&Attempts> = spread.stopped(&lacking);

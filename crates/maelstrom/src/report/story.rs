@@ -1,6 +1,6 @@
 //! A failure as a story: one sentence, the operations that prove it, and the messages that explain it.
 
-use lightcone_check::{Evidence, Outcome};
+use lightcone_check::{Evidence, OpStatus};
 use serde_json::Value;
 
 use super::{deltas, excerpt, faults, moment, shortened, spread, stale};
@@ -171,7 +171,7 @@ pub(super) fn request(record: &Record, calls: &Calls, place: usize) -> String {
     let argument = match call.f {
         "poll" => None,
         // The result repeats the steps.
-        "txn" if operation.outcome == Outcome::Ok => None,
+        "txn" if operation.outcome == OpStatus::Ok => None,
         "send" => Some(format!("{} to key {}", operation.asked[0][2], operation.asked[0][1])),
         _ => Some(excerpt(&operation.asked.to_string())).filter(|_| !operation.asked.is_null()),
     };
@@ -192,7 +192,7 @@ pub(super) fn result(record: &Record, calls: &Calls, place: usize) -> String {
             let text = text.as_ref().map_or(String::new(), |text| format!(": {}", excerpt(text)));
             format!("error {code} ({name}){text}")
         }
-        (None, _) if operation.outcome != Outcome::Ok => "no result".to_owned(),
+        (None, _) if operation.outcome != OpStatus::Ok => "no result".to_owned(),
         (None, "echo") => shown(&operation.told["echo"]),
         (None, "send") => format!("offset {}", shown(&operation.told[0][2][0])),
         (None, "poll") => shown(&operation.told[0][1]),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use serde_json::Value;
@@ -238,12 +238,12 @@ impl Workers {
         let Some(operation) = self.workers[index].operation.take() else { return };
         let entry = self.entry(now, index, &operation);
         let (outcome, value, error) = match result {
-            Ok(value) => (Outcome::Ok, value, None),
+            Ok(value) => (OpStatus::Ok, value, None),
             Err(error) => (outcome(self.workload, operation.f, error.as_ref()), operation.value, error),
         };
-        self.succeeded += u64::from(outcome == Outcome::Ok);
+        self.succeeded += u64::from(outcome == OpStatus::Ok);
         self.write(Entry { outcome: Some(outcome), value, error, message, ..entry });
-        if outcome == Outcome::Unknown {
+        if outcome == OpStatus::Unknown {
             // The operation may still take effect, so its process can never invoke another.
             self.workers[index].process += self.workers.len() as u64;
             self.script.restart(index);
@@ -272,7 +272,7 @@ impl Workers {
 
     /// Writes an entry of the nemesis.
     pub fn write_nemesis(&mut self, time: Nanos, f: &'static str, value: Value) {
-        let outcome = Some(Outcome::Unknown);
+        let outcome = Some(OpStatus::Unknown);
         self.write(Entry {
             time,
             process: None,
@@ -294,13 +294,13 @@ impl Workers {
 }
 
 /// How Maelstrom counts an operation that did not succeed.
-fn outcome(workload: Workload, f: &str, error: Option<&Error>) -> Outcome {
+fn outcome(workload: Workload, f: &str, error: Option<&Error>) -> OpStatus {
     let has_no_effect = matches!(f, "read" | "assign");
     match (workload, error) {
-        (Workload::GSet | Workload::GCounter | Workload::PnCounter, _) => Outcome::Unknown,
-        (_, Some(Error::Timeout | Error::Rpc { .. })) if has_no_effect => Outcome::Fail,
-        (_, Some(Error::Rpc { code, .. })) if error_code(*code).1 => Outcome::Fail,
-        _ => Outcome::Unknown,
+        (Workload::GSet | Workload::GCounter | Workload::PnCounter, _) => OpStatus::Unknown,
+        (_, Some(Error::Timeout | Error::Rpc { .. })) if has_no_effect => OpStatus::Fail,
+        (_, Some(Error::Rpc { code, .. })) if error_code(*code).1 => OpStatus::Fail,
+        _ => OpStatus::Unknown,
     }
 }
 

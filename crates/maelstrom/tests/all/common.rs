@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::{env, fs, process};
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_maelstrom::options::Options;
 use lightcone_maelstrom::record::{Entry, Record};
 use lightcone_maelstrom::report::{self, Report};
@@ -49,7 +49,7 @@ impl Run {
         self.record.history.iter().filter(|entry| entry.process.is_some() && entry.outcome.is_some())
     }
 
-    pub fn count(&self, outcome: Outcome) -> usize {
+    pub fn count(&self, outcome: OpStatus) -> usize {
         self.completions().filter(|entry| entry.outcome == Some(outcome)).count()
     }
 

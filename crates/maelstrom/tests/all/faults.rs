@@ -1,6 +1,6 @@
 //! The nemesis. Its interval is so long here that one fault lasts from the first request until the final phase.
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Error, Fate, FaultKind, Loss, Message, Role};
 
 use crate::common::{Run, node, run, run_until};
@@ -23,7 +23,7 @@ fn a_cut_loses_exactly_the_messages_that_cross_it() {
             assert_eq!(is_lost, cut.contains(&(message.src, message.dest)), "{message:?}");
         }
         // Clients and services are unaffected.
-        assert_eq!(run.count(Outcome::Ok), 60 + 4);
+        assert_eq!(run.count(OpStatus::Ok), 60 + 4);
         let nemesis = run.record.history.iter().filter(|entry| entry.process.is_none()).map(|entry| entry.f);
         assert!(nemesis.eq(["start-partition", "start-partition", "stop-partition", "stop-partition"]));
         assert!(run.completions().filter(|entry| entry.is_final).all(|entry| Some(entry.time) > fault.until));

@@ -3,7 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Ending, Fate, Loss};
 
 use crate::common::{Folder, Run, node, run, run_until, shell};
@@ -31,7 +31,7 @@ fn a_bad_line_gets_a_sentence_and_does_not_silence_the_node() {
         let [problem] = &run.record.problems[..] else { panic!("{}", run.sentences()) };
         assert_eq!((problem.count, problem.silences, problem.lines.len()), (2, silences, 1), "{mistake}");
         assert!(problem.lines[0].len() < 600);
-        assert_eq!(run.count(Outcome::Ok), 2, "{mistake}");
+        assert_eq!(run.count(OpStatus::Ok), 2, "{mistake}");
     }
 }
 
@@ -44,7 +44,7 @@ fn a_bad_or_missing_reply_leaves_the_outcome_unknown() {
     ] {
         let run = run(node(&format!("wrong {mistake}")), flags);
         assert_says(&run, text);
-        assert_eq!(run.count(Outcome::Unknown), 3, "{mistake}");
+        assert_eq!(run.count(OpStatus::Unknown), 3, "{mistake}");
     }
 }
 
@@ -52,7 +52,7 @@ fn a_bad_or_missing_reply_leaves_the_outcome_unknown() {
 fn a_crash_ends_the_run_with_its_last_lines() {
     let run = run(node("wrong crash"), "");
     assert_says(&run, "n0 crashed with exit status 1");
-    assert_eq!((run.record.ending, run.count(Outcome::Unknown)), (Ending::Aborted, 1));
+    assert_eq!((run.record.ending, run.count(OpStatus::Unknown)), (Ending::Aborted, 1));
     let report = run.report();
     assert_eq!(report.exit_code, 255);
     assert!(report.text.contains("the handler is broken"), "{}", report.text);
@@ -79,7 +79,7 @@ fn a_failed_handshake_is_explained() {
 #[test]
 fn no_message_overtakes_init_and_init_may_call_other_nodes() {
     let run = run(node("wrong slow-init"), "--node-count 2");
-    assert_eq!((run.sentences(), run.count(Outcome::Ok)), (String::new(), 3));
+    assert_eq!((run.sentences(), run.count(OpStatus::Ok)), (String::new(), 3));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{Ending, Entry, Workload};
 
 use crate::common::{Run, node, run, shell};
@@ -73,7 +73,7 @@ fn the_seed_fixes_the_operations() {
 
 #[test]
 fn errors_end_operations_as_in_maelstrom() {
-    use Outcome::{Fail, Unknown};
+    use OpStatus::{Fail, Unknown};
     for (workload, code, read, write) in
         [("broadcast", 11, Fail, Fail), ("broadcast", 13, Fail, Unknown), ("g-set", 11, Unknown, Unknown)]
     {

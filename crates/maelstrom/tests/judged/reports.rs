@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use lightcone_check::{Outcome, Question, read, runs};
+use lightcone_check::{OpStatus, Question, read, runs};
 use lightcone_formats::link::{self, Document};
 use lightcone_maelstrom::judge::judge;
 use lightcone_maelstrom::record::{
@@ -53,7 +53,7 @@ impl Store {
 fn lost_broadcast(to_n2: impl FnOnce(&mut Script, &Value)) -> Record {
     let (mut script, gossip) =
         (Script::new(Workload::Broadcast, 3), json!({"type": "gossip", "values": [7]}));
-    script.wait(100).call(0, "broadcast", json!(7), Outcome::Ok).send((0, 1), &gossip, Fate::Delivered);
+    script.wait(100).call(0, "broadcast", json!(7), OpStatus::Ok).send((0, 1), &gossip, Fate::Delivered);
     to_n2(script.wait(1), &gossip);
     script.wait(1_000).send(
         (1, 2),
@@ -120,7 +120,7 @@ fn a_count_of_hops_is_not_the_lost_value() {
     let mut script = Script::new(Workload::Broadcast, 3);
     for value in 0..3 {
         let gossip = |hops: u32| json!({"type": "gossip", "value": value, "hops": hops});
-        script.wait(100).call(0, "broadcast", json!(value), Outcome::Ok).send(
+        script.wait(100).call(0, "broadcast", json!(value), OpStatus::Ok).send(
             (0, 1),
             &gossip(0),
             Fate::Delivered,
@@ -139,7 +139,7 @@ fn a_count_of_hops_is_not_the_lost_value() {
 fn a_wrong_sum_names_the_partition_that_lost_a_delta() {
     let mut script = Script::new(Workload::GCounter, 3);
     script.record.test.nemeses = vec!["partition".to_owned(), "loss".to_owned()];
-    cut(script.wait(100).call(1, "add", json!(4), Outcome::Ok), &json!({"type": "tell", "delta": 4}));
+    cut(script.wait(100).call(1, "add", json!(4), OpStatus::Ok), &json!({"type": "tell", "delta": 4}));
     script.final_reads(&[json!(4), json!(4), json!(0)]);
     let store = Store::of(&script.record, "delta");
     store.says("n1 got a delta of 4. Then n1 sent a message to n2 at 0.110 s, but the partition cut it.");
@@ -152,7 +152,7 @@ fn a_wrong_sum_names_the_partition_that_lost_a_delta() {
 fn a_wrong_sum_names_the_stale_reply_of_seq_kv() {
     let mut script = Script::new(Workload::GCounter, 2);
     script.record.parties.push(Party { name: "seq-kv".to_owned(), role: Role::Service });
-    script.call(0, "add", json!(2), Outcome::Ok).call(0, "add", json!(3), Outcome::Ok);
+    script.call(0, "add", json!(2), OpStatus::Ok).call(0, "add", json!(3), OpStatus::Ok);
     for (node, request, reply) in [
         (0, json!({"type": "write", "key": "sum", "value": 2}), json!({"type": "write_ok"})),
         (0, json!({"type": "cas", "key": "sum", "from": 2, "to": 5}), json!({"type": "cas_ok"})),
@@ -169,7 +169,7 @@ fn a_wrong_sum_names_the_stale_reply_of_seq_kv() {
 #[test]
 fn a_timeout_on_a_busy_machine_is_doubted() {
     let mut script = Script::new(Workload::Echo, 1);
-    script.call(0, "echo", json!("a"), Outcome::Unknown).record.lag.max = 900 * MS;
+    script.call(0, "echo", json!("a"), OpStatus::Unknown).record.lag.max = 900 * MS;
     Store::of(&script.record, "busy").says("This machine was too busy, which may explain the timeout");
 }
 
@@ -233,11 +233,11 @@ fn check_reads_each_history_back_and_agrees() {
     let run = |workload, calls: &[(&'static str, Value, Value)]| {
         let mut script = Script::new(workload, 1);
         calls.iter().for_each(|(f, asked, told)| _ = script.ok(0, f, asked.clone(), told.clone()));
-        script.call(0, calls[0].0, calls[0].1.clone(), Outcome::Unknown);
+        script.call(0, calls[0].0, calls[0].1.clone(), OpStatus::Unknown);
         script.record
     };
     let mut counter = Script::new(Workload::GCounter, 1);
-    counter.call(0, "add", json!(2), Outcome::Ok).read(0, json!(0)).final_reads(&[json!(2)]);
+    counter.call(0, "add", json!(2), OpStatus::Ok).read(0, json!(0)).final_reads(&[json!(2)]);
     let (send, sent) = (json!([["send", "9", 1]]), json!([["send", "9", [0, 1]]]));
     let (append, list) = (json!([["append", 1, 1]]), json!([["r", 1, [1]]]));
     let records = [
@@ -310,7 +310,7 @@ fn a_crash_before_the_workload_is_reported_without_a_page() {
 fn a_forwarded_request_leaves_the_node_that_forwarded_it() {
     let mut script = Script::new(Workload::Echo, 2);
     script.invoke(0, "echo", json!("a")).send((2, 1), &json!({"type": "echo"}), Fate::Delivered);
-    script.complete(0, "echo", Outcome::Ok, json!({"echo": "a"}));
+    script.complete(0, "echo", OpStatus::Ok, json!({"echo": "a"}));
     let (document, session) = Store::of(&script.record, "forwarded").run();
     let name = |node| document.scenario.names.get(&node).unwrap().as_str();
     let to_n1 = session.trace().messages().filter(|(_, it)| name(it.to) == "n1");

@@ -1,6 +1,6 @@
 //! Writes the record of a run, one operation or message at a time.
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_maelstrom::record::{
     Entry, Error, Fate, Message, MessageId, Nanos, Party, PartyId, Record, Role, Test, Workload,
 };
@@ -53,19 +53,19 @@ impl Script {
         journal.messages.len() as MessageId - 1
     }
 
-    fn entry(&mut self, node: PartyId, f: &'static str, value: Value, outcome: Option<Outcome>) {
+    fn entry(&mut self, node: PartyId, f: &'static str, value: Value, outcome: Option<OpStatus>) {
         let client = self.record.test.nodes.len() as u32 + node;
         let message = match outcome {
             None => Some(((client, node), json!({"type": f, "msg_id": 1, "value": value}))),
-            Some(Outcome::Unknown) => None,
+            Some(OpStatus::Unknown) => None,
             Some(_) => {
                 Some(((node, client), json!({"type": format!("{f}_ok"), "in_reply_to": 1, "value": value})))
             }
         };
         let message = message.map(|(ends, body)| self.send(ends, &body, Fate::Delivered));
         let error = match outcome {
-            Some(Outcome::Unknown) => Some(Error::Timeout),
-            Some(Outcome::Fail) => Some(Error::Rpc { code: 14, name: "abort", text: Some("no".to_owned()) }),
+            Some(OpStatus::Unknown) => Some(Error::Timeout),
+            Some(OpStatus::Fail) => Some(Error::Rpc { code: 14, name: "abort", text: Some("no".to_owned()) }),
             _ => None,
         };
         let (time, process, is_final) = (self.record.ended, Some(node.into()), self.is_final);
@@ -87,17 +87,23 @@ impl Script {
         self.wait(1)
     }
 
-    pub fn complete(&mut self, node: PartyId, f: &'static str, outcome: Outcome, told: Value) -> &mut Script {
+    pub fn complete(
+        &mut self,
+        node: PartyId,
+        f: &'static str,
+        outcome: OpStatus,
+        told: Value,
+    ) -> &mut Script {
         self.entry(node, f, told, Some(outcome));
         self.wait(9)
     }
 
     pub fn ok(&mut self, node: PartyId, f: &'static str, asked: Value, told: Value) -> &mut Script {
-        self.invoke(node, f, asked).complete(node, f, Outcome::Ok, told)
+        self.invoke(node, f, asked).complete(node, f, OpStatus::Ok, told)
     }
 
     /// An operation whose completion repeats its argument.
-    pub fn call(&mut self, node: PartyId, f: &'static str, asked: Value, outcome: Outcome) -> &mut Script {
+    pub fn call(&mut self, node: PartyId, f: &'static str, asked: Value, outcome: OpStatus) -> &mut Script {
         self.invoke(node, f, asked.clone()).complete(node, f, outcome, asked)
     }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lightcone_check::{Evidence, Outcome};
+use lightcone_check::{Evidence, OpStatus};
 use lightcone_maelstrom::judge::{Element, Figures, MarkResult, judge, model};
 use lightcone_maelstrom::record::{Availability, Ending, Error, Fate, Record, Workload};
 use serde_json::{Value, json};
@@ -26,8 +26,8 @@ fn only_the_last_read_must_have_every_element() {
     for (workload, f) in [(Workload::Broadcast, "broadcast"), (Workload::GSet, "add")] {
         let ending_with = |reads: [Value; 2]| {
             let mut script = Script::new(workload, 2);
-            script.call(0, f, json!(0), Outcome::Ok).call(0, f, json!(1), Outcome::Ok);
-            verdict(script.call(1, f, json!(2), Outcome::Unknown).final_reads(&reads))
+            script.call(0, f, json!(0), OpStatus::Ok).call(0, f, json!(1), OpStatus::Ok);
+            verdict(script.call(1, f, json!(2), OpStatus::Unknown).final_reads(&reads))
         };
         assert_eq!(ending_with([json!([0, 1]), json!([1, 0])]), "0 /");
         assert_eq!(ending_with([json!([0, 1]), json!([0])]), "1 lost /");
@@ -41,20 +41,21 @@ fn only_the_last_read_must_have_every_element() {
 fn without_a_stable_element_the_verdict_is_unknown() {
     let mut script = Script::new(Workload::Broadcast, 2);
     script.invoke(0, "broadcast", json!(0)).invoke(1, "read", Value::Null);
-    script.complete(0, "broadcast", Outcome::Ok, json!(0)).complete(1, "read", Outcome::Ok, json!([]));
+    script.complete(0, "broadcast", OpStatus::Ok, json!(0)).complete(1, "read", OpStatus::Ok, json!([]));
     assert_eq!(verdict(&script), "2 /");
 }
 
 #[test]
 fn an_unfinished_run_is_not_blamed_for_what_it_had_yet_to_do() {
     let mut script = Script::new(Workload::Broadcast, 2);
-    script.call(0, "broadcast", json!(0), Outcome::Ok).read(1, json!([])).record.ending = Ending::Interrupted;
+    script.call(0, "broadcast", json!(0), OpStatus::Ok).read(1, json!([])).record.ending =
+        Ending::Interrupted;
     assert_eq!(verdict(&script), "2 /");
     script.record.ending = Ending::Aborted;
     assert_eq!(verdict(&script), "255 /");
 
     let mut script = Script::new(Workload::Echo, 1);
-    script.ok(0, "echo", json!("a"), json!({"echo": "a"})).call(0, "echo", json!("b"), Outcome::Unknown);
+    script.ok(0, "echo", json!("a"), json!({"echo": "a"})).call(0, "echo", json!("b"), OpStatus::Unknown);
     assert_eq!(verdict(&script), "1 no-echo /");
     script.record.ending = Ending::Interrupted;
     script.record.history[3].error = Some(Error::Interrupted);
@@ -65,9 +66,9 @@ fn an_unfinished_run_is_not_blamed_for_what_it_had_yet_to_do() {
 fn stable_latency_runs_until_the_last_read_without_the_element_begins() {
     let mut script = Script::new(Workload::Broadcast, 2);
     // Acknowledged at 1 and 11 ms. The reads begin at 120, 330 and 340 ms.
-    script.call(0, "broadcast", json!(0), Outcome::Ok).call(0, "broadcast", json!(1), Outcome::Ok);
+    script.call(0, "broadcast", json!(0), OpStatus::Ok).call(0, "broadcast", json!(1), OpStatus::Ok);
     script.wait(100).read(1, json!([])).wait(200).read(1, json!([0])).read(1, json!([0, 1]));
-    script.call(0, "broadcast", json!(2), Outcome::Ok).final_reads(&[json!([0, 1, 2]), json!([0, 1, 2])]);
+    script.call(0, "broadcast", json!(2), OpStatus::Ok).final_reads(&[json!([0, 1, 2]), json!([0, 1, 2])]);
     let Figures::Set(set) = judge(&script.record).workload.figures else { panic!() };
     assert_eq!(set.stable.iter().map(|it| it.latency_ms).collect::<Vec<_>>(), [119, 319, 0]);
     assert_eq!(Element::quantiles(&set.stable), Some([0, 119, 319, 319, 319]));
@@ -77,8 +78,8 @@ fn stable_latency_runs_until_the_last_read_without_the_element_begins() {
 fn a_counter_ends_with_the_acknowledged_deltas_and_any_of_the_unknown_ones() {
     let ending_with = |reads: [i64; 2]| {
         let mut script = Script::new(Workload::PnCounter, 2);
-        script.call(0, "add", json!(4), Outcome::Ok).read(1, json!(99));
-        script.call(0, "add", json!(-5), Outcome::Unknown).call(1, "add", json!(2), Outcome::Unknown);
+        script.call(0, "add", json!(4), OpStatus::Ok).read(1, json!(99));
+        script.call(0, "add", json!(-5), OpStatus::Unknown).call(1, "add", json!(2), OpStatus::Unknown);
         verdict(script.final_reads(&reads.map(Value::from)))
     };
     for sum in -3..9 {
@@ -91,7 +92,7 @@ fn a_counter_ends_with_the_acknowledged_deltas_and_any_of_the_unknown_ones() {
 #[test]
 fn each_kind_of_operation_must_succeed_and_enough_of_all() {
     let mut script = Script::new(Workload::UniqueIds, 1);
-    assert_eq!(verdict(script.call(0, "generate", Value::Null, Outcome::Fail)), "1 never-ok /");
+    assert_eq!(verdict(script.call(0, "generate", Value::Null, OpStatus::Fail)), "1 never-ok /");
     assert_eq!(verdict(script.ok(0, "generate", Value::Null, json!(1))), "0 /");
     for (wanted, expected) in [
         (Availability::Total, "1 unavailable /"),
@@ -107,8 +108,13 @@ fn each_kind_of_operation_must_succeed_and_enough_of_all() {
 #[test]
 fn each_key_of_lin_kv_is_linearizable_and_failures_say_nothing() {
     let mut script = Script::new(Workload::LinKv, 2);
-    script.call(0, "write", json!([0, 1]), Outcome::Ok).call(0, "write", json!([1, 4]), Outcome::Ok);
-    script.call(1, "cas", json!([0, [1, 3]]), Outcome::Fail).call(1, "cas", json!([0, [1, 2]]), Outcome::Ok);
+    script.call(0, "write", json!([0, 1]), OpStatus::Ok).call(0, "write", json!([1, 4]), OpStatus::Ok);
+    script.call(1, "cas", json!([0, [1, 3]]), OpStatus::Fail).call(
+        1,
+        "cas",
+        json!([0, [1, 2]]),
+        OpStatus::Ok,
+    );
     assert_eq!(verdict(script.ok(0, "read", json!([0, null]), json!([0, 2]))), "0 /");
     assert!(verdict(script.ok(0, "read", json!([0, null]), json!([0, 1]))).starts_with("1 "));
 }
@@ -118,7 +124,7 @@ fn kafka_ignores_restarts_and_messages_that_nobody_sent() {
     let polling = |pairs: Value| {
         let mut script = Script::new(Workload::Kafka, 2);
         script.ok(0, "send", json!([["send", "9", 1]]), json!([["send", "9", [0, 1]]]));
-        script.call(0, "crash", Value::Null, Outcome::Unknown);
+        script.call(0, "crash", Value::Null, OpStatus::Unknown);
         verdict(script.ok(1, "poll", json!([["poll"]]), json!([["poll", {"9": pairs}]])))
     };
     assert_eq!(polling(json!([[0, 1]])), "0 /");
@@ -146,7 +152,7 @@ fn transactions(workload: Workload, model: &str, texts: &[&str], overlap: bool) 
         if !overlap {
             script.invoke(node, "txn", steps(text, false));
         }
-        let outcome = if text.ends_with(" fails") { Outcome::Fail } else { Outcome::Ok };
+        let outcome = if text.ends_with(" fails") { OpStatus::Fail } else { OpStatus::Ok };
         script.complete(node, "txn", outcome, steps(text, true));
     }
     verdict(&script)
@@ -207,7 +213,7 @@ fn what_escapes_elle_is_a_stricter_finding() {
 #[test]
 fn marks_are_withheld_if_the_runner_lagged() {
     let mut script = Script::new(Workload::Broadcast, 25);
-    script.call(0, "broadcast", json!(0), Outcome::Ok).wait(441).read(1, json!([])).read(1, json!([0]));
+    script.call(0, "broadcast", json!(0), OpStatus::Ok).wait(441).read(1, json!([])).read(1, json!([0]));
     (0..75).for_each(|_| _ = script.send((0, 1), &json!({}), Fate::Delivered));
     let mut record = script.record;
     (record.test.rate, record.test.latency) = (100.0, Duration::from_millis(100));

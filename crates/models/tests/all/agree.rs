@@ -1,6 +1,6 @@
 //! What the labs on agreement say that the explorer found.
 
-use lightcone_explore::{Found, Network, Progress, Report};
+use lightcone_explore::{Counterexample, Network, Progress, Report};
 use lightcone_labs::Lab;
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
@@ -40,7 +40,7 @@ fn breaks<P: Registered>(scenario: &Scenario, property: &str) -> bool {
 }
 
 /// Whether what was found breaks again as it is played.
-fn breaks_again<P: Registered>(query: &Query, found: &Found) -> bool {
+fn breaks_again<P: Registered>(query: &Query, found: &Counterexample) -> bool {
     breaks::<P>(&query.search.scenario(found).unwrap(), found.property)
 }
 
@@ -212,7 +212,7 @@ fn every_rule_of_two_generals_fails() {
         let (mut rules, mut longest, mut by) = (0, 0, [0, 0]);
         for rule_a in 0..1_u64 << (waits_a + 1) {
             for rule_b in 0..1_u64 << (waits_b + 1) {
-                let mut shortest: Option<(Query, Found)> = None;
+                let mut shortest: Option<(Query, Counterexample)> = None;
                 for plan in 0..=1 {
                     let set = [
                         ("messengers", messengers),

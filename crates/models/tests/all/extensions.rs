@@ -1,6 +1,6 @@
 //! Raft's extensions, through every schedule: a rule that is left out is found, and with it nothing is.
 
-use lightcone_explore::{Found, Limits, Network, Progress};
+use lightcone_explore::{Counterexample, Limits, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
 use lightcone_protocols::consensus::raft::Raft;
@@ -19,7 +19,7 @@ fn ask_to_depth(depth: u32, set: &[(&str, u64)]) -> Query {
 }
 
 /// Plays what was found, and tells what broke in that run.
-fn played(query: &Query, found: &Found) -> Vec<&'static str> {
+fn played(query: &Query, found: &Counterexample) -> Vec<&'static str> {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = Raft::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);

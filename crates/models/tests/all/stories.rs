@@ -1,6 +1,6 @@
 //! What breaks, how soon, and that it breaks again when it is played.
 
-use lightcone_explore::{Found, Network, Progress};
+use lightcone_explore::{Counterexample, Network, Progress};
 use lightcone_models::{Query, Question, find};
 use lightcone_protocols::Registered;
 use lightcone_protocols::avoiding_consensus::epidemic::Epidemic;
@@ -20,7 +20,7 @@ fn ask(model: &str, set: &[(&str, u64)], network: Option<Network>) -> Query {
 }
 
 /// Plays what was found, and tells what broke in that run.
-fn played<P: Registered>(query: &Query, found: &Found) -> (Vec<&'static str>, Scenario) {
+fn played<P: Registered>(query: &Query, found: &Counterexample) -> (Vec<&'static str>, Scenario) {
     let scenario = query.search.scenario(found).unwrap();
     let mut run = P::start_run(scenario.clone()).unwrap();
     run.run_until(scenario.until, u64::MAX);

@@ -6,7 +6,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::pictures::Form;
 use lightcone_sim::scenario::Scenario;
-use lightcone_sim::session::{PendingWhat, Session};
+use lightcone_sim::session::{PendingItem, Session};
 
 fn play(scenario: Scenario) -> Box<dyn Session> {
     let until = scenario.until;
@@ -68,7 +68,7 @@ fn processes_enter_one_after_another_and_each_does() {
     let run = opened("lamport_mutex");
     assert!(run.trace().violations().is_empty());
     let end = Key::end_of(run.scenario().until);
-    let timers = run.pending(end).into_iter().filter(|pending| matches!(pending.what, PendingWhat::Timer(_)));
+    let timers = run.pending(end).into_iter().filter(|pending| matches!(pending.what, PendingItem::Timer(_)));
     assert!(timers.count() <= 3, "a process has one rule to follow at a time");
     for node in (0..3).map(NodeId::server) {
         let trace = run.trace();

@@ -15,6 +15,9 @@ use crate::stamp::itc::Stamp;
 use crate::stamp::version::{Dot, VersionVector};
 use crate::trace::{Cause, Trace};
 
+#[doc(hidden)]
+pub use crate::compat::logical::*;
+
 /// Interval tree clocks are computed for so many events of a run from its beginning, and not beyond: each needs all before.
 pub const MAX_EVENTS: usize = 200_000;
 
@@ -41,17 +44,17 @@ impl fmt::Display for Clocks {
 
 /// Tells the clocks of one run's events, and keeps what it had to compute for that. A run that was changed needs another.
 #[derive(Clone, Debug, Default)]
-pub struct Ghosts {
+pub struct LogicalClocks {
     /// Of each node, its stamp at first and after each of its activations.
     stamps: Vec<Vec<Stamp>>,
     /// How many events of the run have been gone through.
     done: usize,
 }
 
-impl Ghosts {
+impl LogicalClocks {
     /// Nothing has been computed yet.
-    pub fn new() -> Ghosts {
-        Ghosts::default()
+    pub fn new() -> LogicalClocks {
+        LogicalClocks::default()
     }
 
     /// The clocks of an event; `None` if there is no such event, or it ticks no clock.

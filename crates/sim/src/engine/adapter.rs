@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 
 use crate::ids::{EventId, NodeId, Nodes, OpId};
 use crate::monitor::{Monitor, Report, Seen};
-use crate::numbers::{Gauge, Outcome, Served};
+use crate::numbers::{CallResult, Gauge, Served};
 use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::any::{NewColumn, Text, Value, cast, cast_mut, cast_some, column, push, shared};
@@ -25,14 +25,14 @@ pub(crate) struct Factory {
     pub name: &'static str,
     /// The parameters' usual values, a JSON object.
     pub default_params: fn() -> Json,
-    pub make: Make,
+    pub make: Constructor,
     pub parse_op: fn(&str) -> Result<Arc<dyn Text>, String>,
     pub messages: NewColumn,
     pub timers: NewColumn,
 }
 
 /// Makes a protocol of its parameters. `None` stands for the usual ones.
-type Make = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
+type Constructor = fn(Option<Json>, Nodes) -> Result<Box<dyn AnyProtocol>, BadParams>;
 
 /// Why parameters make no protocol.
 pub(crate) enum BadParams {
@@ -140,7 +140,7 @@ pub(crate) trait AnyProtocol: Any {
     fn gauges(&self, state: &dyn Any, stable: &dyn Any) -> Vec<Gauge>;
     fn unfinished(&self, state: &dyn Any, now: Ns) -> Vec<Served>;
     fn operator_ops(&self) -> &'static [&'static str];
-    fn outcome(&self, ret: &dyn Any) -> Option<Outcome>;
+    fn outcome(&self, ret: &dyn Any) -> Option<CallResult>;
     fn call_of(&self, msg: &dyn Any) -> Option<OpId>;
     fn describe(&self, msg: &dyn Any) -> MsgView;
     fn describe_timer(&self, timer: &dyn Any) -> String;
@@ -264,7 +264,7 @@ impl<P: Protocol> AnyProtocol for Adapter<P> {
         P::OPERATOR_OPS
     }
 
-    fn outcome(&self, ret: &dyn Any) -> Option<Outcome> {
+    fn outcome(&self, ret: &dyn Any) -> Option<CallResult> {
         self.0.outcome(cast(ret))
     }
 

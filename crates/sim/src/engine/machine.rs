@@ -10,8 +10,8 @@ use super::line::{Call, Form, Line};
 use super::memory::{Handler, Memory};
 use crate::chance::Chance;
 use crate::ids::{EventId, NodeId, Nodes, OpId};
-use crate::monitor::{Report, Surroundings, Violation};
-use crate::numbers::{Gauge, Outcome, Served};
+use crate::monitor::{Environment, Report, Violation};
+use crate::numbers::{CallResult, Gauge, Served};
 use crate::plan::Plan;
 use crate::protocol::any::Text;
 use crate::protocol::any_ctx::{AnyCtx, Detail, Setting};
@@ -23,7 +23,7 @@ use crate::validate::BadScenario;
 
 /// An event, as monitors are shown it.
 #[derive(Clone, Copy)]
-pub(super) struct Observed<'a> {
+pub(super) struct MonitoredEvent<'a> {
     pub event: EventId,
     pub now: Instant,
     /// It knows which links are cut.
@@ -94,8 +94,8 @@ impl Machine {
     }
 
     /// How a call ended that was told this.
-    pub(super) fn outcome(&self, ret: &dyn Text) -> Outcome {
-        self.protocol.outcome(ret).unwrap_or_else(|| Outcome::of_words(&ret.to_string()))
+    pub(super) fn outcome(&self, ret: &dyn Text) -> CallResult {
+        self.protocol.outcome(ret).unwrap_or_else(|| CallResult::of_words(&ret.to_string()))
     }
 
     /// Room for the activations of a replay.
@@ -141,17 +141,17 @@ impl Machine {
     pub(super) fn observe(
         &mut self,
         index: usize,
-        observed: Observed<'_>,
+        observed: MonitoredEvent<'_>,
         violations: &mut Vec<Violation>,
     ) -> Option<(Status, i64)> {
-        let Observed { event, now, plan, op, is_byzantine } = observed;
+        let MonitoredEvent { event, now, plan, op, is_byzantine } = observed;
         let Memories { nodes: all, monitors } = &mut self.memories;
         let is_up = |index: usize| all[index].state().is_some();
-        let surroundings = Surroundings { nodes: self.nodes, plan, now, is_up: &is_up };
+        let environment = Environment { nodes: self.nodes, plan, now, is_up: &is_up };
         let asked = op.map(|place| &*self.lines[index].calls[place as usize].op as _);
         let (state, stable) = (all[index].state(), all[index].stable());
         let seen = AnySeen { event, at: now.0, asked, state, stable, is_byzantine };
-        let mut report = Report { event, surroundings, violations, is_unsigned: false };
+        let mut report = Report { event, environment, violations, is_unsigned: false };
         self.protocol.observe(&mut **monitors, &seen, &mut report)
     }
 

@@ -1,7 +1,7 @@
 //! How an event enters the trace: its logical clocks, the monitors, and checkpoints for time travel.
 
 use super::Engine;
-use super::machine::Observed;
+use super::machine::MonitoredEvent;
 use super::replay::{Checkpoint, Past, checkpoint_interval};
 use crate::ids::EventId;
 use crate::order::Key;
@@ -26,7 +26,7 @@ impl Engine {
             sent: lane.messages.len() as u32,
             timers: lane.timers.len() as u32,
         });
-        let seen = Observed {
+        let seen = MonitoredEvent {
             event,
             now: key.instant(),
             plan: &self.plan,

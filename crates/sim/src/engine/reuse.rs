@@ -9,7 +9,7 @@ use super::replay::checkpoint_interval;
 use super::snapshot::Snapshot;
 use super::{Engine, message_id};
 use crate::cone::changed_entries;
-use crate::faults::What;
+use crate::faults::RandomFaultKind;
 use crate::ids::{EntryId, NodeId};
 use crate::order::{Key, MESSAGE, TIMER};
 use crate::plan::links_between;
@@ -44,23 +44,25 @@ impl Engine {
 
     /// The same, done wrong; `None` if there is nothing to do wrong.
     #[cfg(feature = "planted")]
-    pub fn resumed_wrongly(&self, scenario: &Scenario, slip: crate::planted::Slip) -> Option<Box<Engine>> {
-        use crate::planted::Slip;
+    pub fn resumed_wrongly(&self, scenario: &Scenario, bug: crate::planted::ReuseBug) -> Option<Box<Engine>> {
+        use crate::planted::ReuseBug;
         let changed = changed_entries(&self.scenario, scenario)?;
         let first = changed.iter().map(|entry| entry.at).min()?;
-        let count = match slip {
-            Slip::TooLate => (self.usable(&changed) + 1).min(self.snapshots.taken.len()),
-            Slip::FromTheEntry => self.snapshots.taken.partition_point(|snapshot| snapshot.key.at < first),
-            Slip::FatesStay | Slip::MonitorsAfresh => self.usable(&changed),
+        let count = match bug {
+            ReuseBug::TooLate => (self.usable(&changed) + 1).min(self.snapshots.taken.len()),
+            ReuseBug::FromTheEntry => {
+                self.snapshots.taken.partition_point(|snapshot| snapshot.key.at < first)
+            }
+            ReuseBug::FatesStay | ReuseBug::MonitorsAfresh => self.usable(&changed),
         };
         let snapshot = &self.snapshots.taken[count.checked_sub(1)?];
         let mut run = Engine::start(scenario.clone(), self.machine.factory).ok()?;
         run.snapshots = self.snapshots.up_to(count);
         run.go_on_from(self, snapshot);
-        match slip {
-            Slip::FatesStay => return Some(run),
-            Slip::MonitorsAfresh => run.machine.memories.monitors = run.machine.protocol.monitors(),
-            Slip::TooLate | Slip::FromTheEntry => {}
+        match bug {
+            ReuseBug::FatesStay => return Some(run),
+            ReuseBug::MonitorsAfresh => run.machine.memories.monitors = run.machine.protocol.monitors(),
+            ReuseBug::TooLate | ReuseBug::FromTheEntry => {}
         }
         run.undo_what_came(snapshot);
         Some(run)
@@ -124,7 +126,7 @@ impl Engine {
     /// Whether the machine of this node is ever suspended, so that what goes on with it sets its clock.
     fn is_suspended(&self, whose: NodeId) -> bool {
         let mut script = self.scenario.script.iter();
-        self.scenario.faults.iter().any(|fault| fault.what == What::Suspend)
+        self.scenario.faults.iter().any(|fault| fault.what == RandomFaultKind::Suspend)
             || script.any(|entry| matches!(entry.action, Action::Pause { node, vm: true } if node == whose))
     }
 

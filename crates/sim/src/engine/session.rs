@@ -16,7 +16,7 @@ use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::protocol::{Effect, LogView, MsgView};
 use crate::scenario::Scenario;
-use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progress, Session};
+use crate::session::{Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session};
 use crate::time::Ns;
 use crate::trace::{Cause, EventKind, FateKind, Instant, MARK_EVERY, NEVER, Trace};
 
@@ -98,13 +98,16 @@ impl Session for Engine {
         Some(Blueprint(self.machine.factory))
     }
 
-    fn explain(&self, event: EventId) -> Option<Explained> {
+    fn explain(&self, event: EventId) -> Option<EventExplanation> {
         let record = self.trace.event(event)?;
         let (title, sentence) = self.headline(event, record.kind, record.cause);
         let named = |text| self.scenario.named(text);
         let of_all = |text| self.scenario.named_of_all(text);
-        let mut explained =
-            Explained { title: of_all(title), sentence: named(sentence), ..Explained::default() };
+        let mut explained = EventExplanation {
+            title: of_all(title),
+            sentence: named(sentence),
+            ..EventExplanation::default()
+        };
         let mut sent = self.trace.sends(event);
         for effect in self.effects_of(event) {
             match effect {
@@ -268,7 +271,7 @@ impl Engine {
         let view = self.message(id)?;
         let doomed = matches!(message.fate.kind, FateKind::Dropped | FateKind::Cut);
         Some(Pending {
-            what: PendingWhat::Message { id, to: message.to },
+            what: PendingItem::Message { id, to: message.to },
             due: due(message.fate.at),
             doomed,
             label: view.label,
@@ -280,7 +283,7 @@ impl Engine {
     fn pending_timer(&self, id: TimerId) -> Option<Pending> {
         let timer = self.trace.timer(id)?;
         let label = self.timer(id)?;
-        let what = PendingWhat::Timer(id);
+        let what = PendingItem::Timer(id);
         Some(Pending { what, due: due(timer.due), doomed: false, label, epoch: None, routine: false })
     }
 

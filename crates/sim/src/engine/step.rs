@@ -2,7 +2,7 @@
 
 use super::{Activation, Engine, message_id};
 use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
-use crate::network::{Decided, Decider, Sending};
+use crate::network::{Decider, SendResult, Sending};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::protocol::Effect;
 use crate::rewrite::Rewriter;
@@ -365,7 +365,7 @@ impl Engine {
             *count
         });
         let sending = Sending { id, to, link_count, sent: key.instant(), left, event };
-        let mut decided = Decided::default();
+        let mut decided = SendResult::default();
         let chance = self.chance_for_sending();
         let before = &self.trace.lanes[index].messages;
         let mut rewriter = Rewriter { machine: &mut self.machine, index, seq: id.seq, before, to };

@@ -2,7 +2,7 @@
 
 use super::Engine;
 use crate::ids::{EventId, OpSource};
-use crate::measured::{Watch, Written};
+use crate::measured::{OpOrigin, Watch};
 use crate::numbers::Served;
 use crate::session::Progress;
 use crate::time::Ns;
@@ -57,9 +57,9 @@ impl Engine {
         if let Cause::Op(place) = record.cause {
             let id = self.machine.lines[index].calls[place as usize].id;
             let written = match id.source {
-                OpSource::Entry(entry) => self.plan.ops.get(&entry).map(|op| Written::Script(&op.text)),
+                OpSource::Entry(entry) => self.plan.ops.get(&entry).map(|op| OpOrigin::Script(&op.text)),
                 OpSource::Workload(number) => {
-                    self.scenario.workload.which(self.chance, id.client, number).map(Written::Workload)
+                    self.scenario.workload.which(self.chance, id.client, number).map(OpOrigin::Workload)
                 }
             };
             written.into_iter().for_each(|written| watch.begin(id, record.at(), written));

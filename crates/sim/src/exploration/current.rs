@@ -8,11 +8,14 @@ use crate::order::Key;
 use crate::protocol::Protocol;
 use crate::protocol::any::{cast, cast_some};
 use crate::run::Run;
-use crate::session::{PendingWhat, Session};
+use crate::session::{PendingItem, Session};
 use crate::single_step::Local;
 
+#[doc(hidden)]
+pub use crate::compat::current::*;
+
 /// The state of the whole, where a run has come to.
-pub struct Here<P: Protocol> {
+pub struct GlobalState<P: Protocol> {
     /// Every node, servers first. Clocks stand at 0: where there is no time, they show none.
     pub nodes: Vec<Local<P>>,
     /// Messages that may yet arrive, in the order in which they were sent: from whom, to whom, what they say.
@@ -24,13 +27,13 @@ pub struct Here<P: Protocol> {
 }
 
 /// What a node holds, without its types.
-struct Held<'a> {
+struct AnyNodeState<'a> {
     state: Option<&'a dyn Any>,
     stable: &'a dyn Any,
     timers: Vec<&'a dyn Any>,
 }
 
-/// The part of a [`Here`] that needs no protocol's types.
+/// The part of a [`GlobalState`] that needs no protocol's types.
 #[derive(Clone, Debug)]
 pub struct Traffic {
     /// Messages that may yet arrive and their receivers, in the order in which they were sent.
@@ -53,9 +56,9 @@ impl<P: Protocol> Run<P> {
     }
 
     /// The state of the whole at the moment that the run has reached, or why the explorer cannot start from it.
-    pub fn here(&self) -> Result<Here<P>, String> {
+    pub fn here(&self) -> Result<GlobalState<P>, String> {
         let Traffic { under_way, cut_off, asking } = self.traffic()?;
-        let mut here = Here { nodes: Vec::new(), under_way: Vec::new(), cut_off, asking };
+        let mut here = GlobalState { nodes: Vec::new(), under_way: Vec::new(), cut_off, asking };
         for node in self.trace().nodes().iter() {
             if let Some(local) = self.local(node) {
                 here.nodes.push(local);
@@ -86,11 +89,11 @@ impl Engine {
     }
 
     /// A node's state, its disk and its timers.
-    fn held_by(&self, node: NodeId) -> Option<Held<'_>> {
+    fn held_by(&self, node: NodeId) -> Option<AnyNodeState<'_>> {
         let index = self.trace.nodes.index(node)?;
         let (memory, line) = (self.machine.memory(index), &self.machine.lines[index]);
         let timers = self.nodes[index].timers.iter().filter_map(|&seq| line.timer(seq)).collect();
-        Some(Held { state: memory.state(), stable: memory.stable(), timers })
+        Some(AnyNodeState { state: memory.state(), stable: memory.stable(), timers })
     }
 
     /// Schedules have no time, so no node may be paused or busy.
@@ -111,7 +114,7 @@ impl Engine {
         let pending = self.pending(Key::end_of(self.trace.reached())).into_iter();
         let mut messages: Vec<_> = pending
             .filter_map(|pending| match pending.what {
-                PendingWhat::Message { id, to } if !pending.doomed => Some((id, to)),
+                PendingItem::Message { id, to } if !pending.doomed => Some((id, to)),
                 _ => None,
             })
             .collect();

@@ -263,7 +263,7 @@ pub enum Trigger<'a, P: Protocol> {
 
 /// What one step did.
 #[derive(Debug)]
-pub struct Done<P: Protocol> {
+pub struct StepResult<P: Protocol> {
     /// Its effects, in order.
     pub effects: Vec<EffectOf<P>>,
     /// What was answered to its picks.
@@ -282,7 +282,7 @@ pub fn step<P: Protocol>(
     trigger: Trigger<'_, P>,
     answers: Answers,
     crash_after: Option<u32>,
-) -> Done<P> {
+) -> StepResult<P> {
     let mut any = AnyCtx::of::<P>(Setting { crash_after, ..Setting::alone(me, nodes, local.clock) });
     any.answer_with(answers);
     let event = match trigger {
@@ -315,7 +315,7 @@ pub fn step<P: Protocol>(
     if crash_after.is_some() {
         local.crash();
     }
-    Done { effects, answers: any.take_answers(), effects_in_all: any.effect_count }
+    StepResult { effects, answers: any.take_answers(), effects_in_all: any.effect_count }
 }
 
 #[doc(hidden)]

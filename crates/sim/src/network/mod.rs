@@ -152,11 +152,11 @@ pub(crate) struct Sending {
 
 /// What was decided of a message: its record, its copies and forged forms, and the script entries that acted.
 #[derive(Debug, Default)]
-pub(crate) struct Decided {
+pub(crate) struct SendResult {
     pub copies: Vec<(u32, MessageRecord)>,
     pub acted: Vec<EntryId>,
     /// Forms that were forged on the way, and are still to be sent on it.
-    forged: Vec<(Sending, Journey)>,
+    forged: Vec<(Sending, Transit)>,
 }
 
 /// All that decides what becomes of a message.
@@ -169,7 +169,7 @@ pub(crate) struct Decider<'a> {
 }
 
 /// What leaves a node in the place of what it says.
-enum Leaves {
+enum Outgoing {
     /// The message itself.
     Itself,
     /// This form of it.
@@ -182,7 +182,7 @@ enum Leaves {
 
 impl Decider<'_> {
     /// Decides what becomes of a message, but for what only its receiver's fate can tell (that it is down, or paused).
-    pub fn decide(&mut self, sending: Sending, decided: &mut Decided) -> MessageRecord {
+    pub fn decide(&mut self, sending: Sending, decided: &mut SendResult) -> MessageRecord {
         let Sending { id, to, link_count: n, sent, .. } = sending;
         let link = self.links.get(id.node, to);
         let mut way = self.way(link, sending);
@@ -190,17 +190,17 @@ impl Decider<'_> {
             return way.unsent_record(sending, false);
         }
         let leaves = self.leaves(link, sending, decided);
-        way.is_lost |= matches!(leaves, Leaves::Garbage);
+        way.is_lost |= matches!(leaves, Outgoing::Garbage);
         let (record, form) = match leaves {
-            Leaves::Itself | Leaves::Garbage => (self.travel(sending, way, decided), 1),
-            Leaves::Form { copy, by_hand } => {
+            Outgoing::Itself | Outgoing::Garbage => (self.travel(sending, way, decided), 1),
+            Outgoing::Form { copy, by_hand } => {
                 let unsent_record = way.unsent_record(sending, by_hand);
                 let form = Sending { id: MsgId { copy, ..id }, ..sending };
                 let record = self.travel(form, way, decided);
                 decided.copies.push((copy, MessageRecord { by_hand: record.by_hand || by_hand, ..record }));
                 (unsent_record, copy)
             }
-            Leaves::Nothing { by_hand } => return way.unsent_record(sending, by_hand),
+            Outgoing::Nothing { by_hand } => return way.unsent_record(sending, by_hand),
         };
         if self.chance.is_duplicated(id.node, to, n, link.duplicate_ppm) {
             if form != 1 {
@@ -223,13 +223,13 @@ impl Decider<'_> {
     }
 
     /// What leaves the node: what it says, unless it is byzantine then, or the network alters it as it sets out.
-    fn leaves(&mut self, link: &Link, sending: Sending, decided: &mut Decided) -> Leaves {
+    fn leaves(&mut self, link: &Link, sending: Sending, decided: &mut SendResult) -> Outgoing {
         let Sending { id, to, sent, link_count: n, .. } = sending;
         let (mut copy, mut by_hand) = (1, false);
         let (plan, servers) = (self.plan, self.servers);
         let lies = || plan.lying(id.node).filter(|lying| lying.concerns(id.node, to, servers, sent));
         if let Some(silent) = lies().find(|lying| lying.how == How::Silent) {
-            return Leaves::Nothing { by_hand: !silent.entry.is_chance() };
+            return Outgoing::Nothing { by_hand: !silent.entry.is_chance() };
         }
         for lying in lies() {
             let number = copy_number(lying.entry);
@@ -248,29 +248,35 @@ impl Decider<'_> {
         }
         if let Some(draw) = self.chance.corrupts(id.node, to, n, link.corrupt_ppm) {
             if !self.rewrite.rewrite(copy, CHANCE_FORM, Lie::Noise(draw)) {
-                return Leaves::Garbage;
+                return Outgoing::Garbage;
             }
             copy = CHANCE_FORM;
         }
-        if copy == 1 { Leaves::Itself } else { Leaves::Form { copy, by_hand } }
+        if copy == 1 { Outgoing::Itself } else { Outgoing::Form { copy, by_hand } }
     }
 
     /// The way of a message or copy that nobody touches.
     #[inline]
-    fn way(&self, link: &Link, sending: Sending) -> Journey {
+    fn way(&self, link: &Link, sending: Sending) -> Transit {
         let Sending { id, to, link_count: n, sent, .. } = sending;
         let natural = (self.links.arrival(self.chance, sending, link), 0);
-        Journey::new(sent, natural, self.chance.is_lost(id, to, n, link.loss_ppm))
+        Transit::new(sent, natural, self.chance.is_lost(id, to, n, link.loss_ppm))
     }
 
-    fn copy(&mut self, link: &Link, sending: Sending, (number, sent): (u32, Instant), decided: &mut Decided) {
+    fn copy(
+        &mut self,
+        link: &Link,
+        sending: Sending,
+        (number, sent): (u32, Instant),
+        decided: &mut SendResult,
+    ) {
         let twin = Sending { id: MsgId { copy: number, ..sending.id }, sent, ..sending };
         let record = self.travel(twin, self.way(link, twin), decided);
         decided.copies.push((number, record));
     }
 
     #[inline]
-    fn travel(&mut self, sending: Sending, mut way: Journey, decided: &mut Decided) -> MessageRecord {
+    fn travel(&mut self, sending: Sending, mut way: Transit, decided: &mut SendResult) -> MessageRecord {
         let Sending { id, to, sent, event, .. } = sending;
         let natural = way.natural;
         let is_untouched = self.plan.held.is_empty() && touches(self.plan, id).is_empty();
@@ -293,7 +299,7 @@ impl Decider<'_> {
 
     /// Applies all that a person does to a message on its way. Returns whether any touch found it.
     #[cold]
-    fn change(&mut self, sending: Sending, way: &mut Journey, decided: &mut Decided) -> bool {
+    fn change(&mut self, sending: Sending, way: &mut Transit, decided: &mut SendResult) -> bool {
         let mut by_hand = false;
         for touch in merged(self.plan, sending.id, sending.sent, way.natural) {
             match touch {
@@ -314,7 +320,13 @@ impl Decider<'_> {
     }
 
     /// A person puts a forged form in the place of what is on its way, and has not been cut off by then.
-    fn rewrite(&mut self, sending: Sending, touch: Touch, way: &mut Journey, decided: &mut Decided) -> bool {
+    fn rewrite(
+        &mut self,
+        sending: Sending,
+        touch: Touch,
+        way: &mut Transit,
+        decided: &mut SendResult,
+    ) -> bool {
         let Sending { id, to, sent, .. } = sending;
         let is_cut = self.links.cut_rule == CutRule::InFlight
             && self.plan.cut_between(id.node, to, sent, touch.at).is_some();
@@ -360,7 +372,7 @@ fn merged(plan: &Plan, id: MsgId, sent: Instant, natural: Instant) -> Vec<Change
 
 /// A message's way, as the person changes it.
 #[derive(Debug)]
-struct Journey {
+struct Transit {
     sent: Instant,
     /// When it would arrive if nothing befell it.
     natural: Instant,
@@ -376,10 +388,10 @@ struct Journey {
     is_lost: bool,
 }
 
-impl Journey {
-    fn new(sent: Instant, arrival: Instant, is_lost: bool) -> Journey {
+impl Transit {
+    fn new(sent: Instant, arrival: Instant, is_lost: bool) -> Transit {
         let (natural, left) = (arrival, Ns::ZERO);
-        Journey { sent, natural, arrival, left, is_held_by_hand: false, dropped: None, is_lost }
+        Transit { sent, natural, arrival, left, is_held_by_hand: false, dropped: None, is_lost }
     }
 
     /// The record of a message that never left its sender.
@@ -390,9 +402,9 @@ impl Journey {
     }
 
     /// What is on its way is lost here, and something else goes on with what was left of the way.
-    fn handed_over(&mut self, at: Instant) -> Journey {
+    fn handed_over(&mut self, at: Instant) -> Transit {
         let natural = if self.is_held() { (at.0 + Ns(self.left.0.max(1)), 0) } else { self.arrival };
-        let rest = Journey { sent: at, natural, ..*self };
+        let rest = Transit { sent: at, natural, ..*self };
         self.dropped = Some(at);
         rest
     }

@@ -82,7 +82,7 @@ impl Rewriter<'_> {
 
 /// A span in which what leaves a node is not what the node says.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Lying {
+pub(crate) struct ByzantineSpan {
     pub from: Instant,
     /// Until when, this instant not included.
     pub until: Instant,
@@ -96,7 +96,7 @@ pub(crate) struct Lying {
     pub value: Option<i64>,
 }
 
-impl Lying {
+impl ByzantineSpan {
     /// Whether it concerns what `me`, one of so many servers, sends to a node at a time. Of an equivocator's peers the
     /// second half is lied to: of B, C and D only D, of B, C, D and E the last two.
     pub fn concerns(&self, me: NodeId, to: NodeId, servers: u16, at: Instant) -> bool {

@@ -20,8 +20,11 @@ use crate::protocol::any_ctx::AnyCtx;
 use crate::protocol::{Ctx, Effect, EffectOf, Event, Protocol};
 use crate::scenario::params;
 
+#[doc(hidden)]
+pub use crate::compat::layer::*;
+
 /// An effect of a protocol inside a layer; of a [`Effect::Persist`] also the disk as it then was.
-pub type Done<Q> = (EffectOf<Q>, Option<<Q as Protocol>::Stable>);
+pub type InnerEffect<Q> = (EffectOf<Q>, Option<<Q as Protocol>::Stable>);
 
 impl<P: Protocol> Ctx<'_, P> {
     /// Lets a protocol inside this one take a step on a disk of its own, and tells what it did, in order. None of it
@@ -30,7 +33,7 @@ impl<P: Protocol> Ctx<'_, P> {
         &mut self,
         mut disk: Q::Stable,
         step: impl FnOnce(&mut Ctx<'_, Q>) -> R,
-    ) -> (R, Vec<Done<Q>>) {
+    ) -> (R, Vec<InnerEffect<Q>>) {
         let mut any = AnyCtx::of::<Q>(self.any.setting);
         self.any.enter(&mut any);
         let result = step(&mut Ctx { any: &mut any, stable: &mut disk });
@@ -39,7 +42,7 @@ impl<P: Protocol> Ctx<'_, P> {
     }
 }
 
-fn done<Q: Protocol>(any: &AnyCtx) -> Vec<Done<Q>> {
+fn done<Q: Protocol>(any: &AnyCtx) -> Vec<InnerEffect<Q>> {
     let (mut done, mut writes) = (Vec::with_capacity(any.effects.len()), 0);
     for effect in &any.effects {
         let mut disk = None;
@@ -90,7 +93,7 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     }
 
     /// Does what it did, as the layer does such things.
-    fn carry_out(&self, state: &mut Self::State, done: Vec<Done<Q>>, ctx: &mut Ctx<'_, Self>) {
+    fn carry_out(&self, state: &mut Self::State, done: Vec<InnerEffect<Q>>, ctx: &mut Ctx<'_, Self>) {
         for (effect, written) in done {
             match effect {
                 Effect::Persist => ctx.persist(|disk| {
@@ -112,22 +115,22 @@ pub trait Layer<Q: Protocol>: Protocol<Stable = Q::Stable, Op = Q::Op, Ret = Q::
     fn monitors_inside(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> = Vec::new();
         for monitor in &self.inside().monitors() {
-            monitors.push(Box::new(Through(monitor.copied())));
+            monitors.push(Box::new(InnerMonitor(monitor.copied())));
         }
         monitors
     }
 }
 
 /// A monitor of the protocol inside, which is shown that protocol's part of what there is to see.
-struct Through<Q: Protocol>(Box<dyn Monitor<Q>>);
+struct InnerMonitor<Q: Protocol>(Box<dyn Monitor<Q>>);
 
-impl<Q: Protocol> Clone for Through<Q> {
+impl<Q: Protocol> Clone for InnerMonitor<Q> {
     fn clone(&self) -> Self {
-        Through(Copied::copied(&*self.0))
+        InnerMonitor(Copied::copied(&*self.0))
     }
 }
 
-impl<Q: Protocol, L: Layer<Q>> Monitor<L> for Through<Q> {
+impl<Q: Protocol, L: Layer<Q>> Monitor<L> for InnerMonitor<Q> {
     fn name(&self) -> &'static str {
         self.0.name()
     }
@@ -144,7 +147,7 @@ pub type Meaning = (&'static str, &'static str);
 
 /// The parameters of a layer and those of the protocol inside, written side by side in one object.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Beside<L, Q> {
+pub struct LayerParams<L, Q> {
     /// The layer's.
     pub layer: L,
     /// Those of the protocol inside.
@@ -164,14 +167,14 @@ fn merged(layer: serde_json::Result<Value>, inside: serde_json::Result<Value>) -
     Ok(Value::Object(all))
 }
 
-impl<L: Serialize, Q: Serialize> Serialize for Beside<L, Q> {
+impl<L: Serialize, Q: Serialize> Serialize for LayerParams<L, Q> {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let all = merged(self.layer.serialize(ToValue), self.inside.serialize(ToValue));
         all.map_err(serde::ser::Error::custom)?.serialize(to)
     }
 }
 
-impl<'de, L, Q> Deserialize<'de> for Beside<L, Q>
+impl<'de, L, Q> Deserialize<'de> for LayerParams<L, Q>
 where
     L: Default + Serialize + DeserializeOwned,
     Q: DeserializeOwned,
@@ -179,7 +182,7 @@ where
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let [layer, inside] =
             split(L::default().serialize(ToValue), Map::deserialize(from)?).map_err(custom)?;
-        Ok(Beside {
+        Ok(LayerParams {
             layer: params::read(layer).map_err(custom)?,
             inside: params::read(inside).map_err(custom)?,
         })

@@ -23,7 +23,7 @@ use serde::de::DeserializeOwned;
 pub use self::ctx::Ctx;
 use crate::ids::{NodeId, Nodes, OpId};
 use crate::monitor::Monitor;
-use crate::numbers::{Gauge, Outcome, Served};
+use crate::numbers::{CallResult, Gauge, Served};
 use crate::pictures::Picture;
 use crate::promise::Promises;
 use crate::scenario::Scenario;
@@ -139,8 +139,8 @@ pub trait Protocol: Sized + Send + Sync + 'static {
         Vec::new()
     }
 
-    /// How a call ended that was told this. `None`: as [`Outcome::of_words`] says.
-    fn outcome(&self, _ret: &Self::Ret) -> Option<Outcome> {
+    /// How a call ended that was told this. `None`: as [`CallResult::of_words`] says.
+    fn outcome(&self, _ret: &Self::Ret) -> Option<CallResult> {
         None
     }
 

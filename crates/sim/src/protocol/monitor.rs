@@ -32,7 +32,7 @@ pub struct Seen<'a, P: Protocol> {
 
 /// What is around a node at the moment of an event.
 #[derive(Clone, Copy)]
-pub(crate) struct Surroundings<'a> {
+pub(crate) struct Environment<'a> {
     pub nodes: Nodes,
     pub plan: &'a Plan,
     pub now: Instant,
@@ -40,7 +40,7 @@ pub(crate) struct Surroundings<'a> {
     pub is_up: &'a dyn Fn(usize) -> bool,
 }
 
-impl fmt::Debug for Surroundings<'_> {
+impl fmt::Debug for Environment<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} at {:?}", self.nodes, self.now)
     }
@@ -85,7 +85,7 @@ pub struct Violation {
 #[derive(Debug)]
 pub struct Report<'a> {
     pub(crate) event: EventId,
-    pub(crate) surroundings: Surroundings<'a>,
+    pub(crate) environment: Environment<'a>,
     pub(crate) violations: &'a mut Vec<Violation>,
     /// Whether violations still lack their monitor's name. To ask every monitor for it at every event would take long.
     pub(crate) is_unsigned: bool,
@@ -114,13 +114,13 @@ impl Report<'_> {
 
     /// All nodes of the run.
     pub fn nodes(&self) -> Nodes {
-        self.surroundings.nodes
+        self.environment.nodes
     }
 
     /// Whether two nodes are able to talk to each other at this moment: both are up, and no cut is between them, in either
     /// direction.
     pub fn can_talk(&self, one: NodeId, other: NodeId) -> bool {
-        let Surroundings { nodes, plan, now, is_up } = self.surroundings;
+        let Environment { nodes, plan, now, is_up } = self.environment;
         let is_cut = |from, to| plan.cut_between(from, to, now, now).is_some();
         [one, other].into_iter().all(|node| nodes.index(node).is_some_and(is_up))
             && !is_cut(one, other)

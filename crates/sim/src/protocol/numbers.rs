@@ -3,6 +3,9 @@
 use crate::ids::OpId;
 use crate::time::Ns;
 
+#[doc(hidden)]
+pub use crate::compat::numbers::*;
+
 /// A number that a node publishes about itself.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Gauge {
@@ -42,7 +45,7 @@ impl Gauge {
 
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Outcome {
+pub struct CallResult {
     /// The kind of its error: `timeout`, `rejected`. `None`: it succeeded.
     pub error: Option<&'static str>,
     /// How often it was tried, the first time included.
@@ -51,15 +54,15 @@ pub struct Outcome {
     pub version: Option<u32>,
 }
 
-impl Outcome {
+impl CallResult {
     /// A success at the first attempt.
-    pub const OK: Outcome = Outcome { error: None, attempts: 1, version: None };
+    pub const OK: CallResult = CallResult { error: None, attempts: 1, version: None };
 
     /// What an answer's first words say: `no answer`, `refused` and `aborted` are errors.
-    pub fn of_words(answer: &str) -> Outcome {
+    pub fn of_words(answer: &str) -> CallResult {
         let word = answer.split_once(':').map_or(answer, |(word, _)| word);
         let error = ["no answer", "refused", "aborted"].into_iter().find(|error| *error == word);
-        Outcome { error, ..Outcome::OK }
+        CallResult { error, ..CallResult::OK }
     }
 }
 
@@ -75,5 +78,5 @@ pub struct Served {
     /// How long the node worked on it after that. For the rest of the time it waited for other nodes.
     pub worked: Ns,
     /// How it ended.
-    pub outcome: Outcome,
+    pub outcome: CallResult,
 }

@@ -14,7 +14,9 @@ use crate::recorded::events::{Recording, StoredDetail};
 use crate::recorded::order::begins;
 use crate::recorded::{Lost, check, store};
 use crate::scenario::{ClockSpec, Scenario};
-use crate::session::{Condition, Explained, NodeView, Pending, PendingWhat, Progress, Session, SpanView};
+use crate::session::{
+    Condition, EventExplanation, NodeView, Pending, PendingItem, Progress, Session, SpanView,
+};
 use crate::time::Ns;
 use crate::trace::{
     Cause, EventKind, EventRecord, Fate, FateKind, Lane, MARK_EVERY, Mark, MessageRecord, NEVER, OpRecord,
@@ -322,7 +324,7 @@ impl Session for Replay {
         let under_way = self.trace.messages().filter(|(_, message)| message.is_under_way(now.instant()));
         let mut pending: Vec<Pending> = under_way
             .map(|(id, message)| Pending {
-                what: PendingWhat::Message { id, to: message.to },
+                what: PendingItem::Message { id, to: message.to },
                 due: Some(message.fate.at),
                 doomed: !matches!(message.fate.kind, FateKind::InFlight | FateKind::Delivered),
                 label: String::new(),
@@ -334,7 +336,7 @@ impl Session for Replay {
         pending
     }
 
-    fn explain(&self, event: EventId) -> Option<Explained> {
+    fn explain(&self, event: EventId) -> Option<EventExplanation> {
         let title = format!("{}: {}", self.name(event.node), self.words(event)?);
         let incoming = self.trace.received_at(event).filter_map(|id| {
             let from = self.sender(id)?;
@@ -344,7 +346,7 @@ impl Session for Replay {
         let lasted = span.lasted.map(|length| format!("It took {length}."));
         let failed = span.failed.then(|| "It failed.".to_owned());
         let notes = lasted.into_iter().chain(failed).chain(incoming).collect();
-        Some(Explained { title, notes, ..Explained::default() })
+        Some(EventExplanation { title, notes, ..EventExplanation::default() })
     }
 
     fn message(&self, id: MsgId) -> Option<MsgView> {

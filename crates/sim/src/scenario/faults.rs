@@ -12,6 +12,9 @@ use crate::scenario::{Action, Entry, How, Scenario};
 use crate::sorted::Set;
 use crate::time::Ns;
 
+#[doc(hidden)]
+pub use crate::compat::faults::*;
+
 /// So many slots to the mean time between two faults.
 const SLOTS: u64 = 8;
 
@@ -19,16 +22,16 @@ const SLOTS: u64 = 8;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Fault {
     /// What happens.
-    pub what: What,
+    pub what: RandomFaultKind,
     /// The mean time between two such faults at one server, or on one direction of one link between two servers.
     pub every: Ns,
     /// It lasts at least so long.
     pub min: Ns,
-    /// It lasts at most so long; absent: to the end of the run. Of [`What::Clock`], which has no end: how far the clock is
+    /// It lasts at most so long; absent: to the end of the run. Of [`RandomFaultKind::Clock`], which has no end: how far the clock is
     /// set at most, ahead or behind, and `min` how far at least.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max: Option<Ns>,
-    /// Of [`What::Slow`] alone: how long each step takes meanwhile.
+    /// Of [`RandomFaultKind::Slow`] alone: how long each step takes meanwhile.
     #[serde(skip_serializing_if = "is_zero")]
     pub step: Ns,
 }
@@ -40,7 +43,7 @@ fn is_zero(span: &Ns) -> bool {
 /// What happens at random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum What {
+pub enum RandomFaultKind {
     /// A server stops; when it is over it starts again from its disk.
     Crash,
     /// A server stops and loses its disk; when it is over it starts again, empty.
@@ -67,7 +70,7 @@ impl Fault {
     /// How many draws it takes up to a time.
     pub(crate) fn draws(&self, servers: u16, until: Ns) -> u64 {
         let servers = u64::from(servers);
-        let places = if self.what == What::Cut { servers * (servers - 1) } else { servers };
+        let places = if self.what == RandomFaultKind::Cut { servers * (servers - 1) } else { servers };
         (until.0 / self.slot() + 1).saturating_mul(places)
     }
 
@@ -82,24 +85,24 @@ impl Fault {
     ) -> [Option<Action>; 2] {
         let (how, field, value) = (How::Equivocate, None, None);
         match self.what {
-            What::Crash => [Some(Action::Crash { node }), Some(Action::Recover { node })],
-            What::Amnesia => [Some(Action::Amnesia { node }), Some(Action::Recover { node })],
-            What::Pause | What::Suspend => {
-                let vm = self.what == What::Suspend;
+            RandomFaultKind::Crash => [Some(Action::Crash { node }), Some(Action::Recover { node })],
+            RandomFaultKind::Amnesia => [Some(Action::Amnesia { node }), Some(Action::Recover { node })],
+            RandomFaultKind::Pause | RandomFaultKind::Suspend => {
+                let vm = self.what == RandomFaultKind::Suspend;
                 [Some(Action::Pause { node, vm }), Some(Action::Resume { node })]
             }
-            What::Slow => [self.step, Ns::ZERO].map(|step| Some(Action::Slow { node, step })),
-            What::Cut => [Some(Action::Cut { from: node, to, until: end }), None],
-            What::Clock => {
+            RandomFaultKind::Slow => [self.step, Ns::ZERO].map(|step| Some(Action::Slow { node, step })),
+            RandomFaultKind::Cut => [Some(Action::Cut { from: node, to, until: end }), None],
+            RandomFaultKind::Clock => {
                 let far = lasts as i64;
                 let offset = Some(if which.is_multiple_of(2) { far } else { -far });
                 [Some(Action::clock(node, offset, None)), None]
             }
-            What::Byzantine if which.is_multiple_of(2) && to != node => {
+            RandomFaultKind::Byzantine if which.is_multiple_of(2) && to != node => {
                 let (how, to) = (How::Silent, Some(to));
                 [Some(Action::Byzantine { node, how, to, field, value, until: end }), None]
             }
-            What::Byzantine => {
+            RandomFaultKind::Byzantine => {
                 [Some(Action::Byzantine { node, how, to: None, field, value, until: end }), None]
             }
         }
@@ -121,7 +124,7 @@ pub(crate) fn entries(scenario: &Scenario) -> Vec<Entry> {
     let mut taken = Set::new();
     for (fault, place) in scenario.faults.iter().zip(0..) {
         let (slot, last) = (fault.slot(), last_moment(scenario, place));
-        let is_link = fault.what == What::Cut;
+        let is_link = fault.what == RandomFaultKind::Cut;
         let servers = || (0..scenario.nodes).map(NodeId::server);
         let places = servers().flat_map(|from| servers().map(move |to| (from, to)));
         for (node, to) in places.filter(|(from, to)| (from == to) != is_link) {

@@ -15,7 +15,7 @@ use crate::ids::{NodeId, excerpt};
 use crate::order::Key;
 use crate::registry::ProtocolEntry;
 use crate::scenario::{Action, Entry, Scenario, Target, node_names, shorthand};
-use crate::session::{Pending, PendingWhat, Progress, Session};
+use crate::session::{Pending, PendingItem, Progress, Session};
 use crate::time::Ns;
 use crate::validate::{BadScenario, bad, check_entry, read_draft};
 
@@ -71,8 +71,8 @@ impl Description {
     /// The purpose or kind of a timer or message of the described nodes; `None`: it belongs to others.
     fn label_of(&self, run: &dyn Session, pending: &Pending) -> Option<String> {
         match (pending.what, self.receiver) {
-            (PendingWhat::Timer(id), None) if id.node == self.node => Some(pending.label.clone()),
-            (PendingWhat::Message { id, to }, Some(receiver)) if id.node == self.node && to == receiver => {
+            (PendingItem::Timer(id), None) if id.node == self.node => Some(pending.label.clone()),
+            (PendingItem::Message { id, to }, Some(receiver)) if id.node == self.node && to == receiver => {
                 run.message(id).map(|view| view.kind.to_owned())
             }
             _ => None,
@@ -185,18 +185,18 @@ impl NamedEntry {
     }
 
     /// The target at a moment. Two equal entries of one time mean two targets.
-    fn find(&self, run: &dyn Session, now: Key, same_time: &[&Entry]) -> Option<PendingWhat> {
-        let is_taken = |what: PendingWhat| {
+    fn find(&self, run: &dyn Session, now: Key, same_time: &[&Entry]) -> Option<PendingItem> {
+        let is_taken = |what: PendingItem| {
             let target = match what {
-                PendingWhat::Timer(id) => Target::Timer(id),
-                PendingWhat::Message { id, .. } => Target::Message(id),
+                PendingItem::Timer(id) => Target::Timer(id),
+                PendingItem::Message { id, .. } => Target::Message(id),
             };
             let mut actions = same_time.iter().map(|entry| &entry.action);
             actions.any(|action| action.name() == self.entry.action.name() && action.target() == target)
         };
         let is_held_before = |pending: &Pending| {
             let touches = run.scenario().script.iter().filter(|entry| entry.at <= self.entry.at);
-            let PendingWhat::Message { id, .. } = pending.what else { return false };
+            let PendingItem::Message { id, .. } = pending.what else { return false };
             let last = touches.filter(|entry| entry.action.target() == Target::Message(id));
             let last = last.max_by_key(|entry| (entry.at, entry.rank, entry.id));
             last.is_some_and(|entry| matches!(entry.action, Action::Hold { .. }))
@@ -211,11 +211,11 @@ impl NamedEntry {
         free.nth(self.description.nth as usize - 1)
     }
 
-    fn with(&self, target: PendingWhat, rank: u32) -> Read<Entry> {
+    fn with(&self, target: PendingItem, rank: u32) -> Read<Entry> {
         let mut entry = serde_json::to_value(&self.entry).map_err(|error| error.to_string())?;
         match target {
-            PendingWhat::Timer(id) => entry["timer"] = id.to_string().into(),
-            PendingWhat::Message { id, .. } => entry["message"] = id.to_string().into(),
+            PendingItem::Timer(id) => entry["timer"] = id.to_string().into(),
+            PendingItem::Message { id, .. } => entry["message"] = id.to_string().into(),
         }
         entry["rank"] = rank.into();
         Entry::deserialize(entry).map_err(|error| error.to_string())

@@ -6,7 +6,7 @@
 use crate::clock::{Change, Clock};
 use crate::engine::is_silent;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, Nodes, TimerId};
-use crate::rewrite::Lying;
+use crate::rewrite::ByzantineSpan;
 use crate::scenario::{Entry, How, Latency, Scenario};
 use crate::sorted::{Map, Set};
 use crate::time::Ns;
@@ -44,11 +44,11 @@ pub(crate) struct Plan {
     /// What people forge: which number, and what it then is.
     pub rewrites: Map<EntryId, (String, i64)>,
     /// When nodes are byzantine, in order of time.
-    pub byzantine: Map<NodeId, Vec<Lying>>,
+    pub byzantine: Map<NodeId, Vec<ByzantineSpan>>,
     /// How many kinds of random faults the scenario has.
     pub random_faults: usize,
     /// Operations that people ask for.
-    pub ops: Map<EntryId, AskedOp>,
+    pub ops: Map<EntryId, ScriptedOp>,
     /// The pace of the clients whose load changes.
     pub paces: Map<NodeId, Pace>,
 }
@@ -80,7 +80,7 @@ pub(crate) enum TouchKind {
 
 /// An operation that a person asks of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct AskedOp {
+pub(crate) struct ScriptedOp {
     pub at: Instant,
     pub client: NodeId,
     pub node: Option<NodeId>,
@@ -224,7 +224,7 @@ impl Plan {
     }
 
     /// A node lies, or no longer.
-    pub fn lie(&mut self, node: NodeId, lying: Lying) {
+    pub fn lie(&mut self, node: NodeId, lying: ByzantineSpan) {
         if self.nodes.index(node).is_none() {
             return;
         }
@@ -273,7 +273,7 @@ impl Plan {
     }
 
     /// The spans in which a node is byzantine.
-    pub fn lying(&self, node: NodeId) -> impl Iterator<Item = &Lying> {
+    pub fn lying(&self, node: NodeId) -> impl Iterator<Item = &ByzantineSpan> {
         let spans = if self.byzantine.is_empty() { None } else { self.byzantine.get(&node) };
         spans.into_iter().flatten()
     }

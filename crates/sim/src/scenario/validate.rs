@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::clock::{MAX_DRIFT_PPM, MIN_DRIFT_PPM};
 use crate::engine::{AnyProtocol, BadParams, Factory, configure};
-use crate::faults::What;
+use crate::faults::RandomFaultKind;
 use crate::ids::excerpt;
 use crate::protocol::Protocol;
 use crate::scenario::named::{Description, NamedEntries, NamedEntry};
@@ -375,11 +375,11 @@ fn check_faults(scenario: &Scenario) -> Result<(), BadScenario> {
         let max = fault.max.unwrap_or(fault.min);
         within(&format!("{name}: max"), max, Ns::ZERO, MAX_UNTIL)?;
         within(&format!("{name}: min"), fault.min, Ns::ZERO, max)?;
-        if fault.what == What::Clock && fault.max.is_none() {
+        if fault.what == RandomFaultKind::Clock && fault.max.is_none() {
             return bad(format!("{name}: a clock fault needs `max`, the largest jump"));
         }
         within(&format!("{name}: step"), fault.step, Ns::ZERO, MAX_UNTIL)?;
-        if (fault.what == What::Slow) != (fault.step > Ns::ZERO) {
+        if (fault.what == RandomFaultKind::Slow) != (fault.step > Ns::ZERO) {
             return bad(format!(
                 "{name}: `slow` needs a `step`, the time that one step takes; other faults must not have it"
             ));

@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
 use crate::entry::{Fields, Read};
-use crate::faults::{Fault, What};
+use crate::faults::{Fault, RandomFaultKind};
 use crate::ids::excerpt;
 use crate::scenario::shorthand::time;
 use crate::scenario::{ClockSpec, CutRule, Latency, LinkSpec, Reorder, Timing, WorkloadMode};
@@ -121,7 +121,7 @@ fn place(name: &str, word: &str, known: &[&str]) -> Result<usize, String> {
 const FAULTS: [&str; 8] = ["crash", "amnesia", "pause", "suspend", "slow", "cut", "clock", "byzantine"];
 
 fn fault(fields: &mut Fields) -> Read<Fault> {
-    use What::{Amnesia, Byzantine, Clock, Crash, Cut, Pause, Slow, Suspend};
+    use RandomFaultKind::{Amnesia, Byzantine, Clock, Crash, Cut, Pause, Slow, Suspend};
     let (what, every) = (fields.words("what")?, fields.time("every")?);
     let what = [Crash, Amnesia, Pause, Suspend, Slow, Cut, Clock, Byzantine][place("what", &what, &FAULTS)?];
     let every = fields.must("every", every)?;

@@ -7,6 +7,9 @@ use crate::sorted::Map;
 use crate::time::Ns;
 use crate::trace::{Cause, EventRecord, Trace};
 
+#[doc(hidden)]
+pub use crate::compat::compare::*;
+
 /// What two runs have in common.
 ///
 /// They are compared line by line: what a node has done differently once shapes all that it does after, so each line has
@@ -16,12 +19,12 @@ use crate::trace::{Cause, EventRecord, Trace};
 pub struct Common {
     /// How many events of each node both runs have.
     counts: Map<NodeId, u32>,
-    parting: Parting,
+    parting: Divergence,
 }
 
 /// Where two runs part.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Parting {
+pub struct Divergence {
     /// The first event that only one of them has; `None`: they are the same.
     pub at: Option<Key>,
     /// How many events the first one has that the other has not.
@@ -82,9 +85,9 @@ impl Common {
         self.has(EventId { node: message.node, index: event })
     }
 
-    fn parting_of(&self, one: &Trace, other: &Trace) -> Parting {
+    fn parting_of(&self, one: &Trace, other: &Trace) -> Divergence {
         let reached = one.reached().min(other.reached());
-        let mut parting = Parting::default();
+        let mut parting = Divergence::default();
         let more = other.nodes().iter().filter(|&node| one.lane(node).is_none());
         for node in one.nodes().iter().chain(more) {
             let common = self.count(node) as usize;
@@ -119,7 +122,7 @@ impl Common {
     }
 
     /// Where they part.
-    pub fn parting(&self) -> Parting {
+    pub fn parting(&self) -> Divergence {
         self.parting
     }
 
@@ -134,9 +137,9 @@ impl Common {
     }
 }
 
-impl Parting {
+impl Divergence {
     /// Compares two runs.
-    pub fn of(first: &dyn Session, second: &dyn Session) -> Parting {
+    pub fn of(first: &dyn Session, second: &dyn Session) -> Divergence {
         Common::of(first, second).parting
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lightcone_check::{History, Outcome};
+use lightcone_check::{History, OpStatus};
 use serde_json::Value;
 
 /// Whether there is no circle in the dependencies of a history of lists and in real time.
@@ -12,7 +12,7 @@ pub fn is_strict_serializable(history: &History) -> bool {
     let mut writers: BTreeMap<(String, String), usize> = BTreeMap::new();
     let mut longest: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut reads = Vec::new();
-    for (number, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == Outcome::Ok) {
+    for (number, operation) in operations.iter().enumerate().filter(|(_, it)| it.outcome == OpStatus::Ok) {
         for step in operation.told.as_array().into_iter().flatten() {
             let key = step[1].to_string();
             let Some(list) = step[2].as_array() else {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::hash::Hash;
 use std::time::{Duration, Instant};
 
-use lightcone_check::{History, Operation, Outcome};
+use lightcone_check::{History, OpStatus, Operation};
 use serde_json::Value;
 
 /// What the plain search may take for one history.
@@ -18,17 +18,17 @@ type Apply<S> = fn(&S, &Operation) -> Option<S>;
 /// `read`, `write` and `cas`.
 pub fn register(state: &Value, one: &Operation) -> Option<Value> {
     match &*one.f {
-        "read" => (one.outcome != Outcome::Ok || one.told == *state).then(|| state.clone()),
+        "read" => (one.outcome != OpStatus::Ok || one.told == *state).then(|| state.clone()),
         "write" => Some(one.asked.clone()),
-        _ if *state == one.asked[0] => (one.outcome != Outcome::Fail).then(|| one.asked[1].clone()),
-        _ => (one.outcome != Outcome::Ok).then(|| state.clone()),
+        _ if *state == one.asked[0] => (one.outcome != OpStatus::Fail).then(|| one.asked[1].clone()),
+        _ => (one.outcome != OpStatus::Ok).then(|| state.clone()),
     }
 }
 
 /// `get`, `put` and `append`.
 pub fn text(state: &String, one: &Operation) -> Option<String> {
     match &*one.f {
-        "get" => (one.outcome != Outcome::Ok || one.told == **state).then(|| state.clone()),
+        "get" => (one.outcome != OpStatus::Ok || one.told == **state).then(|| state.clone()),
         "put" => Some(one.asked.as_str()?.to_owned()),
         _ => Some(format!("{state}{}", one.asked.as_str()?)),
     }
@@ -38,7 +38,7 @@ pub fn text(state: &String, one: &Operation) -> Option<String> {
 pub fn one_order<S: Clone + Eq + Hash>(history: &History, initial: &S, apply: Apply<S>) -> Option<bool> {
     let start = Instant::now();
     let mut by_key: BTreeMap<_, Vec<&Operation>> = BTreeMap::new();
-    let took_part = |one: &&Operation| one.outcome != Outcome::Fail || one.f == "cas";
+    let took_part = |one: &&Operation| one.outcome != OpStatus::Fail || one.f == "cas";
     for one in history.operations.iter().filter(took_part) {
         by_key.entry(&one.key).or_default().push(one);
     }

@@ -48,11 +48,14 @@ const _: () = {
 const _: () = {
     use lightcone_check::availability::Asked;
     use lightcone_check::runs::{Told, told};
+    use lightcone_check::{Outcome as _, history::Outcome as _, linear::Leaves};
     use lightcone_explore::Deed;
     use lightcone_explore::linear::Seen;
     use lightcone_explore::story::Untold;
+    use lightcone_explore::{Found, Growing, valency::AtAnEnd};
     use lightcone_sim::causality::ghost;
     use lightcone_sim::scenario::DEEDS;
     use lightcone_sim::{alone::Told as _, here, recorded::Told as _};
+    use lightcone_sim::{faults::What, here::Here, layer::Beside, numbers::Outcome};
     let _ = (Layout::tell, Overlay::tell, Trace::heard, Trace::heard_at, Pasts::heard);
 };

@@ -60,7 +60,7 @@ pub enum Side {
 pub type Path = Vec<(u32, NodeId, u32)>;
 
 /// Letters by the one beside which they stand, and the side; each with what decides their order.
-type Beside = Map<(Option<Id>, Side), Vec<(u64, Id)>>;
+type Children = Map<(Option<Id>, Side), Vec<(u64, Id)>>;
 
 /// Digits are less than this.
 const BASE: u32 = 1 << 16;
@@ -93,7 +93,7 @@ impl Text {
     /// All letters in order, those that are gone included.
     fn order(&self) -> Vec<Id> {
         let mut numbered: Vec<(&Path, Id)> = Vec::new();
-        let mut beside: Beside = Map::new();
+        let mut beside: Children = Map::new();
         for (id, letter) in &self.letters {
             match &letter.place {
                 Place::Between(path, _) => numbered.push((path, *id)),

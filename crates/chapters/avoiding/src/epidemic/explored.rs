@@ -5,7 +5,7 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::digest::digest;
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_sim::explored::{Broken, Explored, Milestone, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;
@@ -77,9 +77,9 @@ impl Searched for Epidemic {
             (&[("variant", 1), ("compare", 0)], STAYS_DELETED),
             (&[("amnesias", 1)], STAYS_DELETED),
         ],
-        of_runs: Some(OfRuns {
+        of_runs: Some(ScenarioSearch {
             refusal: |scenario, _| counted_cycles(scenario),
-            ..OfRuns::usual::<Epidemic>()
+            ..ScenarioSearch::usual::<Epidemic>()
         }),
         ..Model::new::<Epidemic>(ask)
     };

@@ -4,14 +4,15 @@ use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::{Did, Ret};
+use lightcone_kit::txn::whole::{ActionResult, Ret};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event, View};
 use lightcone_sim::sorted::Map;
 
 use super::{
-    Algorithm, Answer, Ask, Msg, Op, Params, Ramp, Request, Stamp, Timer, Variant, Version, Wanted, home,
+    Algorithm, Answer, ItemRequest, Msg, Op, Params, Ramp, Request, Stamp, Timer, Variant, Version,
+    VersionQuery, home,
 };
 
 /// How often a client asks in vain before it gives up. It never gives up a transaction that it has begun to commit.
@@ -27,7 +28,7 @@ pub struct Client {
     /// How many requests this transaction has sent.
     requests: u16,
     /// Requests without an answer.
-    waits: Map<u16, (Key, Ask)>,
+    waits: Map<u16, (Key, ItemRequest)>,
     /// How often it has asked in vain.
     tries: u16,
     /// The stamps of a first round of RAMP-Small.
@@ -131,13 +132,13 @@ impl Client {
             return self.prepare(params, ctx);
         }
         let is_small = params.algorithm == Algorithm::Small && params.variant != Variant::OneRound;
-        let wanted = if is_small { Wanted::Stamp } else { Wanted::Latest };
-        let all = reads.into_iter().map(|key| (key, Ask::Get(wanted.clone()))).collect_vec();
+        let wanted = if is_small { VersionQuery::Stamp } else { VersionQuery::Latest };
+        let all = reads.into_iter().map(|key| (key, ItemRequest::Get(wanted.clone()))).collect_vec();
         self.ask(Phase::First, all, params, ctx);
     }
 
     /// Sends a request for each item, at the same time.
-    fn ask(&mut self, phase: Phase, all: Vec<(Key, Ask)>, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
+    fn ask(&mut self, phase: Phase, all: Vec<(Key, ItemRequest)>, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
         let Some(id) = self.calls.current().map(|call| call.id) else { return };
         (self.phase, self.tries) = (phase, 0);
         for (key, ask) in all {
@@ -177,16 +178,16 @@ impl Client {
 
     /// Fetches what the first round has missed.
     fn second_round(&mut self, params: &Params, ctx: &mut Ctx<'_, Ramp>) {
-        let missed: Vec<(Key, Ask)> = match params.algorithm {
+        let missed: Vec<(Key, ItemRequest)> = match params.algorithm {
             _ if params.variant == Variant::OneRound => Vec::new(),
             Algorithm::Fast => {
                 let missed = self.missed().into_iter();
-                missed.map(|(key, stamp)| (key, Ask::Get(Wanted::Exactly(stamp)))).collect_vec()
+                missed.map(|(key, stamp)| (key, ItemRequest::Get(VersionQuery::Exactly(stamp)))).collect_vec()
             }
             Algorithm::Small if self.stamps.is_empty() => Vec::new(),
             Algorithm::Small => {
                 let reads = self.calls.current().map_or(Vec::new(), |call| call.op.reads.clone());
-                let get = Ask::Get(Wanted::OneOf(self.stamps.clone()));
+                let get = ItemRequest::Get(VersionQuery::OneOf(self.stamps.clone()));
                 reads.into_iter().map(|key| (key, get.clone())).collect_vec()
             }
         };
@@ -237,7 +238,7 @@ impl Client {
         let prepare = |(key, value): (Key, EcoString)| {
             let others = all.iter().filter(|other| **other != key && params.algorithm == Algorithm::Fast);
             let version = Version { stamp, value, beside: others.cloned().collect_vec() };
-            (key, Ask::Prepare(version))
+            (key, ItemRequest::Prepare(version))
         };
         self.ask(Phase::Prepare, writes.into_iter().map(prepare).collect_vec(), params, ctx);
     }
@@ -248,7 +249,7 @@ impl Client {
         else {
             return self.done(params, ctx);
         };
-        let commit = writes.into_iter().map(|(key, _)| (key, Ask::Commit(stamp))).collect_vec();
+        let commit = writes.into_iter().map(|(key, _)| (key, ItemRequest::Commit(stamp))).collect_vec();
         self.ask(Phase::Commit, commit, params, ctx);
     }
 
@@ -257,11 +258,13 @@ impl Client {
         let read = |key: &Key| {
             let version = self.result.get(key).and_then(Option::as_ref);
             let value = version.map(|version| (key.clone(), version.value.clone()));
-            (Items::One(key.clone()), Did::Read(value.into_iter().collect()))
+            (Items::One(key.clone()), ActionResult::Read(value.into_iter().collect()))
         };
         let reads = op.reads.iter().map(read);
-        let writes =
-            op.writes.iter().map(|(key, value)| (Items::One(key.clone()), Did::Write(value.clone())));
+        let writes = op
+            .writes
+            .iter()
+            .map(|(key, value)| (Items::One(key.clone()), ActionResult::Write(value.clone())));
         let ret = Ret::Done(reads.chain(writes).collect_vec(), op.is_single());
         self.finish(ret, params, ctx);
     }

@@ -2,7 +2,7 @@
 
 use lightcone_sim::protocol::{MsgView, Status, Weight};
 
-use super::{Answer, Ask, Msg, State, Wanted};
+use super::{Answer, ItemRequest, Msg, State, VersionQuery};
 
 pub(super) fn status(state: &State) -> Status {
     let role = if let State::Client(_) = state { "client" } else { "server" };
@@ -11,22 +11,24 @@ pub(super) fn status(state: &State) -> Status {
 
 pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match msg {
-        Msg::Ask(_, key, Ask::Prepare(version)) => {
+        Msg::Ask(_, key, ItemRequest::Prepare(version)) => {
             let what = format!("{key}={}", version.value);
             ("prepare", what.clone(), format!("Keep {what}, and do not show it yet."))
         }
-        Msg::Ask(_, key, Ask::Commit(_)) => {
+        Msg::Ask(_, key, ItemRequest::Commit(_)) => {
             ("commit", format!("show {key}"), format!("All versions are in place: show your new {key}."))
         }
-        Msg::Ask(_, key, Ask::Get(Wanted::Latest)) => ("get", format!("{key}?"), format!("What is {key}?")),
-        Msg::Ask(_, key, Ask::Get(Wanted::Stamp)) => {
+        Msg::Ask(_, key, ItemRequest::Get(VersionQuery::Latest)) => {
+            ("get", format!("{key}?"), format!("What is {key}?"))
+        }
+        Msg::Ask(_, key, ItemRequest::Get(VersionQuery::Stamp)) => {
             ("get", format!("{key}: when?"), format!("When was {key} last written?"))
         }
-        Msg::Ask(_, key, Ask::Get(Wanted::Exactly(_))) => {
+        Msg::Ask(_, key, ItemRequest::Get(VersionQuery::Exactly(_))) => {
             let sentence = format!("I need the {key} of this transaction, committed or not.");
             ("get again", format!("this {key}!"), sentence)
         }
-        Msg::Ask(_, key, Ask::Get(Wanted::OneOf(stamps))) => {
+        Msg::Ask(_, key, ItemRequest::Get(VersionQuery::OneOf(stamps))) => {
             let sentence =
                 format!("I have seen {} time stamps. Send me the latest {key} of these.", stamps.len());
             ("get again", format!("this {key}!"), sentence)

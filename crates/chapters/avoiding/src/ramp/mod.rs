@@ -51,6 +51,9 @@ use serde::{Deserialize, Serialize};
 use self::client::Client;
 use self::server::Disk;
 
+#[doc(hidden)]
+pub use crate::compat::ramp::*;
+
 /// The protocol.
 #[derive(Clone, Debug)]
 pub struct Ramp {
@@ -108,7 +111,7 @@ pub struct Version {
 
 /// Which version of an item a reader wants.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Wanted {
+pub enum VersionQuery {
     /// The latest that is committed.
     Latest,
     /// Only the stamp of that one.
@@ -126,20 +129,20 @@ pub type Request = (OpId, u16);
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client wants something done with an item.
-    Ask(Request, Key, Ask),
+    Ask(Request, Key, ItemRequest),
     /// The server's answer.
     Answer(Request, Answer),
 }
 
 /// What a client wants done with an item.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Ask {
+pub enum ItemRequest {
     /// Keep this, and do not show it yet.
     Prepare(Version),
     /// Show it.
     Commit(Stamp),
     /// What do you have?
-    Get(Wanted),
+    Get(VersionQuery),
 }
 
 /// What a server answers.

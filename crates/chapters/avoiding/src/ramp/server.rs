@@ -7,7 +7,7 @@ use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
-use super::{Answer, Ask, Msg, Params, Ramp, Stamp, Variant, Version, Wanted};
+use super::{Answer, ItemRequest, Msg, Params, Ramp, Stamp, Variant, Version, VersionQuery};
 
 /// What is on a server's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -20,12 +20,14 @@ pub struct Disk {
 
 impl Disk {
     /// `GET`: the version that a reader wants.
-    fn get(&self, key: &Key, wanted: &Wanted) -> Option<&Version> {
+    fn get(&self, key: &Key, wanted: &VersionQuery) -> Option<&Version> {
         let version = |stamp: &Stamp| self.versions.get(&(key.clone(), *stamp));
         match wanted {
-            Wanted::Latest | Wanted::Stamp => self.latest.get(key).and_then(version),
-            Wanted::Exactly(stamp) => version(stamp),
-            Wanted::OneOf(stamps) => stamps.iter().filter_map(version).max_by_key(|version| version.stamp),
+            VersionQuery::Latest | VersionQuery::Stamp => self.latest.get(key).and_then(version),
+            VersionQuery::Exactly(stamp) => version(stamp),
+            VersionQuery::OneOf(stamps) => {
+                stamps.iter().filter_map(version).max_by_key(|version| version.stamp)
+            }
         }
     }
 
@@ -62,7 +64,7 @@ impl Disk {
 pub(super) fn on(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Ramp>) {
     let Msg::Ask(request, key, ask) = msg else { return };
     let answer = match ask {
-        Ask::Prepare(version) => {
+        ItemRequest::Prepare(version) => {
             ctx.persist(|disk| {
                 disk.versions.insert((key.clone(), version.stamp), version.clone());
                 if params.variant == Variant::CommitAtOnce {
@@ -71,14 +73,14 @@ pub(super) fn on(params: &Params, from: NodeId, msg: &Msg, ctx: &mut Ctx<'_, Ram
             });
             Answer::Done
         }
-        Ask::Commit(stamp) => {
+        ItemRequest::Commit(stamp) => {
             ctx.persist(|disk| disk.commit(key, *stamp));
             Answer::Done
         }
-        Ask::Get(wanted @ Wanted::Stamp) => {
+        ItemRequest::Get(wanted @ VersionQuery::Stamp) => {
             Answer::Stamped(ctx.stable().get(key, wanted).map(|version| version.stamp))
         }
-        Ask::Get(wanted) => Answer::Found(ctx.stable().get(key, wanted).cloned()),
+        ItemRequest::Get(wanted) => Answer::Found(ctx.stable().get(key, wanted).cloned()),
     };
     ctx.send(from, Msg::Answer(*request, answer));
 }

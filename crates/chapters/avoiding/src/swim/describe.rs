@@ -5,7 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::MsgView;
 
-use super::members::{Health, Members, News};
+use super::members::{Health, MemberUpdate, Members};
 use super::{Kind, Msg};
 
 /// Whom a member suspects or holds for dead, and how long its first suspect has left. `timer` names a suspicion's timer.
@@ -38,7 +38,7 @@ pub(super) fn message(msg: &Msg) -> MsgView {
 }
 
 /// `C suspected`
-fn news((member, standing): &News) -> String {
+fn news((member, standing): &MemberUpdate) -> String {
     match standing.health {
         Health::Alive => format!("{member} alive"),
         health => format!("{member} {health}"),

@@ -6,6 +6,9 @@ use itertools::Itertools;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::{Map, sort};
 
+#[doc(hidden)]
+pub use crate::compat::swim_members::*;
+
 /// At most so many news travel with one message.
 const NEWS_A_MESSAGE: usize = 6;
 
@@ -50,7 +53,7 @@ impl Standing {
 }
 
 /// One piece of news: a member and how it fares.
-pub type News = (NodeId, Standing);
+pub type MemberUpdate = (NodeId, Standing);
 
 /// What a server knows of all members, itself included.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -73,7 +76,7 @@ impl Members {
     }
 
     /// Takes note of something that is to spread, if it replaces what was known. Says whether it does.
-    pub fn learn(&mut self, (member, standing): News) -> bool {
+    pub fn learn(&mut self, (member, standing): MemberUpdate) -> bool {
         let is_news = standing.replaces(self.of(member));
         if is_news {
             self.known.insert(member, standing);
@@ -103,7 +106,7 @@ impl Members {
 
     /// The news that go with a message to `to`: first what was told least, each piece at most `times` times. A member
     /// marked suspected or dead is notified too, since only it can refute that.
-    pub fn take_news(&mut self, to: NodeId, times: u32) -> Vec<News> {
+    pub fn take_news(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
         let mut next = self.untold.iter().map(|(member, told)| (*told, *member)).collect_vec();
         sort(&mut next);
         next.truncate(NEWS_A_MESSAGE);
@@ -124,7 +127,7 @@ impl Members {
     }
 
     #[doc(hidden)]
-    pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<News> {
+    pub fn tell(&mut self, to: NodeId, times: u32) -> Vec<MemberUpdate> {
         self.take_news(to, times)
     }
 }

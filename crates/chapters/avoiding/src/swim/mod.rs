@@ -32,7 +32,7 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-use self::members::{Health, Members, News, Standing};
+use self::members::{Health, MemberUpdate, Members, Standing};
 use crate::names;
 
 /// Every so many pings, one more goes to a member that is held for dead.
@@ -86,7 +86,7 @@ pub struct Msg {
     /// The ping's number, assigned by its original sender.
     pub number: u32,
     /// What its sender has learned of late.
-    pub news: Vec<News>,
+    pub news: Vec<MemberUpdate>,
 }
 
 /// The three messages of the protocol (§3.1).
@@ -267,7 +267,7 @@ impl Swim {
     }
 
     /// News, of another member or of this one.
-    fn hear(&self, member: &mut Member, news: News, ctx: &mut Ctx<'_, Swim>) {
+    fn hear(&self, member: &mut Member, news: MemberUpdate, ctx: &mut Ctx<'_, Swim>) {
         let (about, standing) = news;
         if about == member.me {
             return self.answer_for_myself(member, standing, ctx);

@@ -7,8 +7,11 @@ use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
-use super::messages::{Body, Books, Part, Snapshot, Timer, Total};
+use super::messages::{Body, Ledger, Part, Snapshot, Timer, Total};
 use super::{Bank, Method};
+
+#[doc(hidden)]
+pub use crate::compat::bank_account::*;
 
 /// The most that is paid at once.
 const PAYMENT_MAX: u64 = 30;
@@ -17,7 +20,7 @@ const PAYMENT_MAX: u64 = 30;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Account {
     /// What it has, and what went in and out.
-    pub books: Books,
+    pub books: Ledger,
     /// What it records, for the last snapshot of each initiator.
     pub recordings: Map<NodeId, Recording>,
     /// The snapshot that it has recorded last.
@@ -27,7 +30,7 @@ pub struct Account {
     /// The parts that have come of the snapshot that it has begun, until all have.
     pub gathered: Option<Map<NodeId, Part>>,
     /// What its last snapshot came to.
-    pub result: Option<Counting>,
+    pub result: Option<SnapshotTotals>,
     /// Clients that asked for a snapshot; the one under way is for the first.
     pub callers: Vec<OpId>,
     /// Its ends of the channels.
@@ -47,7 +50,7 @@ pub struct Recording {
 
 /// What a snapshot came to, in detail.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Counting {
+pub struct SnapshotTotals {
     /// Which snapshot.
     pub snapshot: Snapshot,
     /// The sum.
@@ -60,7 +63,7 @@ pub struct Counting {
 
 impl Account {
     pub(super) fn new(bank: &Bank, channels: Channels<Body>, ctx: &mut Ctx<'_, Bank>) -> Account {
-        let books = Books { balance: bank.params.initial, ..Books::default() };
+        let books = Ledger { balance: bank.params.initial, ..Ledger::default() };
         let account = Account {
             books,
             recordings: Map::new(),
@@ -226,7 +229,7 @@ impl Account {
         let counted = balances.values().sum::<u64>() + on_the_way;
         let total = Total { counted, issued: bank.issued() };
         ctx.note(|| format!("{me} has all parts of {snapshot}, and counts {total}."));
-        self.result = Some(Counting { snapshot, total, balances, on_the_way });
+        self.result = Some(SnapshotTotals { snapshot, total, balances, on_the_way });
         if !self.callers.is_empty() {
             let op = self.callers.remove(0);
             self.channels.send(op.client, Body::Counted(op, total), ctx);

@@ -5,7 +5,7 @@ use lightcone_kit::words::JoinOr;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
-use super::account::{Account, Counting, Recording};
+use super::account::{Account, Recording, SnapshotTotals};
 use super::messages::Body;
 use super::{Bank, State};
 
@@ -40,7 +40,7 @@ fn account_view(account: &Account) -> View {
     if let Some(parts) = &account.gathered {
         view = view.field("parts that have come", parts.keys().join_or(", ", "none"));
     }
-    if let Some(Counting { total, balances, on_the_way, .. }) = &account.result {
+    if let Some(SnapshotTotals { total, balances, on_the_way, .. }) = &account.result {
         let balances = balances.iter().map(|(node, balance)| format!("{node} {balance}")).join(" + ");
         view = view.field("total", total).field("counted", format!("{balances} + on the way {on_the_way}"));
     }
@@ -73,7 +73,7 @@ pub(super) fn pictures(bank: &Bank, state: Option<&State>) -> Vec<Picture> {
         }
         pictures.push(Picture::set("recorded", recorded).of_epoch(bank.number(*snapshot)));
     }
-    if let Some(Counting { snapshot, total, .. }) = &account.result {
+    if let Some(SnapshotTotals { snapshot, total, .. }) = &account.result {
         pictures.push(Picture::value("total", Item::new(total.counted)).of_epoch(bank.number(*snapshot)));
     }
     pictures

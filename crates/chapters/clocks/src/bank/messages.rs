@@ -7,6 +7,9 @@ use lightcone_kit::operations;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::sorted::Map;
 
+#[doc(hidden)]
+pub use crate::compat::bank_messages::*;
+
 /// Which snapshot: the first, second, … that an account has begun.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Snapshot {
@@ -40,7 +43,7 @@ impl Flow {
 
 /// What an account's state is, and so what it records of itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Books {
+pub struct Ledger {
     /// What it has.
     pub balance: u64,
     /// What it has paid, by receiver.
@@ -53,7 +56,7 @@ pub struct Books {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Part {
     /// The recorded state of the process.
-    pub books: Books,
+    pub books: Ledger,
     /// The recorded states of the channels that lead to it, by payer: payments that were on their way.
     pub channels: Map<NodeId, Vec<u64>>,
 }

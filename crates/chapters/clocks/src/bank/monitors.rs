@@ -18,14 +18,14 @@ struct Album {
 }
 
 /// A snapshot of which every part is there.
-struct Whole {
+struct CompleteSnapshot {
     snapshot: Snapshot,
     parts: Map<NodeId, (EventId, Part)>,
 }
 
 impl Album {
     /// Takes note of an account. Hands out the snapshot that this has completed.
-    fn look(&mut self, seen: &Seen<'_, Bank>) -> Option<Whole> {
+    fn look(&mut self, seen: &Seen<'_, Bank>) -> Option<CompleteSnapshot> {
         let Some(State::Account(account)) = seen.state else { return None };
         let node = seen.event.node;
         let mut whole = None;
@@ -45,7 +45,7 @@ impl Album {
             {
                 let parts =
                     parts.iter().filter_map(|(&node, (event, part))| Some((node, (*event, part.clone()?))));
-                whole = Some(Whole { snapshot, parts: parts.collect() });
+                whole = Some(CompleteSnapshot { snapshot, parts: parts.collect() });
                 self.judged.insert(snapshot.initiator, snapshot);
                 self.parts.remove(&snapshot);
             }
@@ -54,7 +54,7 @@ impl Album {
     }
 }
 
-impl Whole {
+impl CompleteSnapshot {
     fn events(&self) -> Vec<EventId> {
         self.parts.values().map(|&(event, _)| event).collect_vec()
     }

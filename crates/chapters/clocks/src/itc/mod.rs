@@ -28,6 +28,9 @@ use lightcone_sim::time::Ns;
 
 use messages::{Gift, Knowledge, Msg, Op, Process, Ret};
 
+#[doc(hidden)]
+pub use crate::compat::itc::*;
+
 pub mod messages;
 pub mod monitors;
 mod process;
@@ -48,7 +51,7 @@ pub struct Itc {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Home {
     /// The process that lives here.
-    pub life: Option<Life>,
+    pub life: Option<ProcessState>,
     /// How many gifts were made from here.
     pub gifts: u32,
     /// The gifts that were taken here.
@@ -57,7 +60,7 @@ pub struct Home {
 
 /// A process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Life {
+pub struct ProcessState {
     /// Which one it is, for the vector clock. Its stamp has no need of that.
     pub process: Process,
     /// What it knows.
@@ -113,7 +116,7 @@ impl Protocol for Itc {
 
     fn disk(&self, node: NodeId) -> Home {
         let first = node == NodeId::server(0);
-        Home { life: first.then(|| Life::first(node)), ..Home::default() }
+        Home { life: first.then(|| ProcessState::first(node)), ..Home::default() }
     }
 
     fn boot(&self, ctx: &mut Ctx<'_, Itc>) -> State {
@@ -174,19 +177,21 @@ impl Protocol for Itc {
                 .field("knows of processes on", alive.iter().join(", "))
                 .field("waits for", waits.len()),
             (State::Server, None) => View::default().durable("stamp", "nobody lives here"),
-            (State::Server, Some(Life { process, knows: Knowledge { stamp, vector } })) => View::default()
-                .durable("stamp", stamp)
-                .durable("owns", stamp.id())
-                .durable("knows", stamp.events())
-                .durable("numbers in the stamp", stamp.size())
-                .durable("vector clock", vector)
-                .durable("entries in the vector", vector.len())
-                .durable("its name there", process),
+            (State::Server, Some(ProcessState { process, knows: Knowledge { stamp, vector } })) => {
+                View::default()
+                    .durable("stamp", stamp)
+                    .durable("owns", stamp.id())
+                    .durable("knows", stamp.events())
+                    .durable("numbers in the stamp", stamp.size())
+                    .durable("vector clock", vector)
+                    .durable("entries in the vector", vector.len())
+                    .durable("its name there", process)
+            }
         }
     }
 
     fn pictures(&self, _: Option<&State>, home: &Home) -> Vec<Picture> {
-        let Some(Life { knows: Knowledge { stamp, .. }, .. }) = &home.life else { return Vec::new() };
+        let Some(ProcessState { knows: Knowledge { stamp, .. }, .. }) = &home.life else { return Vec::new() };
         vec![
             Picture::value("owns", Item::new(stamp.id())),
             Picture::value("knows", Item::new(stamp.events())),

@@ -7,16 +7,16 @@ use lightcone_sim::stamp::itc::Stamp;
 use lightcone_sim::stamp::version::VersionVector;
 
 use super::messages::{Gift, Knowledge, Msg, Op, Process, Ret};
-use super::{Home, Itc, Life, Params};
+use super::{Home, Itc, Params, ProcessState};
 
 /// Parts of the line that were given away and lost are never joined again. Who has halved what it has so often stops giving.
 const DEPTH_MAX: u32 = 60;
 
-impl Life {
+impl ProcessState {
     /// The first process of all.
-    pub(super) fn first(node: NodeId) -> Life {
+    pub(super) fn first(node: NodeId) -> ProcessState {
         let process = Process { node, birth: None };
-        Life { process, knows: Knowledge { stamp: Stamp::seed(), vector: VersionVector::new() } }
+        ProcessState { process, knows: Knowledge { stamp: Stamp::seed(), vector: VersionVector::new() } }
     }
 
     /// Something happens here.
@@ -149,7 +149,7 @@ pub(super) fn on_give(params: &Params, gift: Gift, theirs: &Knowledge, ctx: &mut
             life
         }
         None => {
-            let mut life = Life { process, knows: theirs.clone() };
+            let mut life = ProcessState { process, knows: theirs.clone() };
             life.event();
             ctx.note(|| format!("{me} starts a process, with the stamp {}.", life.knows.stamp));
             life

@@ -6,7 +6,7 @@ use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::{LocalNs, Ns};
 
-use super::{Client, Held, LOCK_SERVICE, Lease, Msg, Params, Ret, STORAGE, Timer};
+use super::{Client, HeldLease, LOCK_SERVICE, Lease, Msg, Params, Ret, STORAGE, Timer};
 
 /// After how long a client that was refused, or heard nothing, asks again.
 const ASK_AGAIN: Ns = Ns::ms(150);
@@ -22,7 +22,7 @@ impl Client {
             Event::Message { msg: &Msg::Granted(op, token, asked), .. } if self.wants(op) => {
                 ctx.cancel(Timer::Ask);
                 let until = asked.saturating_add_unsigned(params.lease.0);
-                self.held = Some(Held { token, until, left: params.writes });
+                self.held = Some(HeldLease { token, until, left: params.writes });
                 self.look(params, now, ctx);
             }
             Event::Message { msg: &Msg::Granted(_, token, _), .. } => {

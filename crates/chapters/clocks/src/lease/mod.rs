@@ -106,12 +106,12 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     calls: Calls<Write>,
-    held: Option<Held>,
+    held: Option<HeldLease>,
 }
 
 /// A lock that a client believes to hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Held {
+struct HeldLease {
     token: u32,
     /// Until when, by the clock that it judges by.
     until: LocalNs,

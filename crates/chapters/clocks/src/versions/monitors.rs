@@ -63,7 +63,7 @@ impl Histories {
 
 /// What each server holds of each key, with the histories of all of it.
 #[derive(Clone, Debug, Default)]
-struct Shelves {
+struct StoredVersions {
     histories: Histories,
     held: Map<NodeId, Map<EcoString, Set<OpId>>>,
 }
@@ -75,7 +75,7 @@ struct Change<'a> {
     is: Set<OpId>,
 }
 
-impl Shelves {
+impl StoredVersions {
     /// What this event has changed.
     fn observe<'a>(&mut self, node: NodeId, disk: &'a Disk, event: EventId) -> Vec<Change<'a>> {
         let held = self.held.or_default(node);
@@ -105,7 +105,7 @@ impl Shelves {
 /// *No lost update*: a server gives up a write only for one whose client had read it, or had read one that had replaced it.
 #[derive(Clone, Debug, Default)]
 pub struct NoLostUpdate {
-    shelves: Shelves,
+    stored: StoredVersions,
     /// Of each client the last write that each server said it had stored.
     taken: Map<(NodeId, NodeId), OpId>,
     /// What each server was found to have lost.
@@ -117,8 +117,8 @@ impl NoLostUpdate {
     fn lost(&mut self, seen: &Seen<'_, Versions>) -> Vec<(OpId, Set<OpId>)> {
         let (node, disk) = (seen.event.node, seen.stable);
         let mut lost = Vec::new();
-        let changes = self.shelves.observe(node, disk, seen.event);
-        let histories = &mut self.shelves.histories;
+        let changes = self.stored.observe(node, disk, seen.event);
+        let histories = &mut self.stored.histories;
         let stands = |histories: &Histories, id, is: &Set<OpId>| {
             is.contains(&id) || is.iter().any(|other| histories.is_past_of(id, *other))
         };
@@ -154,7 +154,7 @@ impl Monitor<Versions> for NoLostUpdate {
             return;
         }
         if seen.stable.store.is_empty() {
-            self.shelves.forget(node);
+            self.stored.forget(node);
         }
         let lost = self.lost(&seen);
         // A crash inside an activation can leave a disk behind that nobody vouches for.
@@ -162,7 +162,7 @@ impl Monitor<Versions> for NoLostUpdate {
             if !self.lost.insert((node, id)) {
                 continue;
             }
-            let histories = &self.shelves.histories;
+            let histories = &self.stored.histories;
             let now = is.iter().map(|id| histories.value(*id)).join_or(", ", "nothing");
             let text = format!(
                 "{node} has lost the value {}: it keeps {now}, written without reading that value.",
@@ -176,7 +176,7 @@ impl Monitor<Versions> for NoLostUpdate {
 /// *No false conflict*: of two values that stand beside one another, neither's client had read the other.
 #[derive(Clone, Debug, Default)]
 pub struct NoFalseConflict {
-    shelves: Shelves,
+    stored: StoredVersions,
     /// Writes that were found beside what they had overwritten, and where.
     found: Set<(NodeId, OpId)>,
 }
@@ -191,8 +191,8 @@ impl Monitor<Versions> for NoFalseConflict {
         if node.is_client() {
             return;
         }
-        for Change { key, was, is } in self.shelves.observe(node, seen.stable, seen.event) {
-            let histories = &self.shelves.histories;
+        for Change { key, was, is } in self.stored.observe(node, seen.stable, seen.event) {
+            let histories = &self.stored.histories;
             // What stood beside one another before was looked at before.
             let new = is.iter().filter(|id| !was.contains(id));
             let pairs = new.flat_map(|one| is.iter().flat_map(|two| [(*one, *two), (*two, *one)]));

@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 use super::clock::Clock;
 use super::messages::{Read, Written};
 
+#[doc(hidden)]
+pub use crate::compat::versions_object::*;
+
 /// Whose events a clock counts, and what it is attached to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -72,7 +75,7 @@ pub struct Put<'a> {
 
 /// What became of a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Outcome {
+pub struct PutResult {
     /// By its clock there is the same already, or something newer: it was not stored.
     pub stale: bool,
     /// The entries that were dropped from its clock.
@@ -138,11 +141,11 @@ impl Object {
     }
 
     /// A client's write comes in.
-    pub fn put(&mut self, rule: Rule, put: Put<'_>) -> Outcome {
+    pub fn put(&mut self, rule: Rule, put: Put<'_>) -> PutResult {
         match self {
             Object::Dotted(set) => {
                 set.update(put.context.vector(), put.written.clone(), put.server);
-                Outcome::default()
+                PutResult::default()
             }
             Object::Versions(versions) => {
                 let by = if rule == Rule::ClientVv { put.written.id.client } else { put.server };
@@ -154,12 +157,12 @@ impl Object {
                 clock.count(Dot { by, count }, put.now);
                 let mut version = Version { clock, written: put.written.clone() };
                 if versions.iter().any(|other| version.leq(other)) {
-                    return Outcome { stale: true, dropped: Vec::new() };
+                    return PutResult { stale: true, dropped: Vec::new() };
                 }
                 versions.retain(|other| !other.leq(&version));
                 let dropped = version.clock.prune(put.keep);
                 versions.push(version);
-                Outcome { stale: false, dropped }
+                PutResult { stale: false, dropped }
             }
             Object::Whole { clock, values } => {
                 if clock.vector().leq(put.context.vector()) {
@@ -169,7 +172,7 @@ impl Object {
                 let count = clock.vector().count(put.server) + 1;
                 clock.count(Dot { by: put.server, count }, put.now);
                 values.push(put.written.clone());
-                Outcome { stale: false, dropped: clock.prune(put.keep) }
+                PutResult { stale: false, dropped: clock.prune(put.keep) }
             }
         }
     }

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 
 use super::clock::Clock;
 use super::messages::{Msg, Read, Timer, Written};
-use super::object::{Object, Outcome, Put, listed};
+use super::object::{Object, Put, PutResult, listed};
 use super::{Params, Versions};
 
 pub(super) fn boot(params: &Params, ctx: &mut Ctx<'_, Versions>) {
@@ -57,7 +57,7 @@ pub(super) fn on_put(
 }
 
 /// Why what is there now is there.
-fn explanation(me: NodeId, outcome: &Outcome, before: usize, object: &Object, written: &Written) -> String {
+fn explanation(me: NodeId, outcome: &PutResult, before: usize, object: &Object, written: &Written) -> String {
     let value = &written.value;
     let mut text = match object.values().len() {
         _ if outcome.stale => {

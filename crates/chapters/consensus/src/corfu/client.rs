@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{Command, Index, Log, Machine, Op, Outcome, Request, Ret, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Op, Request, Ret, Serial};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -301,9 +301,9 @@ impl Step<'_, '_> {
             self.client.machine.read(&request.op)
         } else {
             match self.client.machine.executed(&request) {
-                Some(Outcome::Done(ret)) => ret,
+                Some(ApplyResult::Done(ret)) => ret,
                 // It has lost its disk, and its number was used before.
-                Some(Outcome::Stale { latest }) => {
+                Some(ApplyResult::Stale { latest }) => {
                     self.ctx.persist(|disk| disk.serial = disk.serial.max(latest));
                     return self.request(request.id, request.op.clone());
                 }

@@ -4,7 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
 use super::messages::{Msg, Vote};
-use super::picking::{Picked, count, may_be_chosen, pick};
+use super::picking::{SafeValue, count, may_be_chosen, pick};
 use super::round::Round;
 use super::server::Step;
 use super::{Recovery, Variant};
@@ -99,14 +99,14 @@ impl Step<'_, '_> {
             return highest.map(|vote| vote.value.clone());
         }
         match pick(&self.fast.quorums, answers) {
-            Picked::Free => None,
-            Picked::Chosen(round, value) => {
+            SafeValue::Free => None,
+            SafeValue::Chosen(round, value) => {
                 self.ctx.note(|| {
                     format!("{value} may have been chosen in round {round}, so it must be {value}.")
                 });
                 Some(value)
             }
-            Picked::Collided(round, value) => {
+            SafeValue::Collided(round, value) => {
                 self.ctx.note(|| {
                     format!(
                         "No value can have been chosen in round {round}. {me} picks {value}, which has the most votes."

@@ -9,7 +9,7 @@ use crate::paxos::messages::Value;
 
 /// What the last votes of a quorum leave a coordinator to propose.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Picked {
+pub(super) enum SafeValue {
     /// Nobody has voted: any value.
     Free,
     /// This value may have been chosen in this round, so it must be this one.
@@ -34,17 +34,17 @@ pub(super) fn may_be_chosen(quorums: &Quorums, round: Round, votes: usize, answe
 
 /// The rule of phase 2a, for what acceptors have said of their last votes. Only the highest round with votes counts. If a quorum of
 /// it can have voted for a value, as far as these acceptors know, it must be that one. Quorums are so large that there is one at most.
-pub(super) fn pick(quorums: &Quorums, answers: &Map<NodeId, Option<Vote>>) -> Picked {
+pub(super) fn pick(quorums: &Quorums, answers: &Map<NodeId, Option<Vote>>) -> SafeValue {
     let votes = || answers.values().flatten();
-    let Some(round) = votes().map(|vote| vote.round).max() else { return Picked::Free };
+    let Some(round) = votes().map(|vote| vote.round).max() else { return SafeValue::Free };
     let counted = count(votes().filter(|vote| vote.round == round).map(|vote| &vote.value));
     let most = counted.iter().rev().max_by_key(|(_, count)| **count);
     match most {
-        None => Picked::Free,
+        None => SafeValue::Free,
         Some((value, &votes)) if may_be_chosen(quorums, round, votes, answers.len()) => {
-            Picked::Chosen(round, value.clone())
+            SafeValue::Chosen(round, value.clone())
         }
-        Some((value, _)) => Picked::Collided(round, value.clone()),
+        Some((value, _)) => SafeValue::Collided(round, value.clone()),
     }
 }
 
@@ -78,7 +78,7 @@ mod tests {
                 let picked = pick(&quorums, &answers(round, &votes));
                 assert_eq!(
                     picked,
-                    Picked::Chosen(round, Value::new("tea")),
+                    SafeValue::Chosen(round, Value::new("tea")),
                     "{acceptors}: {tea:b} {asked:b}"
                 );
             }
@@ -89,8 +89,8 @@ mod tests {
     fn a_split_leaves_the_choice_free() {
         let round = Round::first(1, NodeId::server(0), true);
         let quorums = Quorums { acceptors: 4, classic: 3, fast: 3 };
-        assert_eq!(pick(&quorums, &answers(round, &[None, None, None])), Picked::Free);
+        assert_eq!(pick(&quorums, &answers(round, &[None, None, None])), SafeValue::Free);
         let split = [Some("tea"), Some("coffee"), Some("tea"), Some("coffee")];
-        assert_eq!(pick(&quorums, &answers(round, &split)), Picked::Collided(round, Value::new("coffee")));
+        assert_eq!(pick(&quorums, &answers(round, &split)), SafeValue::Collided(round, Value::new("coffee")));
     }
 }

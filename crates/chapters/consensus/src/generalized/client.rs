@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lightcone_kit::client::{Call, Calls};
-use lightcone_kit::replicated::{Op, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
@@ -90,7 +90,7 @@ impl Client {
         (self.request, self.heard) = (None, Map::new());
         self.calls.finish();
         ctx.cancel(Timer);
-        if let Some(Outcome::Done(ret)) = answer(&self.learned) {
+        if let Some(ApplyResult::Done(ret)) = answer(&self.learned) {
             ctx.reply(request.id, ret);
         }
         self.start_next(protocol, ctx);

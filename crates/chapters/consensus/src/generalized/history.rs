@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use ecow::EcoString;
 use lightcone_kit::list::List;
-use lightcone_kit::replicated::{Machine, Op, Outcome, Request};
+use lightcone_kit::replicated::{ApplyResult, Machine, Op, Request};
 use lightcone_kit::tree::TreeMap;
 
 /// What has to be done in order.
@@ -64,7 +64,7 @@ impl History {
 }
 
 /// What the last command of a sequence returns.
-pub(super) fn answer(sequence: &Sequence) -> Option<Outcome> {
+pub(super) fn answer(sequence: &Sequence) -> Option<ApplyResult> {
     let mut machine = Machine::default();
     sequence.iter().map(|request| machine.execute(request)).last()
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{Op, Outcome, Request};
+use lightcone_kit::replicated::{ApplyResult, Op, Request};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
@@ -31,11 +31,11 @@ impl Client {
             return;
         }
         match &reply.answer {
-            Answer::Outcome(Outcome::Done(ret)) => {
+            Answer::Outcome(ApplyResult::Done(ret)) => {
                 self.request = None;
                 self.answer(multi, ret.clone(), ctx);
             }
-            Answer::Outcome(Outcome::Stale { latest }) => {
+            Answer::Outcome(ApplyResult::Stale { latest }) => {
                 let latest = *latest;
                 ctx.note(|| {
                     format!(

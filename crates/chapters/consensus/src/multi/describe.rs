@@ -1,7 +1,7 @@
 //! Multi-Paxos: text for lanes, arrows and the inspector.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Index, Outcome, command_text as text};
+use lightcone_kit::replicated::{ApplyResult, Index, command_text as text};
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
@@ -180,8 +180,8 @@ pub(super) fn message(multi: &Multi, msg: &Msg) -> MsgView {
 
 fn answer(answer: &Answer) -> (String, String) {
     match answer {
-        Answer::Outcome(Outcome::Done(ret)) => (ret.to_string(), format!("chosen and executed: {ret}.")),
-        Answer::Outcome(Outcome::Stale { latest }) => {
+        Answer::Outcome(ApplyResult::Done(ret)) => (ret.to_string(), format!("chosen and executed: {ret}.")),
+        Answer::Outcome(ApplyResult::Stale { latest }) => {
             ("stale".to_owned(), format!("too old, {latest} were executed."))
         }
         Answer::NotLeader { hint: Some(leader) } => {

@@ -293,7 +293,7 @@ impl Step<'_, '_> {
                     return self.reply(
                         from,
                         serial,
-                        Answer::Outcome(lightcone_kit::replicated::Outcome::Done(ret)),
+                        Answer::Outcome(lightcone_kit::replicated::ApplyResult::Done(ret)),
                     );
                 }
                 asked.insert((request.client, serial));

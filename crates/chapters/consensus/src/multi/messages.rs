@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Command, Index, Outcome, Request, Sent, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Sent, Serial};
 use lightcone_kit::synod::Ballot;
 use lightcone_sim::ids::NodeId;
 
@@ -109,7 +109,7 @@ pub struct Reply {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
     /// The state machine has an answer.
-    Outcome(Outcome),
+    Outcome(ApplyResult),
     /// Another server leads.
     NotLeader {
         /// This one, as far as is known.

@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 
 use super::{Multi, Params, Variant};
 
@@ -20,7 +20,7 @@ impl Searched for Multi {
                 0,
             ),
         ],
-        of_runs: Some(OfRuns { timers: Some(2), grows: true, ..OfRuns::usual::<Multi>() }),
+        of_runs: Some(ScenarioSearch { timers: Some(2), grows: true, ..ScenarioSearch::usual::<Multi>() }),
         ..Model::new::<Multi>(ask)
     };
 }

@@ -1,7 +1,7 @@
 //! The server: accepts as an acceptor, and executes as a replica what was chosen.
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Index, Log, Machine, Outcome, Request, Sent, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Sent, Serial};
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
@@ -248,7 +248,7 @@ impl Step<'_, '_> {
     }
 
     /// The leader that a client has asked answers it.
-    fn answer_if_asked(&mut self, request: &Request, outcome: Outcome) {
+    fn answer_if_asked(&mut self, request: &Request, outcome: ApplyResult) {
         if let Role::Leader { asked, .. } = &mut self.server.role
             && asked.remove(&(request.client, request.serial))
         {

@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 
 use super::{Params, Paxos, Variant};
 
@@ -20,7 +20,7 @@ impl Searched for Paxos {
                 0,
             ),
         ],
-        of_runs: Some(OfRuns { timers: Some(0), grows: true, ..OfRuns::usual::<Paxos>() }),
+        of_runs: Some(ScenarioSearch { timers: Some(0), grows: true, ..ScenarioSearch::usual::<Paxos>() }),
         ..Model::new::<Paxos>(ask)
     };
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
 use lightcone_kit::quorum::reached_by;
-use lightcone_kit::replicated::{Op, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
@@ -22,7 +22,7 @@ pub struct Client {
     /// The request under way.
     pub request: Option<Arc<Request>>,
     /// What replicas have replied to it, each with its view.
-    pub replies: Map<NodeId, (u64, Outcome)>,
+    pub replies: Map<NodeId, (u64, ApplyResult)>,
 }
 
 impl Client {
@@ -34,7 +34,7 @@ impl Client {
         &mut self,
         pbft: &Pbft,
         from: NodeId,
-        (view, serial, outcome): (u64, Serial, &Outcome),
+        (view, serial, outcome): (u64, Serial, &ApplyResult),
         ctx: &mut Ctx<'_, Pbft>,
     ) {
         let me = ctx.me();
@@ -51,11 +51,11 @@ impl Client {
         // An honest replica is in this view, or in a later one.
         self.calls.redirect(Some(pbft.primary(view)), usize::from(pbft.servers));
         match outcome {
-            Outcome::Done(ret) => {
+            ApplyResult::Done(ret) => {
                 self.request = None;
                 self.answer(pbft, ret.clone(), ctx);
             }
-            Outcome::Stale { latest } => {
+            ApplyResult::Stale { latest } => {
                 let latest = *latest;
                 ctx.persist(|disk| disk.serial = disk.serial.max(latest));
                 self.begin(pbft, ctx);

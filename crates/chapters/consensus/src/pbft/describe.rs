@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Index, Outcome, command_text as text};
+use lightcone_kit::replicated::{ApplyResult, Index, command_text as text};
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::words::TextOr;
 use lightcone_sim::pictures::{Form, Item, Picture, Standing};
@@ -81,10 +81,10 @@ fn short(digest: Digest) -> String {
     format!("{:04x}", digest.0 >> 48)
 }
 
-fn answer(outcome: &Outcome) -> String {
+fn answer(outcome: &ApplyResult) -> String {
     match outcome {
-        Outcome::Done(ret) => ret.to_string(),
-        Outcome::Stale { .. } => "stale".to_owned(),
+        ApplyResult::Done(ret) => ret.to_string(),
+        ApplyResult::Stale { .. } => "stale".to_owned(),
     }
 }
 

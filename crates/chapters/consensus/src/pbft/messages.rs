@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index, Outcome, Request, Ret, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Index, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
 
 /// The digest of a request.
@@ -90,7 +90,7 @@ pub enum Msg {
         /// The request's number among those of its client.
         serial: Serial,
         /// What came of it.
-        outcome: Outcome,
+        outcome: ApplyResult,
     },
     /// A replica has executed all requests up to this one (§4.3).
     Checkpoint {
@@ -139,7 +139,7 @@ pub(super) fn facts(msg: &Msg) -> Vec<(&'static str, i64)> {
         | Msg::Commit { view, n, digest } => {
             vec![("n", number(*n)), ("view", *view as i64), ("digest", digest.0 as i64)]
         }
-        Msg::Reply { outcome: Outcome::Done(Ret::Value(Some(value))), .. } => {
+        Msg::Reply { outcome: ApplyResult::Done(Ret::Value(Some(value))), .. } => {
             value.parse().map(|value| ("result", value)).into_iter().collect_vec()
         }
         Msg::Checkpoint { n, digest } => vec![("n", number(*n)), ("digest", digest.0 as i64)],
@@ -174,8 +174,8 @@ pub(super) fn with_fact(msg: &Msg, name: &str, value: i64) -> Option<Msg> {
             | Msg::Checkpoint { digest, .. },
             "digest",
         ) => *digest = Digest(value as u64),
-        (Msg::Reply { outcome: outcome @ Outcome::Done(Ret::Value(Some(_))), .. }, "result") => {
-            *outcome = Outcome::Done(Ret::Value(Some(value.to_string().into())));
+        (Msg::Reply { outcome: outcome @ ApplyResult::Done(Ret::Value(Some(_))), .. }, "result") => {
+            *outcome = ApplyResult::Done(Ret::Value(Some(value.to_string().into())));
         }
         (Msg::ViewChange(change), "prepared") => {
             let count = count.filter(|&count| count <= change.prepared.len())?;

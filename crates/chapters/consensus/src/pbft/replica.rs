@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use lightcone_kit::digest::Digest;
-use lightcone_kit::replicated::{Command, Index, Log, Machine, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Index, Log, Machine, Request, Serial};
 use lightcone_kit::tree::TreeMap;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
@@ -342,14 +342,14 @@ impl Step<'_, '_> {
         }
     }
 
-    fn perform(&mut self, command: &Command) -> Option<Outcome> {
+    fn perform(&mut self, command: &Command) -> Option<ApplyResult> {
         match command {
             Command::Client(request) => Some(self.replica.machine.execute(request)),
             Command::NoOp | Command::Members(_) | Command::Record(_) => None,
         }
     }
 
-    fn reply(&mut self, request: &Request, outcome: Outcome) {
+    fn reply(&mut self, request: &Request, outcome: ApplyResult) {
         let reply = Msg::Reply { view: self.disk().view, serial: request.serial, outcome };
         self.ctx.send(request.client, reply);
     }

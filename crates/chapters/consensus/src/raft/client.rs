@@ -1,7 +1,7 @@
 //! A client (§8): numbers its requests, finds the leader, and asks again until it is answered.
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{Op, Outcome};
+use lightcone_kit::replicated::{ApplyResult, Op};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
 
@@ -44,11 +44,11 @@ impl Client {
         }
         let pause = raft.params.heartbeat_interval;
         match &reply.answer {
-            Answer::Outcome(Outcome::Done(ret)) => {
+            Answer::Outcome(ApplyResult::Done(ret)) => {
                 self.request = None;
                 self.answer(raft, ret.clone(), ctx);
             }
-            Answer::Outcome(Outcome::Stale { latest }) => {
+            Answer::Outcome(ApplyResult::Stale { latest }) => {
                 ctx.note(|| {
                     format!(
                         "The client has forgotten its request number. It goes on after {latest}, the last one executed."

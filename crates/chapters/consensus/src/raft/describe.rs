@@ -1,6 +1,6 @@
 //! Raft for readers: roles and colours, the inspector's fields, and messages in a teacher's words.
 
-use lightcone_kit::replicated::{Entry, Index, Log, Outcome, Request, command_text};
+use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, command_text};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{LogItem, LogView, MsgView, SharedUpTo, Status, View, Weight};
 
@@ -312,10 +312,10 @@ fn client_request(request: &Request) -> MsgView {
 fn client_reply(reply: &Reply) -> MsgView {
     let serial = reply.serial;
     let (label, sentence) = match &reply.answer {
-        Answer::Outcome(Outcome::Done(ret)) => {
+        Answer::Outcome(ApplyResult::Done(ret)) => {
             (ret.to_string(), format!("Request {serial} is committed and executed: {ret}."))
         }
-        Answer::Outcome(Outcome::Stale { latest }) => {
+        Answer::Outcome(ApplyResult::Stale { latest }) => {
             ("stale".to_owned(), format!("Request {serial} is too old: {latest} were executed."))
         }
         Answer::NotLeader { hint: Some(leader) } => (

@@ -3,7 +3,7 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Entry, Index, Outcome, Request, Sent, Serial, Snapshot, Term};
+use lightcone_kit::replicated::{ApplyResult, Entry, Index, Request, Sent, Serial, Snapshot, Term};
 use lightcone_sim::ids::NodeId;
 
 /// What nodes send one another: the two RPCs of Figure 2, and how clients talk to servers (§8).
@@ -207,7 +207,7 @@ pub struct Reply {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
     /// The state machine has an answer.
-    Outcome(Outcome),
+    Outcome(ApplyResult),
     /// Only the leader serves clients (§8): ask that one.
     NotLeader {
         /// The leader of the current term, as far as this server has heard.

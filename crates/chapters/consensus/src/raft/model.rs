@@ -1,7 +1,7 @@
 //! The small system that `lightcone explore` searches.
 
 use lightcone_explore::Watched;
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched, UNIT};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched, UNIT};
 use lightcone_sim::explored::LINEARIZABLE;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Scenario;
@@ -49,11 +49,11 @@ impl Searched for Raft {
                 0,
             ),
         ],
-        of_runs: Some(OfRuns {
+        of_runs: Some(ScenarioSearch {
             timers: Some(2),
             grows: true,
             refusal: never_ending_lease,
-            ..OfRuns::usual::<Raft>()
+            ..ScenarioSearch::usual::<Raft>()
         }),
         ..Model::new::<Raft>(ask)
     };

@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Outcome, Request};
+use lightcone_kit::replicated::{ApplyResult, Request};
 use lightcone_sim::ids::NodeId;
 
 use super::messages::{Answer, Heartbeat, HeartbeatReply, Msg, Reply};
@@ -111,7 +111,7 @@ impl Step<'_, '_> {
         self.server.reads.answers =
             ready.iter().map(|read| (read.request.client, read.request.serial, applied)).collect();
         for WaitingRead { request, .. } in ready {
-            let answer = Answer::Outcome(Outcome::Done(self.server.machine.read(&request.op)));
+            let answer = Answer::Outcome(ApplyResult::Done(self.server.machine.read(&request.op)));
             self.ctx.send(request.client, Msg::Reply(Reply { serial: request.serial, answer }));
         }
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Command, Entry, Index, Log, Outcome, Request, Ret, Term};
+use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Request, Ret, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
@@ -143,7 +143,7 @@ impl Step<'_, '_> {
         }
         let answer = match &self.server.role {
             Role::Leader { .. } if request.op.is_read() && self.lease_holds() => {
-                Answer::Outcome(Outcome::Done(self.read_by_lease(request)))
+                Answer::Outcome(ApplyResult::Done(self.read_by_lease(request)))
             }
             Role::Leader { .. }
                 if request.op.is_read() && self.raft.params.read_index && self.knows_what_is_committed() =>
@@ -175,7 +175,7 @@ impl Step<'_, '_> {
     }
 
     /// What the client's session knows of a request that was executed before (§8).
-    fn executed(&self, request: &Request) -> Option<Outcome> {
+    fn executed(&self, request: &Request) -> Option<ApplyResult> {
         // The deviation: there are no sessions, and every request is a new one.
         if self.raft.is(Variant::NoSessions) { None } else { self.server.machine.executed(request) }
     }
@@ -192,13 +192,13 @@ impl Step<'_, '_> {
             && (committed.0 + 1..=log.last_index().0).rev().any(is_same)
     }
 
-    fn note_repetition(&mut self, request: &Request, outcome: &Outcome) {
+    fn note_repetition(&mut self, request: &Request, outcome: &ApplyResult) {
         let (me, client, serial) = (self.me(), request.client, request.serial);
         self.ctx.note(|| match outcome {
-            Outcome::Done(_) => format!(
+            ApplyResult::Done(_) => format!(
                 "{me} has executed {client}'s request {serial} before: it repeats the answer and executes nothing (§8)."
             ),
-            Outcome::Stale { latest } => {
+            ApplyResult::Stale { latest } => {
                 format!("{client}'s requests are executed up to {latest}: {serial} is too old (§8).")
             }
         });

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lightcone_kit::client::{Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{Op, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Op, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
@@ -30,7 +30,7 @@ impl Client {
         vr: &Vr,
         view: u64,
         serial: Serial,
-        outcome: &Outcome,
+        outcome: &ApplyResult,
         ctx: &mut Ctx<'_, Vr>,
     ) {
         if self.request.as_ref().is_none_or(|request| request.serial != serial) {
@@ -38,12 +38,12 @@ impl Client {
         }
         self.calls.redirect(Some(vr.primary(view)), vr.servers);
         match outcome {
-            Outcome::Done(ret) => {
+            ApplyResult::Done(ret) => {
                 self.request = None;
                 self.answer(vr, ret.clone(), ctx);
             }
             // A client that has lost its disk learns its number from the client-table (§4.5).
-            Outcome::Stale { latest } => {
+            ApplyResult::Stale { latest } => {
                 ctx.persist(|disk| disk.serial = disk.serial.max(*latest));
                 self.begin(vr, ctx);
             }

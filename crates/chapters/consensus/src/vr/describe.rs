@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_kit::one_log;
-use lightcone_kit::replicated::{Index, Outcome, command_text};
+use lightcone_kit::replicated::{ApplyResult, Index, command_text};
 use lightcone_kit::words::{JoinOr, TextOr};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::Picture;
@@ -82,10 +82,10 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let sentence = format!("{}'s request {}: {}.", request.client, request.serial, request.op);
             ("Request", request.op.short(), sentence, None)
         }
-        Msg::Reply { view, serial, outcome: Outcome::Done(ret) } => {
+        Msg::Reply { view, serial, outcome: ApplyResult::Done(ret) } => {
             ("Reply", ret.to_string(), format!("Request {serial}: {ret}."), Some(*view))
         }
-        Msg::Reply { view, serial, outcome: Outcome::Stale { latest } } => {
+        Msg::Reply { view, serial, outcome: ApplyResult::Stale { latest } } => {
             let sentence = format!("Request {serial} is too old: {latest} were executed.");
             ("Reply", "stale".to_owned(), sentence, Some(*view))
         }
@@ -96,9 +96,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
 }
 
 /// A message's type, label, sentence and view.
-type Words = (&'static str, String, String, Option<u64>);
+type MessageText = (&'static str, String, String, Option<u64>);
 
-fn between_replicas(body: &Body) -> Words {
+fn between_replicas(body: &Body) -> MessageText {
     match body {
         Body::Prepare { view, op, entry, commit } => {
             let text = command_text(&entry.command);
@@ -125,7 +125,7 @@ fn between_replicas(body: &Body) -> Words {
     }
 }
 
-fn change_or_recovery(body: &Body) -> Words {
+fn change_or_recovery(body: &Body) -> MessageText {
     match body {
         Body::StartViewChange { view } => {
             let sentence = format!("The primary is silent. I want view {view}.");

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Entry, Index, Log, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
 /// Protocol messages.
@@ -17,7 +17,7 @@ pub enum Msg {
         /// The request's number.
         serial: Serial,
         /// What became of it.
-        outcome: Outcome,
+        outcome: ApplyResult,
     },
     /// What replicas say to one another.
     Replica {

@@ -51,7 +51,7 @@ mod view_change;
 
 use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
-use lightcone_kit::one_log::{self, OneLog, Shown};
+use lightcone_kit::one_log::{self, LogState, OneLog};
 use lightcone_kit::replicated::{Op, Ret, Serial};
 use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -165,10 +165,10 @@ impl Vr {
 }
 
 impl OneLog for Vr {
-    fn shown<'a>(state: Option<&'a State>, _: &'a Stable) -> Option<Shown<'a>> {
+    fn shown<'a>(state: Option<&'a State>, _: &'a Stable) -> Option<LogState<'a>> {
         let Some(State::Replica(replica)) = state else { return None };
         let leads = replica.is_primary().then_some(replica.view);
-        Some(Shown { log: &replica.log, executed: replica.commit, leads })
+        Some(LogState { log: &replica.log, executed: replica.commit, leads })
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use lightcone_kit::quorum::{majority, reached_by};
-use lightcone_kit::replicated::{Command, Entry, Index, Log, Machine, Outcome, Request, Term};
+use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Term};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
@@ -279,7 +279,7 @@ impl Step<'_, '_> {
         }
     }
 
-    fn reply(&mut self, request: &Request, outcome: Outcome) {
+    fn reply(&mut self, request: &Request, outcome: ApplyResult) {
         let (view, serial) = (self.replica.view, request.serial);
         self.ctx.send(request.client, Msg::Reply { view, serial, outcome });
     }

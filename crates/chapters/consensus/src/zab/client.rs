@@ -4,11 +4,11 @@
 use std::sync::Arc;
 
 use lightcone_kit::client::{Call, Caller, Calls, Fallback, Timeout};
-use lightcone_kit::replicated::{Index, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Index, Request, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 
-use super::messages::{Answer, Ask, Msg, Timer};
+use super::messages::{Answer, ClientRequest, Msg, Timer};
 use super::op::Op;
 use super::{Zab, first_server};
 use crate::raft;
@@ -19,7 +19,7 @@ pub struct Client {
     /// What it was asked for.
     pub calls: Calls<Op>,
     /// What it has asked its server for, and the number of that.
-    pub asked: Option<(Serial, Ask)>,
+    pub asked: Option<(Serial, ClientRequest)>,
     /// How far the servers were that it has talked to.
     pub seen: Index,
 }
@@ -30,7 +30,7 @@ impl Client {
     }
 
     /// Each question has a number of its own, on disk before it is sent.
-    fn number(&mut self, ask: Ask, ctx: &mut Ctx<'_, Zab>) {
+    fn number(&mut self, ask: ClientRequest, ctx: &mut Ctx<'_, Zab>) {
         ctx.persist(|disk| disk.serial = disk.serial.next());
         self.asked = Some((ctx.stable().serial, ask));
     }
@@ -47,15 +47,15 @@ impl Client {
         let Some((_, ask)) = self.asked.clone().filter(|(asked, _)| *asked == serial) else { return };
         let Some(call) = self.calls.current().cloned() else { return };
         match answer {
-            Answer::Done(Outcome::Done(ret)) => {
+            Answer::Done(ApplyResult::Done(ret)) => {
                 self.seen = self.seen.max(seen);
                 match (&ask, call.op) {
-                    (Ask::Sync, Op::Store(op)) if from == self.calls.server() => {
-                        self.number(Ask::Read(op), ctx);
+                    (ClientRequest::Sync, Op::Store(op)) if from == self.calls.server() => {
+                        self.number(ClientRequest::Read(op), ctx);
                         self.send(zab, ctx);
                     }
                     // That server has caught up, and the client has gone elsewhere.
-                    (Ask::Sync, Op::Store(_)) => {}
+                    (ClientRequest::Sync, Op::Store(_)) => {}
                     _ => {
                         self.asked = None;
                         self.answer(zab, ret.clone(), ctx);
@@ -63,7 +63,7 @@ impl Client {
                 }
             }
             // It has lost its disk, and with it its count.
-            Answer::Done(Outcome::Stale { latest }) => {
+            Answer::Done(ApplyResult::Stale { latest }) => {
                 ctx.persist(|disk| disk.serial = disk.serial.max(*latest));
                 self.begin(zab, ctx);
             }
@@ -95,10 +95,10 @@ impl Caller<Zab> for Client {
         let Some(Call { id, op, .. }) = self.calls.current().cloned() else { return };
         let ask = |serial| match op {
             Op::Store(op) if !op.is_read() => {
-                Ask::Write(Arc::new(Request { client: ctx.me(), serial, id, op }))
+                ClientRequest::Write(Arc::new(Request { client: ctx.me(), serial, id, op }))
             }
-            Op::Store(op) if !zab.params.sync_reads => Ask::Read(op),
-            Op::Store(_) | Op::Sync => Ask::Sync,
+            Op::Store(op) if !zab.params.sync_reads => ClientRequest::Read(op),
+            Op::Store(_) | Op::Sync => ClientRequest::Sync,
         };
         let ask = ask(ctx.stable().serial.next());
         self.number(ask, ctx);
@@ -108,18 +108,18 @@ impl Caller<Zab> for Client {
     fn prepare_retry(&mut self, zab: &Zab, _: NodeId, ctx: &mut Ctx<'_, Zab>) {
         let next = self.calls.server();
         ctx.note(|| format!("The client connects to {next}, and asks again."));
-        if !matches!(self.asked, Some((_, Ask::Write(_)))) {
+        if !matches!(self.asked, Some((_, ClientRequest::Write(_)))) {
             self.prepare(zab, ctx);
         }
     }
 }
 
 /// What a client waits for, as its inspector shows it.
-pub(super) fn text(ask: &Ask) -> String {
+pub(super) fn text(ask: &ClientRequest) -> String {
     let text = |op: &raft::Op| op.short();
     match ask {
-        Ask::Write(request) => text(&request.op),
-        Ask::Read(op) => text(op),
-        Ask::Sync => "sync".to_owned(),
+        ClientRequest::Write(request) => text(&request.op),
+        ClientRequest::Read(op) => text(op),
+        ClientRequest::Sync => "sync".to_owned(),
     }
 }

@@ -2,13 +2,13 @@
 
 use itertools::Itertools;
 use lightcone_kit::one_log;
-use lightcone_kit::replicated::{Index, Outcome, command_text};
+use lightcone_kit::replicated::{ApplyResult, Index, command_text};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::protocol::{LogView, MsgView, SharedUpTo, Status, View, Weight};
 
-use super::leader::{Leading, Phase};
+use super::leader::{LeaderState, Phase};
 use super::messages::{Answer, Held, Msg};
 use super::{Role, Server, Stable, State, Zab, client};
 use crate::drawn;
@@ -24,8 +24,10 @@ pub(super) fn status(state: &State, stable: &Stable) -> Status {
         Role::Looking => ("looking", Weight::Thin),
         Role::Following { is_synced: false, .. } => ("joining", Weight::Thin),
         Role::Following { .. } => ("follower", Weight::Thin),
-        Role::Leading(Leading { phase: Phase::Discovery, .. }) => ("discovery", Weight::Dashed),
-        Role::Leading(Leading { phase: Phase::Synchronisation, .. }) => ("synchronisation", Weight::Dashed),
+        Role::Leading(LeaderState { phase: Phase::Discovery, .. }) => ("discovery", Weight::Dashed),
+        Role::Leading(LeaderState { phase: Phase::Synchronisation, .. }) => {
+            ("synchronisation", Weight::Dashed)
+        }
         Role::Leading(_) => ("leader", Weight::Thick),
     };
     Status { role, weight, epoch: Some(stable.accepted) }
@@ -83,12 +85,12 @@ pub(super) fn log(state: Option<&State>, stable: &Stable, before: u64, count: u6
 }
 
 /// A message's type, label, sentence and epoch.
-type Words = (&'static str, String, String, Option<u64>);
+type MessageText = (&'static str, String, String, Option<u64>);
 
 pub(super) fn pictures(zab: &Zab, state: Option<&State>, stable: &Stable) -> Vec<Picture> {
     let Some(State::Server(server)) = state else { return Vec::new() };
     let mut pictures = vec![drawn::store(&server.machine)];
-    if let Role::Leading(leading @ Leading { phase: Phase::Broadcast, .. }) = &server.role
+    if let Role::Leading(leading @ LeaderState { phase: Phase::Broadcast, .. }) = &server.role
         && let Some(entry) = drawn::counted(server.delivered, stable.history.last_index())
     {
         pictures.push(
@@ -123,10 +125,10 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     MsgView { kind, label, sentence, epoch, routine }
 }
 
-fn reply(answer: &Answer) -> Words {
+fn reply(answer: &Answer) -> MessageText {
     let (label, sentence) = match answer {
-        Answer::Done(Outcome::Done(ret)) => (ret.to_string(), format!("{ret}.")),
-        Answer::Done(Outcome::Stale { latest }) => {
+        Answer::Done(ApplyResult::Done(ret)) => (ret.to_string(), format!("{ret}.")),
+        Answer::Done(ApplyResult::Stale { latest }) => {
             ("stale".to_owned(), format!("Too old: {latest} were executed."))
         }
         Answer::Elsewhere => ("not here".to_owned(), "I cannot help: ask another server.".to_owned()),
@@ -134,7 +136,7 @@ fn reply(answer: &Answer) -> Words {
     ("Reply", label, sentence, None)
 }
 
-fn between_servers(msg: &Msg) -> Words {
+fn between_servers(msg: &Msg) -> MessageText {
     match msg {
         Msg::Lead => {
             ("Lead", "I can lead".to_owned(), "I hear no leader. I am ready to lead.".to_owned(), None)

@@ -17,7 +17,7 @@ const MOST_AT_ONCE: u32 = 16;
 
 /// What a leader knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Leading {
+pub struct LeaderState {
     /// e′; 0 as long as it is not chosen.
     pub epoch: u64,
     /// How far it has come.
@@ -48,7 +48,7 @@ pub enum Phase {
     Broadcast,
 }
 
-impl Leading {
+impl LeaderState {
     /// Whether it takes requests; some do so early.
     pub(super) fn is_serving(&self, early: bool) -> bool {
         self.phase == Phase::Broadcast || early && self.phase == Phase::Synchronisation
@@ -84,7 +84,7 @@ impl Step<'_, '_> {
         let (me, promised) = (self.ctx.me(), self.disk().promised);
         self.ctx.note(|| format!("{me} has heard no leader, and is ready to lead."));
         let promised = Map::from([(me, promised)]);
-        self.server.role = Role::Leading(Leading { promised, ..Leading::default() });
+        self.server.role = Role::Leading(LeaderState { promised, ..LeaderState::default() });
         self.patience();
         self.on_ping_timer();
         self.count_promised();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lightcone_kit::replicated::{Entry, Index, Log, Outcome, Request, Serial};
+use lightcone_kit::replicated::{ApplyResult, Entry, Index, Log, Request, Serial};
 use lightcone_sim::ids::NodeId;
 
 /// Protocol messages.
@@ -13,7 +13,7 @@ pub enum Msg {
         /// The client's number for it.
         serial: Serial,
         /// What it wants.
-        ask: Ask,
+        ask: ClientRequest,
         /// How far the servers were that it has talked to: it does not want to go back in time.
         seen: Index,
     },
@@ -111,7 +111,7 @@ pub enum Msg {
 
 /// What a client wants of a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Ask {
+pub enum ClientRequest {
     /// A write. Its number keeps it from being executed twice.
     Write(Arc<Request>),
     /// The value of a key, as this server has it.
@@ -133,7 +133,7 @@ pub struct Syncing {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Answer {
     /// Here is the answer.
-    Done(Outcome),
+    Done(ApplyResult),
     /// This server follows no leader, or is behind what the client has seen.
     Elsewhere,
 }

@@ -50,7 +50,7 @@ mod server;
 
 use lightcone_kit::client::{Call, Caller};
 use lightcone_kit::hunted;
-use lightcone_kit::one_log::{self, OneLog, Shown};
+use lightcone_kit::one_log::{self, LogState, OneLog};
 use lightcone_kit::replicated::Ret;
 use lightcone_kit::{params, variants};
 use lightcone_sim::ids::{NodeId, Nodes};
@@ -62,10 +62,13 @@ use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
 
 pub use client::Client;
-pub use leader::{Leading, Phase};
-pub use messages::{Answer, Ask, Held, Msg, Syncing, Timer};
+pub use leader::{LeaderState, Phase};
+pub use messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};
 pub use op::Op;
 pub use server::{Role, Server, Stable};
+
+#[doc(hidden)]
+pub use crate::compat::zab::*;
 
 params! {
     /// All times are measured on the node's own clock.
@@ -182,13 +185,13 @@ impl Zab {
 }
 
 impl OneLog for Zab {
-    fn shown<'a>(state: Option<&'a State>, stable: &'a Stable) -> Option<Shown<'a>> {
+    fn shown<'a>(state: Option<&'a State>, stable: &'a Stable) -> Option<LogState<'a>> {
         let Some(State::Server(server)) = state else { return None };
         let leads = match &server.role {
             Role::Leading(leading) if leading.phase == Phase::Broadcast => Some(leading.epoch),
             _ => None,
         };
-        Some(Shown { log: &stable.history, executed: server.delivered, leads })
+        Some(LogState { log: &stable.history, executed: server.delivered, leads })
     }
 }
 

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use lightcone_kit::replicated::{Command, Entry, Index, Log, Machine, Outcome, Request, Ret, Serial};
+use lightcone_kit::replicated::{ApplyResult, Command, Entry, Index, Log, Machine, Request, Ret, Serial};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
-use super::leader::Leading;
-use super::messages::{Answer, Ask, Held, Msg, Syncing, Timer};
+use super::leader::LeaderState;
+use super::messages::{Answer, ClientRequest, Held, Msg, Syncing, Timer};
 use super::{Variant, Zab};
 
 /// What survives a crash.
@@ -57,7 +57,7 @@ pub enum Role {
         is_synced: bool,
     },
     /// It leads, or wants to.
-    Leading(Leading),
+    Leading(LeaderState),
 }
 
 /// One activation of a server.
@@ -221,7 +221,7 @@ impl Step<'_, '_> {
         let ready = self.server.syncs.iter().filter(|(_, upto)| **upto <= delivered);
         for syncing in ready.map(|(syncing, _)| *syncing).collect_vec() {
             self.server.syncs.remove(&syncing);
-            self.reply(syncing.client, syncing.serial, Answer::Done(Outcome::Done(Ret::Ok)));
+            self.reply(syncing.client, syncing.serial, Answer::Done(ApplyResult::Done(Ret::Ok)));
         }
     }
 }
@@ -245,18 +245,18 @@ impl Step<'_, '_> {
     }
 
     /// Reads are answered here. All else goes through the leader.
-    pub(super) fn request(&mut self, client: NodeId, serial: Serial, ask: &Ask, seen: Index) {
+    pub(super) fn request(&mut self, client: NodeId, serial: Serial, ask: &ClientRequest, seen: Index) {
         let is_behind = seen > self.server.delivered && !self.zab.is(Variant::GoBack);
         let Some(leader) = self.leader().filter(|_| !is_behind) else {
             return self.reply(client, serial, Answer::Elsewhere);
         };
         let is_own = leader == self.ctx.me();
         match ask {
-            Ask::Read(op) => {
+            ClientRequest::Read(op) => {
                 let ret = self.server.machine.read(op);
-                self.reply(client, serial, Answer::Done(Outcome::Done(ret)));
+                self.reply(client, serial, Answer::Done(ApplyResult::Done(ret)));
             }
-            Ask::Write(request) => {
+            ClientRequest::Write(request) => {
                 if let Some(outcome) = self.server.machine.executed(request) {
                     return self.reply(client, serial, Answer::Done(outcome));
                 }
@@ -267,7 +267,7 @@ impl Step<'_, '_> {
                     self.ctx.send(leader, Msg::Forward(request.clone()))
                 }
             }
-            Ask::Sync => {
+            ClientRequest::Sync => {
                 let syncing = Syncing { client, serial };
                 if is_own { self.sync(leader, syncing) } else { self.ctx.send(leader, Msg::Sync(syncing)) }
             }

@@ -8,7 +8,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::{Action, Scenario};
-use lightcone_sim::session::PendingWhat;
+use lightcone_sim::session::PendingItem;
 use lightcone_sim::time::Ns;
 use lightcone_story::*;
 
@@ -56,21 +56,21 @@ fn a_server_that_has_learned_names_no_ballot() {
 }
 
 /// A person with everything on hold: has one message arrive, or one timer fire, at a time.
-struct Hand {
+struct ManualScheduler {
     scenario: Scenario,
     now: Ns,
 }
 
-impl Hand {
+impl ManualScheduler {
     /// What waits: its label, and what has it happen.
     fn waiting(&self) -> Vec<(String, Action)> {
         let story = play::<Paxos>(Scenario { until: self.now, ..self.scenario.clone() });
         let pending = story.session().pending(Key::end_of(self.now));
         let waiting = pending.into_iter().map(|one| match one.what {
-            PendingWhat::Message { id, to } => {
+            PendingItem::Message { id, to } => {
                 (format!("{}→{to} {}", id.node, one.label), Action::Deliver { message: id })
             }
-            PendingWhat::Timer(timer) => (format!("{} {}", timer.node, one.label), Action::Fire { timer }),
+            PendingItem::Timer(timer) => (format!("{} {}", timer.node, one.label), Action::Fire { timer }),
         });
         waiting.collect()
     }
@@ -92,7 +92,7 @@ fn a_person_can_keep_a_duel_going_by_hand_and_end_it() {
     let untouched = play::<Paxos>(scenario.clone());
     assert_eq!(untouched.answers(), [None, None], "nothing moves by itself");
 
-    let mut hand = Hand { scenario, now: Ns::ms(200) };
+    let mut hand = ManualScheduler { scenario, now: Ns::ms(200) };
     hand.let_happen("c1→A propose tea");
     hand.let_happen("c2→C propose coffee");
     hand.let_happen("A→B prepare 1.A");

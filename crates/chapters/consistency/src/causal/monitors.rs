@@ -50,12 +50,12 @@ impl Monitor<Causal> for CausesFirst {
 /// *Conflict-free Replicated Data Types*, 2011).
 #[derive(Clone, Debug, Default)]
 pub struct StrongConvergence {
-    replicas: Map<NodeId, Shown>,
+    replicas: Map<NodeId, ReplicaView>,
 }
 
 /// What a replica has applied, what it shows, and since which event.
 #[derive(Clone, Debug)]
-struct Shown {
+struct ReplicaView {
     applied: Applied,
     store: Map<EcoString, Write>,
     since: EventId,
@@ -84,7 +84,8 @@ impl Monitor<Causal> for StrongConvergence {
             );
             report.violated(text, [since]);
         }
-        let shown = Shown { applied: disk.applied.clone(), store: disk.store.clone(), since: seen.event };
+        let shown =
+            ReplicaView { applied: disk.applied.clone(), store: disk.store.clone(), since: seen.event };
         self.replicas.insert(node, shown);
     }
 }

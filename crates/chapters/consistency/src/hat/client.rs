@@ -5,7 +5,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::register::PATIENCE;
 use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::whole::{Did, Op, Ret, Step};
+use lightcone_kit::txn::whole::{ActionResult, Op, Ret, Step};
 use lightcone_kit::words::TextOr;
 use lightcone_sim::ids::OpId;
 use lightcone_sim::protocol::{Ctx, Event, View};
@@ -45,7 +45,7 @@ struct Running {
     stamp: Option<Stamp>,
     /// What it has written and not yet sent.
     kept: Vec<Write>,
-    did: Vec<(Items, Did)>,
+    did: Vec<(Items, ActionResult)>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -109,7 +109,7 @@ impl Client {
                 Step::Read(items) => match running.known(params.guarantee, &self.seen, items) {
                     Some(seen) => {
                         ctx.note(|| format!("{me} has read {items} before, and uses the same result again."));
-                        running.did.push((items.clone(), Did::Read(seen)));
+                        running.did.push((items.clone(), ActionResult::Read(seen)));
                     }
                     None => {
                         running.waits = Waits::Read(items.clone());
@@ -118,7 +118,7 @@ impl Client {
                     }
                 },
                 Step::Write(key, value) => {
-                    running.did.push((Items::One(key.clone()), Did::Write(value.clone())));
+                    running.did.push((Items::One(key.clone()), ActionResult::Write(value.clone())));
                     // Its time follows when it is handed over: until then others' writes are read.
                     let version = ((0, call.id), running.steps as u16);
                     let follows = params.guarantee == Guarantee::WritesFollowReads;
@@ -223,7 +223,7 @@ impl Client {
         // A transaction sees what it has written, wherever that is.
         let own = running.kept.iter().filter(|write| items.has(&write.key));
         let seen = found.iter().chain(own).map(|write| (write.key.clone(), write.value.clone())).collect();
-        running.did.push((items.clone(), Did::Read(seen)));
+        running.did.push((items.clone(), ActionResult::Read(seen)));
         self.seen.push((items, found));
         self.proceed(params, ctx);
     }

@@ -2,8 +2,8 @@
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::items::Seen;
-use lightcone_kit::txn::language::{How, Op};
-use lightcone_kit::txn::outcome::{Outcome, Request, Txn};
+use lightcone_kit::txn::language::{Op, ReadMode};
+use lightcone_kit::txn::outcome::{Request, Txn, TxnOutcome};
 use lightcone_kit::txn::progress::{Next, Progress};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::Ctx;
@@ -73,7 +73,7 @@ impl Client {
         let request = match running.progress.next(&call.op, ctx) {
             Next::Wait(span) => return ctx.set_timer_after(Timer::Think, span),
             Next::Ask(Request::Read(_, items)) if params.behind > 0 && call.op.writes_nothing() => {
-                Request::Read(How::LookingBack, items)
+                Request::Read(ReadMode::LookingBack, items)
             }
             Next::Ask(request) => request,
         };
@@ -102,7 +102,7 @@ impl Client {
             ctx.cancel(Timer::Again);
         }
         match answer {
-            Answer::Ended(Outcome::Committed) if !is_over => {
+            Answer::Ended(TxnOutcome::Committed) if !is_over => {
                 (running.requests, running.life) = (0, 0);
                 return self.begin(params, ctx);
             }
@@ -113,7 +113,7 @@ impl Client {
         self.proceed(params, ctx);
     }
 
-    fn finish(&mut self, params: &Params, outcome: &Outcome, ctx: &mut Ctx<'_, TxnStore>) {
+    fn finish(&mut self, params: &Params, outcome: &TxnOutcome, ctx: &mut Ctx<'_, TxnStore>) {
         let (Some(running), Some(call)) = (self.running.take(), self.calls.finish()) else { return };
         let ret = running.progress.end(outcome);
         ctx.reply(call.id, ret);

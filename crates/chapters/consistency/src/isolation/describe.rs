@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::{Items, Key, Value};
-use lightcone_kit::txn::language::How;
-use lightcone_kit::txn::outcome::{Outcome, Request, listed, shown};
+use lightcone_kit::txn::language::ReadMode;
+use lightcone_kit::txn::outcome::{Request, TxnOutcome, listed, shown};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
@@ -12,7 +12,7 @@ use super::State;
 use super::disk::Disk;
 use super::levels::Mode;
 use super::messages::{Answer, Body, Msg, Timer};
-use super::store::{Open, Store};
+use super::store::{OpenTxn, Store};
 
 /// A client has one transaction at a time: its colour is its client's.
 fn epoch(client: NodeId) -> u64 {
@@ -57,7 +57,7 @@ fn view_of_store(store: &Store, disk: &Disk) -> View {
             view = view.field("written by", format!("{by}: {key} = {value}"));
         }
     }
-    let locked = |open: &Open| open.locks.iter().map(lock).join(", ");
+    let locked = |open: &OpenTxn| open.locks.iter().map(lock).join(", ");
     for (client, open) in store.open.iter().filter(|(_, open)| !open.locks.is_empty()) {
         view = view.field("locked by", format!("{client}: {}", locked(open)));
     }
@@ -117,13 +117,13 @@ pub(super) fn message(msg: &Msg) -> MsgView {
     let (kind, label, sentence) = match &msg.body {
         Body::Ask(request) => {
             let (kind, sentence) = match request {
-                Request::Read(How::ForUpdate, items) => {
+                Request::Read(ReadMode::ForUpdate, items) => {
                     ("read", format!("What is {items}? I am going to write it."))
                 }
-                Request::Read(How::ByCursor, items) => {
+                Request::Read(ReadMode::ByCursor, items) => {
                     ("read", format!("My cursor moves to {items}: what is it?"))
                 }
-                Request::Read(How::LookingBack, items) => {
+                Request::Read(ReadMode::LookingBack, items) => {
                     ("read", format!("I write nothing, and may look back: what was {items}?"))
                 }
                 Request::Read(_, items @ Items::All(_)) => {
@@ -148,10 +148,10 @@ pub(super) fn message(msg: &Msg) -> MsgView {
         Body::Answer(Answer::Written) => {
             ("written", "ok".to_owned(), "It is written, until you commit or abort.".to_owned())
         }
-        Body::Answer(Answer::Ended(Outcome::Committed)) => {
+        Body::Answer(Answer::Ended(TxnOutcome::Committed)) => {
             ("committed", "committed".to_owned(), "It is committed.".to_owned())
         }
-        Body::Answer(Answer::Ended(Outcome::Aborted(why))) => {
+        Body::Answer(Answer::Ended(TxnOutcome::Aborted(why))) => {
             ("aborted", "aborted".to_owned(), format!("Your transaction is aborted: {why}."))
         }
     };

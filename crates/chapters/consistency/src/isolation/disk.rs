@@ -1,7 +1,7 @@
 //! Durable state: committed versions, and how clients' last transactions ended.
 
 use lightcone_kit::txn::items::{Key, Value};
-use lightcone_kit::txn::outcome::Outcome;
+use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 
@@ -17,7 +17,7 @@ pub struct Disk {
     /// The store: what was committed of each item, oldest first. Older versions are kept as long as a snapshot needs them.
     pub items: Map<Key, Vec<Version>>,
     /// The store: each client's last transaction that is over, and how it ended.
-    pub ended: Map<NodeId, (u32, Outcome)>,
+    pub ended: Map<NodeId, (u32, TxnOutcome)>,
 }
 
 /// What an item was from one commit to the next that wrote it.

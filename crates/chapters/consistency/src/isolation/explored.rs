@@ -1,7 +1,7 @@
 //! State invariants for the explorer.
 
 use itertools::Itertools;
-use lightcone_kit::txn::outcome::Outcome;
+use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::explored::{Broken, Explored, World};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::single_step::Local;
@@ -32,7 +32,7 @@ impl Explored for TxnStore {
     }
 
     fn sometimes(&self, _: NodeId, local: &Local<TxnStore>) -> Vec<&'static str> {
-        let is_committed = local.stable.ended.values().any(|(_, outcome)| *outcome == Outcome::Committed);
+        let is_committed = local.stable.ended.values().any(|(_, outcome)| *outcome == TxnOutcome::Committed);
         is_committed.then_some(COMMITTED).into_iter().collect_vec()
     }
 

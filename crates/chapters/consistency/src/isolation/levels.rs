@@ -1,9 +1,12 @@
 //! What each isolation level locks, and for how long: Table 2 of Berenson et al.
 
 use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::language::How;
+use lightcone_kit::txn::language::ReadMode;
 use lightcone_kit::txn::outcome::Request;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::compat::isolation_levels::*;
 
 /// An isolation level, by its mechanism.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -67,7 +70,7 @@ pub enum Duration {
 
 /// What a step has to lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Need {
+pub struct LockRequest {
     /// What.
     pub items: Items,
     /// In which way.
@@ -78,10 +81,10 @@ pub struct Need {
 
 impl Level {
     /// What a step has to lock; `None`: it touches nothing.
-    pub fn needs(self, request: &Request) -> Option<Need> {
+    pub fn needs(self, request: &Request) -> Option<LockRequest> {
         let (items, mode, duration) = match request {
-            Request::Read(How::LookingBack, items) => (items.clone(), Mode::Read, Duration::None),
-            Request::Read(How::ForUpdate, items) => (items.clone(), Mode::Write, self.writes()),
+            Request::Read(ReadMode::LookingBack, items) => (items.clone(), Mode::Read, Duration::None),
+            Request::Read(ReadMode::ForUpdate, items) => (items.clone(), Mode::Write, self.writes()),
             Request::Read(how, items @ Items::One(_)) => (items.clone(), Mode::Read, self.reads(*how)),
             Request::Read(_, items) => (items.clone(), Mode::Read, self.predicates()),
             Request::Write(key, _) | Request::Append(key, _) => {
@@ -89,14 +92,14 @@ impl Level {
             }
             Request::Commit | Request::Abort => return None,
         };
-        Some(Need { items, mode, duration })
+        Some(LockRequest { items, mode, duration })
     }
 
     /// Read locks on items.
-    pub fn reads(self, how: How) -> Duration {
+    pub fn reads(self, how: ReadMode) -> Duration {
         match self {
             Level::Degree0 | Level::ReadUncommitted | Level::SnapshotIsolation => Duration::None,
-            Level::CursorStability if how == How::ByCursor => Duration::Cursor,
+            Level::CursorStability if how == ReadMode::ByCursor => Duration::Cursor,
             Level::ReadCommitted | Level::CursorStability => Duration::Short,
             Level::RepeatableRead | Level::Serializable => Duration::Long,
         }

@@ -1,6 +1,7 @@
 //! Messages between clients and the store.
 
 use lightcone_kit::txn::items::Seen;
+use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 
 pub use crate::compat::isolation_messages::*;
@@ -13,7 +14,7 @@ pub enum Answer {
     /// It is written, for the time being.
     Written,
     /// The transaction is over.
-    Ended(Outcome),
+    Ended(TxnOutcome),
 }
 
 /// A message. Requests are numbered, too: what is asked twice is done once.

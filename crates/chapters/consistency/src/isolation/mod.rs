@@ -200,7 +200,7 @@ impl Protocol for TxnStore {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TxnStore>>> {
-        vec![Box::new(monitors::Kept::default())]
+        vec![Box::new(monitors::ConstraintHolds::default())]
     }
 
     fn promises(&self) -> Promises {

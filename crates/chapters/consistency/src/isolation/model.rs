@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_sim::time::Ns;
 
 use super::{Level, Params, TxnStore};
@@ -19,7 +19,7 @@ impl Searched for TxnStore {
             ("lock", "whether the card is read with a lock (`SELECT … FOR UPDATE`)", 0),
             ("scope", "whether the card is read in a separate transaction, before the one that pays", 0),
         ],
-        of_runs: Some(OfRuns { timers: Some(2), ..OfRuns::usual::<TxnStore>() }),
+        of_runs: Some(ScenarioSearch { timers: Some(2), ..ScenarioSearch::usual::<TxnStore>() }),
         ..Model::new::<TxnStore>(ask)
     };
 }

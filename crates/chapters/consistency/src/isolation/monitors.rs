@@ -5,20 +5,23 @@ use lightcone_sim::monitor::{Monitor, Report, Seen};
 
 use super::{STORE, TxnStore};
 
+#[doc(hidden)]
+pub use crate::compat::isolation_monitors::*;
+
 /// Committed data satisfies the application's constraint. Each transaction alone sees to that; whether all together do is a
 /// matter of isolation.
 pub const CONSTRAINT: &str = "constraint";
 
 /// Watches [`CONSTRAINT`], and reports once until it holds again.
 #[derive(Clone, Debug, Default)]
-pub struct Kept {
+pub struct ConstraintHolds {
     commits: u32,
     /// The commit before the last one.
     before: Option<EventId>,
     is_broken: bool,
 }
 
-impl Monitor<TxnStore> for Kept {
+impl Monitor<TxnStore> for ConstraintHolds {
     fn name(&self) -> &'static str {
         CONSTRAINT
     }

@@ -2,21 +2,24 @@
 
 use itertools::Itertools;
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::language::How;
-use lightcone_kit::txn::outcome::{Outcome, Request, Txn, Why};
+use lightcone_kit::txn::language::ReadMode;
+use lightcone_kit::txn::outcome::{AbortReason, Request, Txn, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 
-use super::levels::{Duration, Level, Mode, Need};
+use super::levels::{Duration, Level, LockRequest, Mode};
 use super::messages::{Answer, Body, Msg, Timer};
 use super::{Params, TxnStore};
+
+#[doc(hidden)]
+pub use crate::compat::isolation_store::*;
 
 /// The store's memory. A crash ends all transactions that are open.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Store {
     /// Each client's open transaction.
-    pub open: Map<NodeId, Open>,
+    pub open: Map<NodeId, OpenTxn>,
     /// Who waits for locks, and what for, in the order in which they came.
     pub waiting: Vec<(NodeId, Request)>,
     /// What open transactions have written, by item and in the order of their writes. Where write locks are held until the
@@ -26,7 +29,7 @@ pub struct Store {
 
 /// An open transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Open {
+pub struct OpenTxn {
     /// Which of its client's.
     pub txn: u32,
     /// How many of its requests were answered.
@@ -55,9 +58,10 @@ impl Store {
         let (life, txn) = (ctx.stable().life, msg.txn.number);
         if let Some((ended, outcome)) = ctx.stable().ended.get(&client).filter(|(ended, _)| txn <= *ended) {
             // What committed had its last request: another one is of a client that has lost its memory, and counts anew.
-            let is_other = *outcome == Outcome::Committed && *request != Request::Commit;
+            let is_other = *outcome == TxnOutcome::Committed && *request != Request::Commit;
             let is_known = txn == *ended && !is_other;
-            let outcome = if is_known { outcome.clone() } else { Outcome::Aborted(Why::NumberedBefore) };
+            let outcome =
+                if is_known { outcome.clone() } else { TxnOutcome::Aborted(AbortReason::NumberedBefore) };
             return ctx.send(client, Msg { life, body: Body::Answer(Answer::Ended(outcome)), ..msg.clone() });
         }
         let open = self.open.get(&client).map(|open| (open.txn, open.done));
@@ -75,18 +79,18 @@ impl Store {
                 // What it has read is not locked any more, and what it has written is gone.
                 ctx.note(|| format!("{me} aborts {client}'s transaction: {me} has crashed since it began."));
                 let done = msg.place.saturating_sub(1);
-                self.open.insert(client, Open { txn, done, ..Open::default() });
-                self.abort(params, client, Why::Forgotten, true, ctx);
+                self.open.insert(client, OpenTxn { txn, done, ..OpenTxn::default() });
+                self.abort(params, client, AbortReason::Forgotten, true, ctx);
             }
             _ => {
                 if open.is_some() {
                     ctx.note(|| {
                         format!("{client} begins another transaction, so {me} aborts its previous one.")
                     });
-                    self.abort(params, client, Why::Silence, false, ctx);
+                    self.abort(params, client, AbortReason::Silence, false, ctx);
                 }
                 let snapshot = ctx.stable().commits;
-                self.open.insert(client, Open { txn, snapshot, ..Open::default() });
+                self.open.insert(client, OpenTxn { txn, snapshot, ..OpenTxn::default() });
                 self.serve(params, client, request.clone(), ctx);
             }
         }
@@ -96,7 +100,7 @@ impl Store {
     fn serve(&mut self, params: &Params, client: NodeId, request: Request, ctx: &mut Ctx<'_, TxnStore>) {
         match request {
             Request::Commit => return self.commit(params, client, ctx),
-            Request::Abort => return self.abort(params, client, Why::Wanted, true, ctx),
+            Request::Abort => return self.abort(params, client, AbortReason::Wanted, true, ctx),
             _ => {}
         }
         let has_moved = self.move_cursor(params.level, client, &request);
@@ -112,10 +116,10 @@ impl Store {
 
     /// A cursor that moves on lets go of where it was. Tells whether it did.
     fn move_cursor(&mut self, level: Level, client: NodeId, request: &Request) -> bool {
-        let Request::Read(How::ByCursor, items) = request else { return false };
+        let Request::Read(ReadMode::ByCursor, items) = request else { return false };
         let Some(open) = self.open.get_mut(&client) else { return false };
         let before = open.cursor.replace(items.clone()).filter(|before| before != items);
-        let Some(before) = before.filter(|_| level.reads(How::ByCursor) == Duration::Cursor) else {
+        let Some(before) = before.filter(|_| level.reads(ReadMode::ByCursor) == Duration::Cursor) else {
             return false;
         };
         // Items that were also written stay locked.
@@ -145,7 +149,7 @@ impl Store {
         self.waiting.push((client, request));
         if let Some(other) = others.into_iter().find(|&other| self.waits_for(params.level, other, client)) {
             ctx.note(|| format!("{client} and {other} would wait for each other for ever: a deadlock."));
-            self.abort(params, client, Why::Deadlock(other), true, ctx);
+            self.abort(params, client, AbortReason::Deadlock(other), true, ctx);
         }
     }
 
@@ -187,7 +191,7 @@ impl Store {
         let answer = match request {
             Request::Write(key, value) => self.write(client, key, Value::Number(value)),
             Request::Append(key, element) => {
-                let before = self.visible(params, client, How::Plainly, &key, ctx);
+                let before = self.visible(params, client, ReadMode::Plainly, &key, ctx);
                 self.write(client, key, before.unwrap_or(Value::Number(0)).with(element))
             }
             Request::Read(how, items) => Answer::Read(self.read(params, client, how, &items, ctx)),
@@ -204,7 +208,7 @@ impl Store {
         &self,
         params: &Params,
         client: NodeId,
-        how: How,
+        how: ReadMode,
         items: &Items,
         ctx: &Ctx<'_, TxnStore>,
     ) -> Seen {
@@ -218,13 +222,13 @@ impl Store {
         &self,
         params: &Params,
         client: NodeId,
-        how: How,
+        how: ReadMode,
         key: &Key,
         ctx: &Ctx<'_, TxnStore>,
     ) -> Option<Value> {
         let began = self.open.get(&client).map_or(0, |open| open.snapshot);
         let snapshot = match how {
-            How::LookingBack => Some(began.saturating_sub(params.behind)),
+            ReadMode::LookingBack => Some(began.saturating_sub(params.behind)),
             _ => Some(began).filter(|_| params.level == Level::SnapshotIsolation),
         };
         let written = self.written.get(key).map(Vec::as_slice).unwrap_or_default();
@@ -248,7 +252,7 @@ impl Store {
             ctx.note(|| {
                 format!("First committer wins: another transaction has committed {key} since {client} began.")
             });
-            return self.abort(params, client, Why::FirstCommitterWins(key), true, ctx);
+            return self.abort(params, client, AbortReason::FirstCommitterWins(key), true, ctx);
         }
         let mut writes = Vec::new();
         for (key, written) in self.written.iter_mut() {
@@ -266,19 +270,26 @@ impl Store {
             let next = disk.commits + u32::from(!writes.is_empty());
             let oldest = snapshots.unwrap_or(next).saturating_sub(params.behind);
             disk.commit(client, writes, oldest);
-            disk.ended.insert(client, (open.txn, Outcome::Committed));
+            disk.ended.insert(client, (open.txn, TxnOutcome::Committed));
         });
-        self.end(params, client, &open, Some(Outcome::Committed), ctx);
+        self.end(params, client, &open, Some(TxnOutcome::Committed), ctx);
     }
 
     /// A transaction ends, and what it wrote is gone. Its client is told if it waits for an answer.
-    fn abort(&mut self, params: &Params, client: NodeId, why: Why, tells: bool, ctx: &mut Ctx<'_, TxnStore>) {
+    fn abort(
+        &mut self,
+        params: &Params,
+        client: NodeId,
+        why: AbortReason,
+        tells: bool,
+        ctx: &mut Ctx<'_, TxnStore>,
+    ) {
         for (_, written) in self.written.iter_mut() {
             written.retain(|(by, _)| *by != client);
         }
         self.waiting.retain(|(waiting, _)| *waiting != client);
         let Some(open) = self.open.remove(&client) else { return };
-        let outcome = Outcome::Aborted(why);
+        let outcome = TxnOutcome::Aborted(why);
         ctx.persist(|disk| {
             disk.ended.insert(client, (open.txn, outcome.clone()));
         });
@@ -290,8 +301,8 @@ impl Store {
         &mut self,
         params: &Params,
         client: NodeId,
-        open: &Open,
-        told: Option<Outcome>,
+        open: &OpenTxn,
+        told: Option<TxnOutcome>,
         ctx: &mut Ctx<'_, TxnStore>,
     ) {
         let written = self.written.iter().filter(|(_, written)| written.is_empty());
@@ -338,19 +349,19 @@ impl Store {
             return ctx.set_timer_after(Timer::Silence(client), params.idle);
         }
         ctx.note(|| format!("{me} aborts {client}'s transaction after {} of silence.", params.idle));
-        self.abort(params, client, Why::Silence, false, ctx);
+        self.abort(params, client, AbortReason::Silence, false, ctx);
     }
 }
 
-impl Open {
+impl OpenTxn {
     /// Whether one of its locks keeps others from what they need.
-    fn holds_off(&self, need: &Need) -> bool {
+    fn holds_off(&self, need: &LockRequest) -> bool {
         let is_shared = |mode: Mode| mode == Mode::Read && need.mode == Mode::Read;
         self.locks.iter().any(|(items, mode)| !is_shared(*mode) && items.meet(&need.items))
     }
 
     /// Keeps the locks that are kept; and, of what was read by a predicate, those of the items.
-    fn lock(&mut self, need: Option<Need>, level: Level, answer: &Answer) {
+    fn lock(&mut self, need: Option<LockRequest>, level: Level, answer: &Answer) {
         let Some(need) = need else { return };
         let mut keep = |items: Items, mode: Mode, duration: Duration| {
             if matches!(duration, Duration::Cursor | Duration::Long | Duration::Validated) {
@@ -360,7 +371,7 @@ impl Open {
         };
         if let (Items::All(_), Answer::Read(seen)) = (&need.items, answer) {
             for key in seen.keys().filter(|_| need.duration == Duration::Short) {
-                keep(Items::One(key.clone()), need.mode, level.reads(How::Plainly));
+                keep(Items::One(key.clone()), need.mode, level.reads(ReadMode::Plainly));
             }
         }
         keep(need.items, need.mode, need.duration);

@@ -9,7 +9,10 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::database::{Vector, Wid, in_words, join};
-use super::{Msg, Params, Session, Timer, Which};
+use super::{Msg, Params, RequestId, Session, Timer};
+
+#[doc(hidden)]
+pub use crate::compat::session_client::*;
 
 /// When no server was far enough, a client waits so long before it asks them again.
 const PAUSE: Ns = Ns::ms(50);
@@ -25,12 +28,12 @@ pub struct Client {
     /// What it has written.
     pub(super) written: Vector,
     /// How many of its operations are done, and the last one. Only monitors look at that.
-    pub(super) done: (u32, Option<Done>),
+    pub(super) done: (u32, Option<CompletedOp>),
 }
 
 /// An operation that was done.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Done {
+pub struct CompletedOp {
     /// What.
     pub op: Op,
     /// Who did it.
@@ -72,7 +75,7 @@ impl Client {
         }
     }
 
-    fn is_open(&self, (id, question): Which) -> bool {
+    fn is_open(&self, (id, question): RequestId) -> bool {
         self.asked == (question, true) && self.calls.current().is_some_and(|call| call.id == id)
     }
 
@@ -120,7 +123,7 @@ impl Client {
             let count = vector.or_default(wid.server);
             *count = wid.number.max(*count);
         }
-        self.done = (self.done.0 + 1, Some(Done { op: call.op.clone(), server, had: had.clone() }));
+        self.done = (self.done.0 + 1, Some(CompletedOp { op: call.op.clone(), server, had: had.clone() }));
     }
 
     fn finish(&mut self, params: &Params, ret: Ret, ctx: &mut Ctx<'_, Session>) {

@@ -10,7 +10,7 @@ use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{Ctx, View};
 use lightcone_sim::sorted::Map;
 
-use super::{Msg, Session, Which};
+use super::{Msg, RequestId, Session};
 
 /// Which writes somebody has: of those that each server has accepted, the first so many.
 pub type Vector = Map<NodeId, u32>;
@@ -48,7 +48,7 @@ pub struct Database {
     /// What they come to: of each key the last.
     registers: Map<EcoString, (Wid, EcoString)>,
     /// The questions that led to a write or were turned down, so that a message that comes twice counts once.
-    settled: TreeSet<Which>,
+    settled: TreeSet<RequestId>,
 }
 
 impl Database {
@@ -82,7 +82,7 @@ pub(super) fn in_words(vector: &Vector) -> String {
 }
 
 /// A server does at once what it is asked, if it has what it must have.
-pub(super) fn serve(from: NodeId, which: Which, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
+pub(super) fn serve(from: NodeId, which: RequestId, (op, needs): (&Op, &Vector), ctx: &mut Ctx<'_, Session>) {
     let me = ctx.me();
     let is_write = matches!(op, Op::Put(..));
     if is_write && ctx.stable().settled.contains(&which) {

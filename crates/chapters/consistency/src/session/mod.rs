@@ -34,6 +34,9 @@ use lightcone_sim::time::Ns;
 use client::Client;
 use database::{Database, Vector, Wid, in_words};
 
+#[doc(hidden)]
+pub use crate::compat::session::*;
+
 pub mod client;
 pub mod database;
 pub mod monitors;
@@ -58,17 +61,17 @@ params! {
 }
 
 /// Which operation, and as which question that a client asks for it.
-pub type Which = (OpId, u32);
+pub type RequestId = (OpId, u32);
 
 /// What nodes say.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Msg {
     /// A client asks a server that has all this.
-    Ask(Which, Op, Vector),
+    Ask(RequestId, Op, Vector),
     /// It is done: the answer, the write that was made or read, and what the server had before.
-    Done(Which, Ret, Option<Wid>, Vector),
+    Done(RequestId, Ret, Option<Wid>, Vector),
     /// I do not have all that.
-    Behind(Which),
+    Behind(RequestId),
     /// Servers: this is all that I have. (What was asked of its sender is nobody else's matter and left out.)
     All(Database),
 }

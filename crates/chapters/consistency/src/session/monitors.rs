@@ -6,12 +6,13 @@ use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::monitor::{Monitor, Report, Seen};
 use lightcone_sim::sorted::Map;
 
-use super::client::Done;
+use super::client::CompletedOp;
 use super::{Session, State};
 
 /// All four.
 pub(super) fn all() -> Vec<Box<dyn Monitor<Session>>> {
-    let monitor = |guarantee| Box::new(Kept { guarantee, sessions: Map::new() }) as Box<dyn Monitor<Session>>;
+    let monitor =
+        |guarantee| Box::new(GuaranteeHolds { guarantee, sessions: Map::new() }) as Box<dyn Monitor<Session>>;
     GUARANTEES.iter().map(monitor).collect_vec()
 }
 
@@ -33,16 +34,16 @@ const GUARANTEES: &[Guarantee] = &[
 
 /// Whether a guarantee is kept, whether or not anybody makes sure of it.
 #[derive(Clone, Debug)]
-struct Kept {
+struct GuaranteeHolds {
     guarantee: &'static Guarantee,
     /// Of each client how many of its operations were looked at, and what it knows of.
-    sessions: Map<NodeId, (u32, Known)>,
+    sessions: Map<NodeId, (u32, LatestWrites)>,
 }
 
 /// Of each server's writes the last one that a client has read or written, and where it did.
-type Known = Map<NodeId, (u32, EventId)>;
+type LatestWrites = Map<NodeId, (u32, EventId)>;
 
-impl Monitor<Session> for Kept {
+impl Monitor<Session> for GuaranteeHolds {
     fn name(&self) -> &'static str {
         self.guarantee.name
     }
@@ -65,7 +66,7 @@ impl Monitor<Session> for Kept {
                 last.had.get(server).is_none_or(|had| had < count)
             };
             if let Some((_, (_, event))) = known.iter().find(is_missing) {
-                let Done { op, server, .. } = last;
+                let CompletedOp { op, server, .. } = last;
                 let text = format!(
                     "{node} {} at {server} ({op}), which does not have what {node} has {} before.",
                     later.1, earlier.1

@@ -22,7 +22,7 @@ const C1: NodeId = NodeId::client(0);
 const C2: NodeId = NodeId::client(1);
 
 /// A meeting of two transactions, and whether what came of it is what must not be.
-struct Meeting {
+struct AnomalyCase {
     example: &'static str,
     /// Whether both read through their cursors.
     by_cursor: bool,
@@ -59,12 +59,12 @@ impl End {
     }
 }
 
-const fn plainly(example: &'static str, happened: fn(&End) -> bool) -> Meeting {
-    Meeting { example, by_cursor: false, happened }
+const fn plainly(example: &'static str, happened: fn(&End) -> bool) -> AnomalyCase {
+    AnomalyCase { example, by_cursor: false, happened }
 }
 
-const fn by_cursor(example: &'static str, happened: fn(&End) -> bool) -> Meeting {
-    Meeting { example, by_cursor: true, happened }
+const fn by_cursor(example: &'static str, happened: fn(&End) -> bool) -> AnomalyCase {
+    AnomalyCase { example, by_cursor: true, happened }
 }
 
 const TORN: fn(&End) -> bool = |end| end.both_committed() && end.committed["x"] != end.committed["y"];
@@ -83,7 +83,7 @@ const READ_SKEW: &str = "A5A, G-single: read skew";
 const WRITE_SKEW: &str = "A5B, G2-item: write skew";
 
 /// The columns of Berenson et al.'s Table 4, each with the runs that show whether it can be.
-fn critique() -> [(&'static str, Vec<Meeting>); 8] {
+fn critique() -> [(&'static str, Vec<AnomalyCase>); 8] {
     let both = |example, happened| vec![plainly(example, happened), by_cursor(example, happened)];
     [
         ("P0 dirty write", vec![plainly(DIRTY_WRITE, TORN)]),
@@ -98,7 +98,7 @@ fn critique() -> [(&'static str, Vec<Meeting>); 8] {
 }
 
 /// Adya's phenomena.
-fn adya() -> [(&'static str, Vec<Meeting>); 7] {
+fn adya() -> [(&'static str, Vec<AnomalyCase>); 7] {
     let one = |example, happened| vec![plainly(example, happened)];
     [
         ("G0", one(DIRTY_WRITE, TORN)),
@@ -122,7 +122,7 @@ fn at(level: Level, mut scenario: Scenario) -> Scenario {
 }
 
 /// The scenario of a meeting at a level.
-fn scenario(meeting: &Meeting, level: Level) -> Scenario {
+fn scenario(meeting: &AnomalyCase, level: Level) -> Scenario {
     let mut scenario = at(level, example::<TxnStore>(meeting.example));
     for entry in scenario.script.iter_mut().filter(|_| meeting.by_cursor) {
         if let Action::Op { op, .. } = &mut entry.action {
@@ -141,7 +141,7 @@ fn committed(story: &Story, at: Ns) -> BTreeMap<String, i64> {
     items.into_iter().map(item).collect()
 }
 
-fn end(meeting: &Meeting, level: Level) -> End {
+fn end(meeting: &AnomalyCase, level: Level) -> End {
     let story = play::<TxnStore>(scenario(meeting, level));
     let answers = story.answers();
     let [.., Some(first), Some(second)] = &answers[..] else {
@@ -151,7 +151,7 @@ fn end(meeting: &Meeting, level: Level) -> End {
 }
 
 /// Whether a phenomenon can be at a level: in all runs, in none, or in some.
-fn cell(meetings: &[Meeting], level: Level) -> &'static str {
+fn cell(meetings: &[AnomalyCase], level: Level) -> &'static str {
     let happened = meetings.iter().filter(|meeting| (meeting.happened)(&end(meeting, level))).count();
     match happened {
         0 => "no",

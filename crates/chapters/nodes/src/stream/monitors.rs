@@ -8,14 +8,14 @@ use lightcone_sim::sorted::{Map, Set};
 use super::{Applied, Deposits, Disk, State};
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Deposits>>> {
-    vec![Box::new(Once::default()), Box::new(Order::default()), Box::new(Kept::default())]
+    vec![Box::new(AppliedOnce::default()), Box::new(Order::default()), Box::new(NoLostDeposit::default())]
 }
 
 /// What servers have applied so far, by how much of it has been looked at.
 #[derive(Clone, Default)]
-struct Looked(Map<NodeId, usize>);
+struct AppliedCursor(Map<NodeId, usize>);
 
-impl Looked {
+impl AppliedCursor {
     /// What a server has applied at this event, and whether it has lost its disk, and begins anew.
     fn at<'a>(
         &mut self,
@@ -32,12 +32,12 @@ impl Looked {
 
 /// No deposit is applied twice.
 #[derive(Clone, Default)]
-struct Once {
-    looked: Looked,
+struct AppliedOnce {
+    looked: AppliedCursor,
     applied: TreeMap<(NodeId, NodeId, u32), EventId>,
 }
 
-impl Monitor<Deposits> for Once {
+impl Monitor<Deposits> for AppliedOnce {
     fn name(&self) -> &'static str {
         "at most once"
     }
@@ -63,7 +63,7 @@ impl Monitor<Deposits> for Once {
 /// The deposits of a client are applied in its order.
 #[derive(Clone, Default)]
 struct Order {
-    looked: Looked,
+    looked: AppliedCursor,
     applied: Map<(NodeId, NodeId), (u32, EventId)>,
 }
 
@@ -95,7 +95,7 @@ impl Monitor<Deposits> for Order {
 
 /// Every deposit acknowledged to a client is in the account.
 #[derive(Clone, Default)]
-struct Kept {
+struct NoLostDeposit {
     /// What each client waits for.
     unanswered: Map<NodeId, Set<u32>>,
     /// Who was told of what.
@@ -105,7 +105,7 @@ struct Kept {
     lost: TreeSet<(NodeId, u32)>,
 }
 
-impl Monitor<Deposits> for Kept {
+impl Monitor<Deposits> for NoLostDeposit {
     fn name(&self) -> &'static str {
         "durability"
     }
@@ -132,7 +132,7 @@ impl Monitor<Deposits> for Kept {
     }
 }
 
-impl Kept {
+impl NoLostDeposit {
     /// A disk holds less than before: is something missing that was promised?
     fn look_for(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let server = seen.event.node;

@@ -34,18 +34,18 @@ pub fn restarting(mut scenario: Scenario, node: NodeId, ms: u64) -> Scenario {
 
 /// The same with a duplicate of the first message of a node, which is in flight at `sent_ms` and arrives again at `ms`.
 pub fn repeating(scenario: Scenario, node: NodeId, sent_ms: u64, ms: u64) -> Scenario {
-    Mishap::Repeated.befall(scenario, (MsgId::new(node, 1), Ns::ms(sent_ms)), Ns::ms(ms))
+    MessageFault::Repeated.befall(scenario, (MsgId::new(node, 1), Ns::ms(sent_ms)), Ns::ms(ms))
 }
 
 /// What the network does to one message.
 #[derive(Clone, Copy, Debug)]
-pub enum Mishap {
+pub enum MessageFault {
     Lost,
     Late,
     Repeated,
 }
 
-impl Mishap {
+impl MessageFault {
     /// It happens to the first message of a kind. That message, or its duplicate, arrives at `ms`.
     pub fn to_first<P: Registered>(self, scenario: Scenario, kind: &str, ms: u64) -> Scenario {
         let first = messages(&play::<P>(scenario.clone())).into_iter().find(|(_, other)| *other == kind);
@@ -53,11 +53,11 @@ impl Mishap {
     }
 
     fn befall(self, mut scenario: Scenario, (mut message, sent): (MsgId, Ns), arrives: Ns) -> Scenario {
-        if let Mishap::Repeated = self {
+        if let MessageFault::Repeated = self {
             message.copy = scenario.push(sent + Ns::ms(1), Action::Duplicate { message }).0 + 2;
         }
         scenario.push(sent + Ns::ms(2), Action::Hold { message });
-        if !matches!(self, Mishap::Lost) {
+        if !matches!(self, MessageFault::Lost) {
             scenario.push(arrives, Action::Deliver { message });
         }
         scenario
@@ -77,7 +77,7 @@ fn messages(story: &Story) -> Vec<((MsgId, Ns), &'static str)> {
 /// first effects, and starts again.
 pub fn outcomes<P: Registered>(calm: &Scenario, outcome: impl Fn(&Story) -> String) -> Vec<String> {
     let (story, mut runs) = (play::<P>(calm.clone()), Vec::new());
-    let mishaps = [Mishap::Lost, Mishap::Late, Mishap::Repeated];
+    let mishaps = [MessageFault::Lost, MessageFault::Late, MessageFault::Repeated];
     for (((id, sent), kind), mishap) in iproduct!(messages(&story), mishaps) {
         let run = mishap.befall(calm.clone(), (id, sent), sent + Ns::ms(600));
         runs.push((sent, format!("{kind} {id} is {mishap:?}"), run));

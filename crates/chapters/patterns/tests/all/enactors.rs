@@ -4,7 +4,7 @@ use lightcone_patterns::enactors::Enactors;
 use lightcone_story::{A, play};
 use serde_json::json;
 
-use crate::common::{Mishap, calling, last, outcomes, told};
+use crate::common::{MessageFault, calling, last, outcomes, told};
 
 const CALLS: &[(u64, u16, &str)] =
     &[(50, 1, "plan"), (130, 1, "plan"), (160, 1, "plan"), (1_800, 1, "resolve")];
@@ -29,7 +29,7 @@ fn an_old_plan_empties_the_record_only_between_the_newer_plan_and_its_cleanup() 
     for (variant, keep, expected) in cases {
         let scenario = calling::<Enactors>(json!({ "variant": variant, "keep": keep }), CALLS);
         let resolved = [225, 240, 255].map(|ms| {
-            told(&play::<Enactors>(Mishap::Late.to_first::<Enactors>(scenario.clone(), "Apply", ms)))
+            told(&play::<Enactors>(MessageFault::Late.to_first::<Enactors>(scenario.clone(), "Apply", ms)))
                 .remove(3)
         });
         assert_eq!(resolved, expected, "{variant}, keep {keep}");

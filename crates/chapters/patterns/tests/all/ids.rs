@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::play;
 use serde_json::json;
 
-use crate::common::{Mishap, calling, last, outcomes, restarting, told};
+use crate::common::{MessageFault, calling, last, outcomes, restarting, told};
 
 fn rows(count: u64) -> Vec<(u64, u16, &'static str)> {
     (0..count).map(|number| (100 + number * 50, 1, "new 1")).collect()
@@ -105,14 +105,14 @@ fn after_any_one_fault_a_counter_without_blocks_gives_a_later_row_a_higher_id() 
 fn a_client_that_restarts_does_not_use_its_old_block_again() {
     let calls = [(100, 1, "new 1"), (500, 1, "new 1")];
     let scenario = calling::<Ids>(json!({ "scheme": "sequential", "block": 10 }), &calls);
-    let scenario = Mishap::Repeated.to_first::<Ids>(scenario, "Block", 505);
+    let scenario = MessageFault::Repeated.to_first::<Ids>(scenario, "Block", 505);
     assert_eq!(told(&play::<Ids>(restarting(scenario, NodeId::client(0), 200))), ["1", "11"]);
 }
 
 #[test]
 fn an_old_answer_does_not_change_which_row_is_the_last() {
     let scenario = calling::<Ids>(json!({}), &[(100, 1, "new 1"), (200, 1, "new 1"), (500, 1, "find")]);
-    let story = play::<Ids>(Mishap::Repeated.to_first::<Ids>(scenario, "Inserted", 400));
+    let story = play::<Ids>(MessageFault::Repeated.to_first::<Ids>(scenario, "Inserted", 400));
     assert_eq!(story.labels_of("Find")[0].1, "find 200.c1.0");
 }
 

@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 
-use crate::common::{Mishap, calling, last, outcomes, restarting, told};
+use crate::common::{MessageFault, calling, last, outcomes, restarting, told};
 
 /// One update of N keys writes ceil(log_b N) blocks, and swaps one pointer.
 #[test]
@@ -78,9 +78,9 @@ fn after_any_one_fault_both_keys_can_be_read() {
 #[test]
 fn the_duplicate_of_a_swap_that_won_is_not_a_conflict_after_a_restart_and_another_swap() {
     let scenario = calling::<Immutable>(json!({}), &[(100, 1, "put 1 5"), (300, 2, "put 1 6")]);
-    let scenario = Mishap::Lost.to_first::<Immutable>(restarting(scenario, A, 170), "Swapped", 0);
+    let scenario = MessageFault::Lost.to_first::<Immutable>(restarting(scenario, A, 170), "Swapped", 0);
     assert_eq!(
-        told(&play::<Immutable>(Mishap::Repeated.to_first::<Immutable>(scenario, "Swap", 500))),
+        told(&play::<Immutable>(MessageFault::Repeated.to_first::<Immutable>(scenario, "Swap", 500))),
         ["ok", "ok"]
     );
 }

@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::{A, B, C, play};
 use serde_json::{Value, json};
 
-use crate::common::{Mishap, calling, last, outcomes, repeating, restarting, told};
+use crate::common::{MessageFault, calling, last, outcomes, repeating, restarting, told};
 
 /// Of the six orders in which two clients' two writes can arrive, how many leave the stores different.
 fn orders_that_differ(params: &Value) -> usize {
@@ -125,12 +125,12 @@ fn after_any_one_fault_the_new_store_has_each_acknowledged_write_and_no_refused_
 fn written_before_a_hard_cut(answer_ms: u64) -> Scenario {
     let calls = [(100, 1, "put k1 5"), (105, 2, "migrate")];
     let scenario = calling::<Migration>(json!({ "strategy": "hard-cut", "rows": 1 }), &calls);
-    Mishap::Late.to_first::<Migration>(scenario, "Written", answer_ms)
+    MessageFault::Late.to_first::<Migration>(scenario, "Written", answer_ms)
 }
 
 #[test]
 fn a_stopped_store_does_not_refuse_the_duplicate_of_a_write_that_it_has() {
-    let story = play::<Migration>(Mishap::Repeated.to_first::<Migration>(
+    let story = play::<Migration>(MessageFault::Repeated.to_first::<Migration>(
         written_before_a_hard_cut(160),
         "Write",
         130,
@@ -159,7 +159,7 @@ fn an_old_copy_does_not_undo_a_later_write() {
     for strategy in ["saga", "compare-and-set", "hard-cut", "dual-write"] {
         let calls = [(100, 1, "migrate"), (400, 1, "put k1 5")];
         let scenario = calling::<Migration>(json!({ "strategy": strategy, "rows": 1 }), &calls);
-        let story = play::<Migration>(Mishap::Repeated.to_first::<Migration>(scenario, "Copy", 900));
+        let story = play::<Migration>(MessageFault::Repeated.to_first::<Migration>(scenario, "Copy", 900));
         assert_eq!(last(&story, B, "rows"), "k1=5", "{strategy}");
     }
 }

@@ -7,7 +7,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 
-use crate::common::{Mishap, calling, last, outcomes, repeating, restarting, told};
+use crate::common::{MessageFault, calling, last, outcomes, repeating, restarting, told};
 
 #[test]
 fn the_replica_repeats_a_delete_and_a_restore_undoes_it_but_for_the_window() {
@@ -74,7 +74,7 @@ fn after_any_one_fault_a_backup_is_a_past_state_and_the_replica_follows_the_rest
 fn a_primary_that_restarts_during_a_copy_takes_no_second_snapshot_for_it() {
     let calls = [(100, 2, "backup"), (250, 1, "pay 1 3")];
     let scenario = restarting(calling::<Restore>(json!({ "period": 0 }), &calls), A, 125);
-    let mut scenario = Mishap::Repeated.to_first::<Restore>(scenario, "Read", 300);
+    let mut scenario = MessageFault::Repeated.to_first::<Restore>(scenario, "Read", 300);
     // The question for the second account waits for the restart.
     let message = MsgId::new(C, 3);
     scenario.push(Ns::ms(135), Action::Hold { message });
@@ -93,7 +93,7 @@ fn a_restore_that_a_later_one_has_overtaken_is_dropped() {
         (600, 2, "restore 1"),
     ];
     let scenario = calling::<Restore>(json!({ "period": 0 }), &calls);
-    let story = play::<Restore>(Mishap::Late.to_first::<Restore>(scenario, "Restore", 900));
+    let story = play::<Restore>(MessageFault::Late.to_first::<Restore>(scenario, "Restore", 900));
     assert_eq!(told(&story)[3..], ["no answer", "ok"]);
     assert_eq!(last(&story, A, "accounts"), "90 110 100");
 }

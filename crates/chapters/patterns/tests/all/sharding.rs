@@ -8,7 +8,7 @@ use lightcone_sim::time::Ns;
 use lightcone_story::{A, B, C, play};
 use serde_json::json;
 
-use crate::common::{Mishap, calling, last, outcomes, repeating, restarting, told};
+use crate::common::{MessageFault, calling, last, outcomes, repeating, restarting, told};
 
 fn stores(first: u16, count: u16) -> Vec<NodeId> {
     (first..first + count).map(NodeId::server).collect()
@@ -139,7 +139,8 @@ fn a_key_on_its_way_to_a_store_that_is_down_waits_for_that_store() {
 fn an_old_report_of_a_full_store_does_not_evict_it_after_it_has_joined_again() {
     let params = json!({ "placement": "ranges", "memory": 50, "evict": true, "keys": 3 });
     let calls = [(100, 1, "put 1 60"), (125, 1, "put 1 1"), (400, 1, "add-server B")];
-    let scenario = Mishap::Repeated.to_first::<Sharding>(calling::<Sharding>(params, &calls), "Full", 900);
+    let scenario =
+        MessageFault::Repeated.to_first::<Sharding>(calling::<Sharding>(params, &calls), "Full", 900);
     assert!(last(&play::<Sharding>(scenario), A, "members").contains('B'));
 }
 

@@ -12,7 +12,7 @@ use lightcone_sim::ids::OpId;
 use lightcone_sim::time::Ns;
 
 use super::Step;
-use super::link::{Link, Tried};
+use super::link::{Link, TriedServers};
 use super::message::{Answer, Error, Msg, Reason, Request, Tag};
 use super::op::Subject;
 use super::system::Route;
@@ -57,7 +57,7 @@ pub(super) struct Leg {
     origin: Origin,
     /// The server of the last attempt.
     server: Option<u16>,
-    tried: Tried,
+    tried: TriedServers,
     /// Attempts at the current round trip.
     attempts: u32,
     sent: u32,
@@ -127,7 +127,7 @@ impl<'a> Step<'a, '_> {
         let mut leg = Leg {
             origin,
             server,
-            tried: Tried::default(),
+            tried: TriedServers::default(),
             attempts: 0,
             sent: 0,
             items_left: route.call.items,

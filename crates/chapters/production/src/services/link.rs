@@ -39,9 +39,9 @@ pub(super) struct Peer {
 
 /// The servers that a leg has sent to. Servers that are 64 apart share a bit, so a few more may count as tried.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Tried(u64);
+pub(super) struct TriedServers(u64);
 
-impl Tried {
+impl TriedServers {
     pub fn add(&mut self, server: u16) {
         self.0 |= 1 << (server % 64);
     }
@@ -125,10 +125,10 @@ impl Link {
         &mut self,
         route: &Route,
         key: u32,
-        tried: Tried,
+        tried: TriedServers,
         mut draw: impl FnMut(u64) -> u64,
     ) -> Option<u16> {
-        self.turn += u64::from(tried == Tried::default());
+        self.turn += u64::from(tried == TriedServers::default());
         let weight = self.weights(route, key);
         if self.peers.len() == 1 {
             return (weight(0) > 0).then_some(0);

@@ -1,7 +1,7 @@
 //! Messages and timers. None of them holds data on the heap.
 
 use lightcone_sim::ids::{NodeId, OpId};
-use lightcone_sim::numbers::Outcome;
+use lightcone_sim::numbers::CallResult;
 use lightcone_sim::protocol::MsgView;
 use lightcone_sim::time::Ns;
 
@@ -138,9 +138,9 @@ impl Answer {
         self.is_degraded |= part.is_degraded;
     }
 
-    pub(super) fn outcome(self, attempts: u32) -> Outcome {
+    pub(super) fn outcome(self, attempts: u32) -> CallResult {
         let version = (self.version > 0).then_some(self.version.into());
-        Outcome { error: self.error.map(Error::name), attempts, version }
+        CallResult { error: self.error.map(Error::name), attempts, version }
     }
 }
 

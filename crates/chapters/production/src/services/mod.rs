@@ -26,7 +26,7 @@ mod warnings;
 use lightcone_kit::load::agenda::Agenda;
 use lightcone_sim::ids::{NodeId, Nodes, OpId};
 use lightcone_sim::monitor::Monitor;
-use lightcone_sim::numbers::{Gauge, Outcome, Served};
+use lightcone_sim::numbers::{CallResult, Gauge, Served};
 use lightcone_sim::pictures::Picture;
 use lightcone_sim::promise::{Hazards, Promises};
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View};
@@ -303,7 +303,7 @@ impl Protocol for Services {
         node.server.unfinished(now)
     }
 
-    fn outcome(&self, ret: &Ret) -> Option<Outcome> {
+    fn outcome(&self, ret: &Ret) -> Option<CallResult> {
         if let Ret::Answer(answer, attempts) = *ret { Some(answer.outcome(attempts)) } else { None }
     }
 

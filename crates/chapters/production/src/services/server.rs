@@ -6,7 +6,7 @@ use lightcone_kit::load::agenda::Agenda;
 use lightcone_kit::load::chunked::Chunked;
 use lightcone_kit::load::queue::{Order, Queue};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::numbers::{Outcome, Served};
+use lightcone_sim::numbers::{CallResult, Served};
 use lightcone_sim::scenario::Latency;
 use lightcone_sim::time::Ns;
 
@@ -91,7 +91,7 @@ impl Job {
         }
     }
 
-    fn span(&self, now: Ns, outcome: Outcome) -> Served {
+    fn span(&self, now: Ns, outcome: CallResult) -> Served {
         let took = now - self.arrived;
         let waited = self.started.map_or(took, |started| started - self.arrived);
         Served {

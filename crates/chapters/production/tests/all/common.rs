@@ -3,7 +3,7 @@
 use lightcone_production::services::Services;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::measured::{Call, Measured, Observer};
-use lightcone_sim::numbers::{Outcome, Reading, Served};
+use lightcone_sim::numbers::{CallResult, Reading, Served};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
@@ -38,13 +38,13 @@ pub fn system(rate: u32, seconds: u64, clients: Value, tiers: Value, script: Val
 #[derive(Default)]
 pub struct Results {
     /// For each request that returned: when it began, how long it took, and how it ended.
-    pub calls: Vec<(Ns, Ns, Outcome)>,
+    pub calls: Vec<(Ns, Ns, CallResult)>,
     pub spans: Vec<(NodeId, Served)>,
     run: Option<Measured>,
 }
 
 impl Observer for Results {
-    fn ended(&mut self, call: Call, now: Ns, outcome: Outcome) {
+    fn ended(&mut self, call: Call, now: Ns, outcome: CallResult) {
         if call.class == 0 {
             self.calls.push((call.at, now - call.at, outcome));
         }
@@ -70,7 +70,7 @@ impl Results {
         self
     }
 
-    pub fn share(&self, counts: impl Fn(Ns, Outcome) -> bool) -> f64 {
+    pub fn share(&self, counts: impl Fn(Ns, CallResult) -> bool) -> f64 {
         self.calls.iter().filter(|call| counts(call.1, call.2)).count() as f64 / self.calls.len() as f64
     }
 

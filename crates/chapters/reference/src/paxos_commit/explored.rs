@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use lightcone_explore::Network;
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 use lightcone_sim::explored::{Explored, Milestone, Names, permuted};
 use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::single_step::Local;
@@ -74,14 +74,14 @@ impl Searched for PaxosCommit {
             ("acceptors", "acceptors", 3),
             ("ballots", "ballots of each instance", 2),
         ],
-        of_runs: Some(OfRuns {
+        of_runs: Some(ScenarioSearch {
             grows: true,
             few: |few| {
                 // One resource manager, a leader and three acceptors.
                 few.nodes = 5;
                 few.params.insert("rms".to_owned(), 1.into());
             },
-            ..OfRuns::usual::<PaxosCommit>()
+            ..ScenarioSearch::usual::<PaxosCommit>()
         }),
         ..Model::new::<PaxosCommit>(ask)
     };

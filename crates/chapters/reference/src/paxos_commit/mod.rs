@@ -14,7 +14,7 @@ use lightcone_sim::promise::Promises;
 use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status, View, Weight};
 use lightcone_sim::scenario::Scenario;
 
-use crate::{Consistent, LATER, Managed, RmState, Rules, SOON, enable, insert, quiet, set};
+use crate::{Consistent, HasManagers, LATER, RmState, Rules, SOON, enable, insert, quiet, set};
 
 mod explored;
 
@@ -463,7 +463,7 @@ impl Protocol for PaxosCommit {
     }
 }
 
-impl Managed for PaxosCommit {
+impl HasManagers for PaxosCommit {
     fn manager(state: &State) -> Option<RmState> {
         if let State::Rm(state) = state { Some(*state) } else { None }
     }

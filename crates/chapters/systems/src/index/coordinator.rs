@@ -10,7 +10,7 @@ use super::{Document, Index, Msg, Op, Ret, Timer, Variant};
 /// The memory of the server that takes all calls.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {
-    calls: Map<OpId, Gathering>,
+    calls: Map<OpId, PendingQuery>,
     /// How many reads it has begun. The copies of a shard take turns.
     reads: usize,
     /// How many hits the shards have sent for searches.
@@ -18,7 +18,7 @@ pub struct Coordinator {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Gathering {
+struct PendingQuery {
     op: Op,
     /// The copies that have yet to answer.
     missing: Set<NodeId>,
@@ -72,12 +72,12 @@ impl Coordinator {
                 }
             }
         }
-        self.calls.insert(id, Gathering { op, missing, hits: Map::new() });
+        self.calls.insert(id, PendingQuery { op, missing, hits: Map::new() });
         ctx.set_timer_after(Timer::Deadline(id), index.params.deadline);
     }
 
     fn answer(&mut self, index: &Index, id: OpId, ctx: &mut Ctx<'_, Index>) {
-        let Some(Gathering { op, missing, hits }) = self.calls.remove(&id) else { return };
+        let Some(PendingQuery { op, missing, hits }) = self.calls.remove(&id) else { return };
         let merged = index.ranked(hits.values().flatten().copied());
         let ret = match op {
             Op::Search(from, size) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lightcone_consensus::zab::{self, Phase, Role, Zab};
 use lightcone_kit::replicated::{Command, Index, Op, Request, Serial};
 use lightcone_sim::ids::{NodeId, OpId, OpSource};
-use lightcone_sim::layer::Done;
+use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Event, Protocol};
 use lightcone_sim::sorted::{Map, Set};
 
@@ -33,7 +33,7 @@ pub struct Server {
 }
 
 /// Does what Zab did. The storage is no member of the ensemble.
-fn carry_out(locks: &Locks, done: Vec<Done<Zab>>, ctx: &mut Ctx<'_, Locks>) {
+fn carry_out(locks: &Locks, done: Vec<InnerEffect<Zab>>, ctx: &mut Ctx<'_, Locks>) {
     for (effect, written) in done {
         match (effect, written) {
             (Effect::Persist, Some(written)) => ctx.persist(|disk| disk.zab = written),

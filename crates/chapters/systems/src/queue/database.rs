@@ -4,7 +4,7 @@ use lightcone_kit::list::List;
 use lightcone_kit::tree::{TreeMap, TreeSet};
 use lightcone_sim::protocol::{Ctx, Event};
 
-use super::messages::{Outcome, Stream};
+use super::messages::{DeliveryResult, Stream};
 use super::{Dedupe, Id, Message, Msg, Params, Queue};
 
 /// The database's disk.
@@ -51,14 +51,14 @@ impl Database {
     }
 
     /// One transaction.
-    fn transact(&mut self, params: &Params, message: &Message) -> Outcome {
+    fn transact(&mut self, params: &Params, message: &Message) -> DeliveryResult {
         let Id { stream, number } = &message.id;
         if self.ids.contains(&message.id) || params.resequence && *number < self.next(stream).number {
-            return Outcome::Skipped;
+            return DeliveryResult::Skipped;
         }
         if params.resequence && *number > self.next(stream).number {
             self.held.insert(message.id.clone(), message.clone());
-            return Outcome::Held;
+            return DeliveryResult::Held;
         }
         if params.dedupe == Dedupe::WithEffect {
             self.ids.insert(message.id.clone());
@@ -67,14 +67,14 @@ impl Database {
         while let Some(successor) = self.held.remove(&self.next(stream)) {
             self.apply(successor);
         }
-        Outcome::Applied
+        DeliveryResult::Applied
     }
 }
 
 pub(super) fn on(params: &Params, event: Event<'_, Queue>, ctx: &mut Ctx<'_, Queue>) {
     match event {
         Event::Message { from, msg: Msg::Apply(message) } => {
-            let mut outcome = Outcome::Skipped;
+            let mut outcome = DeliveryResult::Skipped;
             ctx.persist(|disk| outcome = disk.database.transact(params, message));
             ctx.send(from, Msg::Applied(message.id.clone(), outcome));
         }

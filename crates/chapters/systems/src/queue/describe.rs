@@ -5,7 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture, Standing};
 use lightcone_sim::protocol::{MsgView, View};
 
-use super::messages::Outcome;
+use super::messages::DeliveryResult;
 use super::{Database, Message, Msg, Stable, State};
 use crate::captions::caption;
 
@@ -76,9 +76,11 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let sentence = format!("Apply {message}, number {} of its key.", message.id.number);
             caption("apply", format!("apply {message}"), sentence)
         }
-        Msg::Applied(_, Outcome::Applied) => caption("result", "applied", "The effect is on disk."),
-        Msg::Applied(_, Outcome::Skipped) => caption("result", "skipped", "This message was applied before."),
-        Msg::Applied(_, Outcome::Held) => {
+        Msg::Applied(_, DeliveryResult::Applied) => caption("result", "applied", "The effect is on disk."),
+        Msg::Applied(_, DeliveryResult::Skipped) => {
+            caption("result", "skipped", "This message was applied before.")
+        }
+        Msg::Applied(_, DeliveryResult::Held) => {
             caption("result", "held", "The message waits on disk for its predecessor.")
         }
         Msg::Mark(message) => {

@@ -106,14 +106,14 @@ pub enum Msg {
     /// A consumer asks the database for the message's effect.
     Apply(Message),
     /// The database has dealt with it.
-    Applied(Id, Outcome),
+    Applied(Id, DeliveryResult),
     /// A consumer stores the id of an applied message.
     Mark(Message),
 }
 
 /// What the database did with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum DeliveryResult {
     /// It had its effect.
     Applied,
     /// Its id was known.

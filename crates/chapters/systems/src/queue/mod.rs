@@ -41,9 +41,12 @@ use serde::{Deserialize, Serialize};
 pub use self::broker::{Backlog, Broker};
 pub use self::consumer::Consumer;
 pub use self::database::Database;
-pub use self::messages::{Id, Message, Msg, Op, Outcome, Timer};
+pub use self::messages::{DeliveryResult, Id, Message, Msg, Op, Timer};
 pub use self::producer::{Outbox, Producer};
 use crate::captions::role;
+
+#[doc(hidden)]
+pub use crate::compat::queue::*;
 
 /// How many messages a queue or a consumer holds. A full one ignores more, and their senders try again.
 const CAPACITY: usize = 64;

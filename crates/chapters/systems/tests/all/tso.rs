@@ -1,6 +1,6 @@
 //! Store buffers give the outcomes of x86-TSO, and no others.
 
-use lightcone_explore::{Found, Progress};
+use lightcone_explore::{Counterexample, Progress};
 use lightcone_kit::model::{Model, Question};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Action;
@@ -26,7 +26,7 @@ const PUBLISHED: [(&str, &str, bool, usize, usize); 12] = [
     ("IRIW", "Wx1 | Wy1 | Rx1 Ry0 | Ry1 Rx0 | x=1 y=1", false, 15, 15),
 ];
 
-fn explore(test: &str, buffers: u8, outcome: u32) -> Result<Option<Found>, String> {
+fn explore(test: &str, buffers: u8, outcome: u32) -> Result<Option<Counterexample>, String> {
     let set = [("test", test.to_owned()), ("buffers", buffers.to_string()), ("outcome", outcome.to_string())];
     let set = set.map(|(name, value)| (name.to_owned(), value)).to_vec();
     let question = Question { set, ..Question::default() };

@@ -2,14 +2,14 @@
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::{self, Op};
-use lightcone_kit::txn::outcome::{Ret, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Ret};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::schedule::obstacle;
 use super::server::{Answer, Question};
 use super::{Calvin, Timer};
-use crate::groups::asking::{Asking, GroupMsg};
+use crate::groups::asking::{GroupMsg, PendingRequests};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -17,12 +17,12 @@ pub struct Client {
     /// The transactions that it was asked for.
     pub calls: Calls<Op>,
     /// What it has asked.
-    pub asking: Asking<Question>,
+    pub asking: PendingRequests<Question>,
 }
 
 impl Default for Client {
     fn default() -> Client {
-        Client { calls: Calls::new(NodeId::server(0)), asking: Asking::default() }
+        Client { calls: Calls::new(NodeId::server(0)), asking: PendingRequests::default() }
     }
 }
 
@@ -67,12 +67,16 @@ impl Step<'_, '_> {
         let Some(call) = self.client.calls.start_next() else { return };
         let op = call.op.clone();
         if let Some(why) = obstacle(&op) {
-            return self.end(Ret::Aborted(Why::Other(why.to_owned())));
+            return self.end(Ret::Aborted(AbortReason::Other(why.to_owned())));
         }
         // A transaction without any item has nothing to do.
         let Some(group) = self.calvin.sequencer(self.ctx.me(), &op) else {
             let gives_up = op.steps.contains(&language::Step::Abort);
-            return self.end(if gives_up { Ret::Aborted(Why::Wanted) } else { Ret::Committed(Vec::new()) });
+            return self.end(if gives_up {
+                Ret::Aborted(AbortReason::Wanted)
+            } else {
+                Ret::Committed(Vec::new())
+            });
         };
         // Its number is on disk before it is used: so nobody takes it for an earlier one.
         self.ctx.persist(|disk| disk.begun += 1);

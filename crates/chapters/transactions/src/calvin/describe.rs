@@ -9,7 +9,7 @@ use lightcone_sim::protocol::{Status, View, Weight};
 use super::schedule::Waiting;
 use super::server::{Answer, Question};
 use super::{Disk, State};
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 use crate::pictures;
 use crate::shards::items;
 
@@ -54,7 +54,7 @@ pub(super) fn pictures(state: Option<&State>, disk: &Disk) -> Vec<Picture> {
     [pictures::items(&disk.schedule.items)].into_iter().chain(schedule).collect_vec()
 }
 
-pub(super) fn question(question: &Question) -> Words {
+pub(super) fn question(question: &Question) -> MessageText {
     match question {
         Question::Run(op) => ("run", "run".to_owned(), format!("Put this in order, and run it: {op}.")),
         Question::Open(epoch) => (
@@ -81,7 +81,7 @@ pub(super) fn question(question: &Question) -> Words {
     }
 }
 
-pub(super) fn answer(Answer(ret): &Answer) -> Words {
+pub(super) fn answer(Answer(ret): &Answer) -> MessageText {
     match ret {
         Ret::Committed(_) => ("done", "done".to_owned(), format!("It has run: {ret}.")),
         Ret::Aborted(_) => ("done", "gave up".to_owned(), format!("It has run, and was {ret}.")),

@@ -34,7 +34,7 @@ use lightcone_sim::protocol::{Ctx, Event, MsgView, Protocol, Status};
 use lightcone_sim::time::Ns;
 
 use crate::groups::asking::GroupMsg;
-use crate::groups::{self, Groups, Logged, scaffold};
+use crate::groups::{self, Groups, HasLog, scaffold};
 use client::Client;
 use schedule::Schedule;
 use server::{Answer, Question, Server};
@@ -122,7 +122,7 @@ impl Calvin {
     }
 }
 
-impl Logged for Disk {
+impl HasLog for Disk {
     fn log(&self) -> &multi::Stable {
         &self.log
     }

@@ -7,7 +7,7 @@ use lightcone_kit::replicated::Record;
 use lightcone_kit::tree::TreeMap;
 use lightcone_kit::txn::items::{Key, Seen, Value};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Request, Ret, Txn, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Request, Ret, Txn, TxnOutcome};
 use lightcone_kit::txn::progress::{Next, Progress};
 use lightcone_kit::words::JoinOr;
 use lightcone_sim::ids::NodeId;
@@ -365,10 +365,12 @@ pub(crate) fn run<P: Protocol>(op: &Op, items: &mut TreeMap<Key, Value>, ctx: &m
         match progress.next(op, ctx) {
             Next::Ask(Request::Commit) => {
                 *items = now;
-                return progress.end(&Outcome::Committed);
+                return progress.end(&TxnOutcome::Committed);
             }
             // Nobody gives a transaction that waits to a sequencer.
-            Next::Ask(Request::Abort) | Next::Wait(_) => return progress.end(&Outcome::Aborted(Why::Wanted)),
+            Next::Ask(Request::Abort) | Next::Wait(_) => {
+                return progress.end(&TxnOutcome::Aborted(AbortReason::Wanted));
+            }
             Next::Ask(request) => {
                 let seen = request.perform(&mut now);
                 progress.record(request, &seen);

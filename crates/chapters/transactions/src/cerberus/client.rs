@@ -3,7 +3,7 @@
 use ecow::EcoString;
 use itertools::Itertools;
 use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -90,7 +90,7 @@ impl<'c> Runs<'c, Cerberus, Question, Answer> for Step<'_, 'c> {
         let mut writes = program.flat_map(|program| program.writes.iter());
         let write = writes.next().map(|(key, value)| (key.clone(), value.clone()));
         if writes.next().is_some() {
-            return self.give_up(Why::Other("it may write one item only".to_owned()));
+            return self.give_up(AbortReason::Other("it may write one item only".to_owned()));
         }
         let Some((key, value)) = write else { return self.committed() };
         if let Some(known) = self.known(key.part().0) {
@@ -101,7 +101,7 @@ impl<'c> Runs<'c, Cerberus, Question, Answer> for Step<'_, 'c> {
 
     fn gives_up(&mut self) {}
 
-    fn ended(&mut self, _: &Outcome) {}
+    fn ended(&mut self, _: &TxnOutcome) {}
 }
 
 impl Step<'_, '_> {
@@ -127,7 +127,7 @@ impl Step<'_, '_> {
             txn.entity = entity.into();
         }
         if txn.entity != entity {
-            self.give_up(Why::Other("it may be about one entity only".to_owned()));
+            self.give_up(AbortReason::Other("it may be about one entity only".to_owned()));
             return None;
         }
         if txn.known.is_none() {
@@ -171,7 +171,7 @@ impl Step<'_, '_> {
     fn restart(&mut self, newer: &Vector) {
         let txn = &mut self.client.txn;
         if txn.restarts >= self.cerberus.params.restarts {
-            return self.give_up(Why::Other("others were always quicker".to_owned()));
+            return self.give_up(AbortReason::Other("others were always quicker".to_owned()));
         }
         let me = self.ctx.me();
         self.ctx.note(|| {

@@ -9,7 +9,7 @@ use lightcone_sim::sorted::Map;
 use super::State;
 use super::server::{Answer, Question, Store, Vector};
 use crate::groups::Disk;
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 use crate::pictures::{committed, if_any};
 use crate::shards::items;
 
@@ -54,7 +54,7 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     }
 }
 
-pub(super) fn question(question: &Question) -> Words {
+pub(super) fn question(question: &Question) -> MessageText {
     match question {
         Question::Begin(entity, heard) if heard.is_empty() => {
             ("begin", format!("{entity}?"), format!("What is there of {entity}?"))
@@ -78,7 +78,7 @@ pub(super) fn question(question: &Question) -> Words {
     }
 }
 
-pub(super) fn answer(answer: &Answer) -> Words {
+pub(super) fn answer(answer: &Answer) -> MessageText {
     match answer {
         Answer::Known(vector) => ("known", vector.to_string(), format!("There is {vector}.")),
         Answer::Values(seen, last) => {

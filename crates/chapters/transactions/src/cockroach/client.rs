@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use lightcone_kit::hybrid::Hybrid;
 use lightcone_kit::txn::items::{Items, Seen};
-use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -116,11 +116,11 @@ impl<'c> Runs<'c, Cockroach, Question, Reply> for Step<'_, 'c> {
     }
 
     fn gives_up(&mut self) {
-        let why = Why::Other("its client gave it up".to_owned());
+        let why = AbortReason::Other("its client gave it up".to_owned());
         self.resolve(&Fate::Aborted(why), true);
     }
 
-    fn ended(&mut self, _: &Outcome) {}
+    fn ended(&mut self, _: &TxnOutcome) {}
 }
 
 impl Step<'_, '_> {
@@ -150,7 +150,7 @@ impl Step<'_, '_> {
                 }
             }
             Answer::Uncertain(newer) => {
-                self.restart(*newer, Why::Other("its clock was behind".to_owned()), false)
+                self.restart(*newer, AbortReason::Other("its clock was behind".to_owned()), false)
             }
             Answer::Written(at) => {
                 self.client.txn.commit = self.client.txn.commit.max(*at);
@@ -161,7 +161,7 @@ impl Step<'_, '_> {
             Answer::Refreshed(true) if is_over => self.finish(),
             Answer::Refreshed(true) => {}
             Answer::Refreshed(false) => {
-                let why = Why::Other("others have changed what it has read".to_owned());
+                let why = AbortReason::Other("others have changed what it has read".to_owned());
                 self.restart(self.client.txn.commit, why, false);
             }
             Answer::Ended(Fate::Committed(at)) => {
@@ -220,7 +220,7 @@ impl Step<'_, '_> {
     }
 
     /// Begins again, at a later timestamp. Its client need not know.
-    fn restart(&mut self, at: Hybrid, why: Why, is_aborted: bool) {
+    fn restart(&mut self, at: Hybrid, why: AbortReason, is_aborted: bool) {
         let Txn { restarts, .. } = self.client.txn;
         if restarts >= self.cockroach.params.restarts {
             return self.give_up(why);

@@ -8,7 +8,7 @@ use lightcone_sim::protocol::View;
 
 use super::messages::{Answer, Fate, Question, Reply};
 use super::{Disk, State};
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 use crate::pictures::{committed, pending};
 
 /// How many versions are shown.
@@ -64,7 +64,7 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     pictures
 }
 
-fn fate(fate: &Fate) -> Words {
+fn fate(fate: &Fate) -> MessageText {
     match fate {
         Fate::Committed(at) => (
             "committed",
@@ -77,7 +77,7 @@ fn fate(fate: &Fate) -> Words {
     }
 }
 
-pub(super) fn question(question: &Question) -> Words {
+pub(super) fn question(question: &Question) -> MessageText {
     match question {
         Question::Read(items, at, limit, _) => (
             "read",
@@ -113,12 +113,12 @@ pub(super) fn question(question: &Question) -> Words {
     }
 }
 
-pub(super) fn reply(reply: &Reply) -> Words {
+pub(super) fn reply(reply: &Reply) -> MessageText {
     let (kind, label, sentence) = answer(&reply.answer);
     (kind, label, format!("{sentence} My clock shows {}.", reply.clock))
 }
 
-fn answer(answer: &Answer) -> Words {
+fn answer(answer: &Answer) -> MessageText {
     match answer {
         Answer::Values(seen) => {
             let values = match seen.iter().next() {

@@ -5,7 +5,7 @@ use std::fmt;
 use itertools::Itertools;
 use lightcone_kit::hybrid::Hybrid;
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::outcome::{Txn, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::LocalNs;
@@ -40,7 +40,7 @@ pub enum Fate {
     /// It is committed at this timestamp.
     Committed(Hybrid),
     /// It has no effect.
-    Aborted(Why),
+    Aborted(AbortReason),
 }
 
 /// What the leaseholder of a range is asked for.

@@ -5,7 +5,7 @@ use lightcone_kit::hybrid::Hybrid;
 use lightcone_kit::replicated::Record;
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::txn::items::{Items, Key};
-use lightcone_kit::txn::outcome::{Txn, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::{Map, Set};
@@ -291,7 +291,7 @@ impl Step<'_, '_> {
     ) -> bool {
         let (txn, server) = (call.txn(), &*self.server);
         if server.store.resolved.contains_key(&txn) {
-            let why = Why::Other("an older transaction was in the way".to_owned());
+            let why = AbortReason::Other("an older transaction was in the way".to_owned());
             return self.reply(from, call, Answer::Ended(Fate::Aborted(why)));
         }
         // Where the transaction begins again, its intents stay, so that nobody gets ahead of it. They get other values.
@@ -410,7 +410,11 @@ impl Step<'_, '_> {
         if is_older || now >= first + self.cockroach.params.idle {
             let why =
                 if is_older { "an older transaction was in the way" } else { "it took too long to commit" };
-            self.write(txn, Vec::new(), Entry::Record(txn, Fate::Aborted(Why::Other(why.to_owned()))));
+            self.write(
+                txn,
+                Vec::new(),
+                Entry::Record(txn, Fate::Aborted(AbortReason::Other(why.to_owned()))),
+            );
             return false;
         }
         true

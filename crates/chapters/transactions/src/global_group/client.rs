@@ -2,26 +2,26 @@
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Ret, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Ret};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::server::{Answer, Question};
 use super::{GlobalGroup, Timer};
 use crate::calvin::schedule::obstacle;
-use crate::groups::asking::{Asking, GroupMsg};
+use crate::groups::asking::{GroupMsg, PendingRequests};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     /// The transactions that it was asked for.
     pub calls: Calls<Op>,
-    asking: Asking<Question>,
+    asking: PendingRequests<Question>,
 }
 
 impl Default for Client {
     fn default() -> Client {
-        Client { calls: Calls::new(NodeId::server(0)), asking: Asking::default() }
+        Client { calls: Calls::new(NodeId::server(0)), asking: PendingRequests::default() }
     }
 }
 
@@ -53,7 +53,7 @@ impl Client {
         }
         while let Some(op) = self.calls.start_next().map(|call| call.op.clone()) {
             if let Some(why) = obstacle(&op) {
-                self.finish(Ret::Aborted(Why::Other(why.to_owned())), ctx);
+                self.finish(Ret::Aborted(AbortReason::Other(why.to_owned())), ctx);
                 continue;
             }
             // The number is on disk before it is used, so no group takes this transaction for an earlier one.
@@ -72,7 +72,7 @@ impl Client {
 
 impl GlobalGroup {
     /// Sends the questions that have no answer yet, and waits.
-    pub(super) fn ask(&self, asking: &Asking<Question>, txn: u32, ctx: &mut Ctx<'_, GlobalGroup>) {
+    pub(super) fn ask(&self, asking: &PendingRequests<Question>, txn: u32, ctx: &mut Ctx<'_, GlobalGroup>) {
         asking.send(txn, &self.groups, ctx);
         ctx.set_timer_after(Timer::Patience, self.params.patience);
     }

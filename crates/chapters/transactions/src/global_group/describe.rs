@@ -7,7 +7,7 @@ use lightcone_sim::protocol::{Status, View, Weight};
 
 use super::server::{Answer, Question};
 use super::{Disk, State};
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 use crate::pictures;
 use crate::shards::items;
 
@@ -41,7 +41,7 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     [pictures::items(&server.items)].into_iter().chain(pictures::if_any("queue", queue)).collect()
 }
 
-pub(super) fn question(question: &Question) -> Words {
+pub(super) fn question(question: &Question) -> MessageText {
     let (kind, sentence) = match question {
         Question::Run(op) => ("run", format!("Run this as a whole: {op}.")),
         Question::Hold(op) => ("hold", format!("Stop, and send me your values for this: {op}.")),
@@ -52,7 +52,7 @@ pub(super) fn question(question: &Question) -> Words {
     (kind, kind.to_owned(), sentence)
 }
 
-pub(super) fn answer(answer: &Answer) -> Words {
+pub(super) fn answer(answer: &Answer) -> MessageText {
     let (kind, sentence) = match answer {
         Answer::Done(ret) => ("done", format!("The transaction has run: {ret}.")),
         Answer::Values(values) => ("held", format!("My shard has stopped. It has read {}.", listed(values))),

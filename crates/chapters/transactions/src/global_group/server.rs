@@ -16,7 +16,7 @@ use super::{GlobalGroup, Timer, Variant, describe};
 use crate::calvin::schedule::{Task, footprint};
 use crate::calvin::server::run;
 use crate::groups::Replica;
-use crate::groups::asking::{Asking, Call, GroupMsg, colour};
+use crate::groups::asking::{Call, GroupMsg, PendingRequests, colour};
 
 /// What a group is asked, and writes into its log. In `Hold` and `Apply`, the call's `txn` is the global transaction's number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -81,7 +81,7 @@ pub struct Server {
     /// Each client's last call, and its result once it has run.
     sessions: Map<NodeId, (Call, Option<Ret>)>,
     phase: Option<Phase>,
-    asking: Asking<Question>,
+    asking: PendingRequests<Question>,
 }
 
 impl Server {
@@ -95,7 +95,7 @@ impl Server {
             values: Seen::new(),
             sessions: Map::new(),
             phase: None,
-            asking: Asking::default(),
+            asking: PendingRequests::default(),
         };
         server.settle(protocol, ctx);
         server

@@ -10,6 +10,9 @@ use lightcone_sim::sorted::Map;
 
 use super::Groups;
 
+#[doc(hidden)]
+pub use crate::compat::groups_asking::*;
+
 /// Which question an answer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Call {
@@ -132,20 +135,20 @@ impl<Q, A> From<multi::Msg> for GroupMsg<Q, A> {
 
 /// Questions under way, and who has to answer them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Asking<Q> {
+pub struct PendingRequests<Q> {
     /// The questions.
     pub round: Round<Q>,
     /// Who leads each group.
     pub leaders: Leaders,
 }
 
-impl<Q> Default for Asking<Q> {
-    fn default() -> Asking<Q> {
-        Asking { round: Round::default(), leaders: Leaders::default() }
+impl<Q> Default for PendingRequests<Q> {
+    fn default() -> PendingRequests<Q> {
+        PendingRequests { round: Round::default(), leaders: Leaders::default() }
     }
 }
 
-impl<Q: Clone> Asking<Q> {
+impl<Q: Clone> PendingRequests<Q> {
     /// Sends all that has no answer.
     pub fn send<P, A>(&self, txn: u32, groups: &Groups, ctx: &mut Ctx<'_, P>)
     where
@@ -200,15 +203,15 @@ impl<Q: Clone> Asking<Q> {
 }
 
 /// What a message says to a reader: its kind, a label, a sentence.
-pub type Words = (&'static str, String, String);
+pub type MessageText = (&'static str, String, String);
 
 impl<Q, A> GroupMsg<Q, A> {
     /// A message for a reader. What belongs to a transaction has the colour of its client.
     pub fn describe(
         &self,
         groups: &Groups,
-        question: impl FnOnce(&Q) -> Words,
-        answer: impl FnOnce(&A) -> Words,
+        question: impl FnOnce(&Q) -> MessageText,
+        answer: impl FnOnce(&A) -> MessageText,
     ) -> MsgView {
         let (call, (kind, label, sentence)) = match self {
             GroupMsg::Log(msg) => return groups.describe(msg),

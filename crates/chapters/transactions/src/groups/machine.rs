@@ -11,7 +11,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
 use super::asking::{Call, GroupMsg, colour};
-use super::{Grouped, Logged, Replica};
+use super::{Grouped, HasLog, Replica};
 
 /// A protocol with such groups. Clients ask a `Q`, and hear an `A`.
 pub trait Serves<Q, A>: Grouped + Protocol<Msg = GroupMsg<Q, A>> {

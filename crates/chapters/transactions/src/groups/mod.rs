@@ -20,10 +20,13 @@ use lightcone_kit::txn::outcome::Txn;
 use lightcone_kit::waits;
 use lightcone_sim::explored::Milestone;
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::layer::Done;
+use lightcone_sim::layer::InnerEffect;
 use lightcone_sim::protocol::{Ctx, Effect, Event, LogView, MsgView, Protocol, Status, Weight};
 use lightcone_sim::scenario::Scenario;
 use lightcone_sim::time::Ns;
+
+#[doc(hidden)]
+pub use crate::compat::groups::*;
 
 /// All groups, with as many servers in each. The first one begins with A.
 #[derive(Clone, Debug)]
@@ -138,7 +141,7 @@ pub fn ended(me: NodeId, txn: &Txn, committed: Option<u64>) -> Milestone {
 }
 
 /// A protocol whose servers keep logs in groups.
-pub trait Grouped: Protocol<Stable: Logged, Msg: From<multi::Msg>> {
+pub trait Grouped: Protocol<Stable: HasLog, Msg: From<multi::Msg>> {
     /// The groups.
     fn groups(&self) -> &Groups;
     /// After how long somebody who hears nothing asks again.
@@ -148,7 +151,7 @@ pub trait Grouped: Protocol<Stable: Logged, Msg: From<multi::Msg>> {
 }
 
 /// A disk that has a log on it.
-pub trait Logged {
+pub trait HasLog {
     /// The log.
     fn log(&self) -> &multi::Stable;
     /// The same, to be written.
@@ -164,7 +167,7 @@ pub struct Disk {
     pub begun: u32,
 }
 
-impl Logged for Disk {
+impl HasLog for Disk {
     fn log(&self) -> &multi::Stable {
         &self.log
     }
@@ -201,7 +204,7 @@ impl fmt::Display for TakesOffice {
 }
 
 /// What a server does to its log.
-enum Act<'a> {
+enum LogAction<'a> {
     On(Event<'a, Multi>),
     Write(Record),
 }
@@ -217,7 +220,7 @@ impl Replica {
         let mut replica = Replica { paxos, taken: Index(0), begun: None, office: None };
         if is_first {
             // Nobody else waits as long as nobody.
-            replica.act(protocol, Act::On(Event::Timer(multi::Timer::Leader)), ctx);
+            replica.act(protocol, LogAction::On(Event::Timer(multi::Timer::Leader)), ctx);
         }
         replica
     }
@@ -230,30 +233,30 @@ impl Replica {
         msg: &multi::Msg,
         ctx: &mut Ctx<'_, P>,
     ) {
-        self.act(protocol, Act::On(Event::Message { from, msg }), ctx);
+        self.act(protocol, LogAction::On(Event::Message { from, msg }), ctx);
     }
 
     /// A timer of its log has fired.
     pub fn on_timer<P: Grouped>(&mut self, protocol: &P, timer: multi::Timer, ctx: &mut Ctx<'_, P>) {
-        self.act(protocol, Act::On(Event::Timer(timer)), ctx);
+        self.act(protocol, LogAction::On(Event::Timer(timer)), ctx);
     }
 
     /// Writes into the log. Nothing happens if this server does not lead: then the requester must retry.
     pub fn write<P: Grouped>(&mut self, protocol: &P, record: Record, ctx: &mut Ctx<'_, P>) {
-        self.act(protocol, Act::Write(record), ctx);
+        self.act(protocol, LogAction::Write(record), ctx);
     }
 
-    fn act<P: Grouped>(&mut self, protocol: &P, act: Act<'_>, ctx: &mut Ctx<'_, P>) {
+    fn act<P: Grouped>(&mut self, protocol: &P, act: LogAction<'_>, ctx: &mut Ctx<'_, P>) {
         let log = protocol.groups().log(ctx.me());
         let disk = ctx.stable().log().clone();
         let ((), done) = ctx.inner(disk, |inner| self.act_inside(log, act, inner));
         carry_out(done, ctx);
     }
 
-    fn act_inside(&mut self, log: &Multi, act: Act<'_>, ctx: &mut Ctx<'_, Multi>) {
+    fn act_inside(&mut self, log: &Multi, act: LogAction<'_>, ctx: &mut Ctx<'_, Multi>) {
         match act {
-            Act::On(event) => log.on(&mut self.paxos, event, ctx),
-            Act::Write(record) => log.write(&mut self.paxos, record, ctx),
+            LogAction::On(event) => log.on(&mut self.paxos, event, ctx),
+            LogAction::Write(record) => log.write(&mut self.paxos, record, ctx),
         }
         if let Some(ballot) = self.ballot().filter(|&ballot| self.begun != Some(ballot)) {
             self.begun = Some(ballot);
@@ -353,7 +356,7 @@ pub fn log_view(disk: &multi::Stable, before: u64, count: u64) -> LogView {
 }
 
 /// Does what the log did, as the protocol above.
-fn carry_out<P: Grouped>(done: Vec<Done<Multi>>, ctx: &mut Ctx<'_, P>) {
+fn carry_out<P: Grouped>(done: Vec<InnerEffect<Multi>>, ctx: &mut Ctx<'_, P>) {
     for (effect, written) in done {
         match effect {
             Effect::Persist => {

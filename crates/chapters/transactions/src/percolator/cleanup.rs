@@ -1,7 +1,7 @@
 //! Lock cleanup (§2.2): a client that meets another's lock looks up that transaction's outcome and applies it there.
 
 use lightcone_kit::txn::items::Key;
-use lightcone_kit::txn::outcome::Why;
+use lightcone_kit::txn::outcome::AbortReason;
 
 use super::Variant;
 use super::client::{Phase, Step};
@@ -29,7 +29,7 @@ impl Step<'_, '_> {
         let Some(running) = &mut self.client.running else { return };
         let Phase::Status(key, lock, then) = running.phase.clone() else { return };
         if !matches!(*then, Phase::Read(_)) {
-            return self.give_up(Why::Other(format!("{key} is locked by {}", lock.client)));
+            return self.give_up(AbortReason::Other(format!("{key} is locked by {}", lock.client)));
         }
         running.phase = Phase::Backoff(then);
         let backoff = self.percolator.params.backoff;

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use lightcone_kit::client::{self, Calls};
 use lightcone_kit::txn::items::{Items, Key, Seen};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Why};
+use lightcone_kit::txn::outcome::{AbortReason, TxnOutcome};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -234,7 +234,7 @@ impl Step<'_, '_> {
                 running.seen.extend(seen.iter().map(|(key, value)| (key.clone(), value.clone())));
             }
             Answer::Free | Answer::Prewritten => {}
-            Answer::Conflict(key) => return self.give_up(Why::FirstCommitterWins(key.clone())),
+            Answer::Conflict(key) => return self.give_up(AbortReason::FirstCommitterWins(key.clone())),
             Answer::Locked(key, lock) => return self.on_lock(key, lock),
             Answer::Alive => return self.on_alive(),
             Answer::Ended(fate) => return self.on_fate(*fate),
@@ -255,7 +255,7 @@ impl Step<'_, '_> {
                 self.ctx.cancel(Timer::Again);
                 self.on_commit_point();
             }
-            _ => self.give_up(Why::Other("others took its client for dead".to_owned())),
+            _ => self.give_up(AbortReason::Other("others took its client for dead".to_owned())),
         }
     }
 
@@ -293,7 +293,7 @@ impl Step<'_, '_> {
                 running.phase = Phase::Think;
                 self.ctx.set_timer_after(Timer::Think, span);
             }
-            Next::GiveUp => self.give_up(Why::Wanted),
+            Next::GiveUp => self.give_up(AbortReason::Wanted),
             Next::Commit if running.program.writes.is_empty() => self.end(),
             Next::Commit if self.percolator.is(Variant::EarlyCommitTimestamp) => {
                 self.enter(Phase::CommitTimestamp);
@@ -335,7 +335,7 @@ impl Step<'_, '_> {
     }
 
     /// The transaction has no effect. Locks that it may have are removed.
-    pub(super) fn give_up(&mut self, why: Why) {
+    pub(super) fn give_up(&mut self, why: AbortReason) {
         let Some(running) = &self.client.running else { return };
         let mut phase = &running.phase;
         while let Phase::Status(_, _, then) | Phase::Clean(_, _, _, then) | Phase::Backoff(then) = phase {
@@ -346,7 +346,7 @@ impl Step<'_, '_> {
             self.finish_others(&keys, Fate::RolledBack);
         }
         self.ctx.cancel(Timer::Again);
-        self.reply(&Outcome::Aborted(why));
+        self.reply(&TxnOutcome::Aborted(why));
     }
 
     /// The transaction is committed. After a `commit` in the middle, the rest is another one.
@@ -360,10 +360,10 @@ impl Step<'_, '_> {
             return self.begin(program);
         }
         running.program = program;
-        self.reply(&Outcome::Committed);
+        self.reply(&TxnOutcome::Committed);
     }
 
-    fn reply(&mut self, outcome: &Outcome) {
+    fn reply(&mut self, outcome: &TxnOutcome) {
         let program = self.client.running.take().map(|running| running.program);
         if let (Some(call), Some(program)) = (self.client.calls.finish(), program) {
             self.ctx.reply(call.id, program.end(outcome));

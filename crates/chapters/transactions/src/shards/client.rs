@@ -2,14 +2,14 @@
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Request, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Request, TxnOutcome};
 use lightcone_kit::txn::progress::{Next, Progress};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
 use super::server::{Answer, Piece};
 use super::{Shards, Timer};
-use crate::groups::asking::{Asking, GroupMsg};
+use crate::groups::asking::{GroupMsg, PendingRequests};
 
 /// A client's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -19,7 +19,7 @@ pub struct Client {
     /// The one under way.
     pub running: Option<Running>,
     /// The question under way.
-    pub asking: Asking<Piece>,
+    pub asking: PendingRequests<Piece>,
 }
 
 /// A transaction under way.
@@ -33,7 +33,7 @@ pub struct Running {
 
 impl Default for Client {
     fn default() -> Client {
-        Client { calls: Calls::new(NodeId::server(0)), running: None, asking: Asking::default() }
+        Client { calls: Calls::new(NodeId::server(0)), running: None, asking: PendingRequests::default() }
     }
 }
 
@@ -96,13 +96,13 @@ impl Step<'_, '_> {
             match running.progress.next(&call.op, self.ctx) {
                 Next::Wait(span) => return self.ctx.set_timer_after(Timer::Think, span),
                 Next::Ask(Request::Commit) if running.progress.is_over(&call.op) => {
-                    return self.end(&Outcome::Committed);
+                    return self.end(&TxnOutcome::Committed);
                 }
                 Next::Ask(Request::Commit) => {}
-                Next::Ask(Request::Abort) => return self.end(&Outcome::Aborted(Why::Wanted)),
+                Next::Ask(Request::Abort) => return self.end(&TxnOutcome::Aborted(AbortReason::Wanted)),
                 Next::Ask(_) => {
                     let why = "no shard has all of these items: name one at a time";
-                    return self.end(&Outcome::Aborted(Why::Other(why.to_owned())));
+                    return self.end(&TxnOutcome::Aborted(AbortReason::Other(why.to_owned())));
                 }
             }
         }
@@ -124,13 +124,13 @@ impl Step<'_, '_> {
             }
             Answer::GaveUp(progress) => {
                 running.progress = progress.clone();
-                self.end(&Outcome::Aborted(Why::Wanted));
+                self.end(&TxnOutcome::Aborted(AbortReason::Wanted));
             }
-            Answer::Late => self.end(&Outcome::Aborted(Why::NumberedBefore)),
+            Answer::Late => self.end(&TxnOutcome::Aborted(AbortReason::NumberedBefore)),
         }
     }
 
-    fn end(&mut self, outcome: &Outcome) {
+    fn end(&mut self, outcome: &TxnOutcome) {
         if let (Some(call), Some(running)) = (self.client.calls.finish(), self.client.running.take()) {
             self.ctx.reply(call.id, running.progress.end(outcome));
         }

@@ -8,7 +8,7 @@ use lightcone_sim::protocol::View;
 
 use super::server::{Answer, Piece, Server};
 use super::{Disk, State};
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 
 /// Items as `x=1 y=2`.
 pub(crate) fn items(items: &TreeMap<Key, Value>) -> String {
@@ -37,13 +37,13 @@ pub(super) fn pictures(state: Option<&State>, _: &Disk) -> Vec<Picture> {
     vec![crate::pictures::items(&server.items)]
 }
 
-pub(super) fn piece(piece: &Piece) -> Words {
+pub(super) fn piece(piece: &Piece) -> MessageText {
     let key = piece.progress.next_key(&piece.op);
     let label = key.map_or("run".to_owned(), |key| format!("run {key}"));
     ("run", label, format!("Run your part of `{}` as a whole.", piece.op))
 }
 
-pub(super) fn answer(answer: &Answer) -> Words {
+pub(super) fn answer(answer: &Answer) -> MessageText {
     match answer {
         Answer::Done(_) => ("done", "done".to_owned(), "My part is done.".to_owned()),
         Answer::GaveUp(_) => (

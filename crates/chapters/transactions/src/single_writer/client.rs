@@ -2,12 +2,12 @@
 
 use lightcone_kit::client::{Call, Calls};
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Request, Ret, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Request, Ret, TxnOutcome};
 use lightcone_kit::txn::progress::{Next, Progress};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 
-use super::{About, Database, Msg, STORAGE, SingleWriter, Timer, Variant};
+use super::{Database, Msg, STORAGE, SingleWriter, Timer, Topic, Variant};
 
 /// Its memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -85,8 +85,8 @@ impl SingleWriter {
     }
 
     /// The storage has answered: no later database can have been there when the transaction began.
-    fn on_answer(&self, client: &mut Client, about: About, ctx: &mut Ctx<'_, SingleWriter>) {
-        let is_waited_for = client.calls.current().is_some_and(|call| about == About::Transaction(call.id));
+    fn on_answer(&self, client: &mut Client, about: Topic, ctx: &mut Ctx<'_, SingleWriter>) {
+        let is_waited_for = client.calls.current().is_some_and(|call| about == Topic::Transaction(call.id));
         let Some(running) =
             client.running.as_mut().filter(|running| is_waited_for && running.snapshot.is_none())
         else {
@@ -119,10 +119,10 @@ impl SingleWriter {
                 Request::Commit if !running.progress.is_over(op) => {
                     running.snapshot.clone_from(&client.database)
                 }
-                Request::Commit => break Outcome::Committed,
+                Request::Commit => break TxnOutcome::Committed,
                 // What writes is the writer's.
                 Request::Abort | Request::Write(..) | Request::Append(..) => {
-                    break Outcome::Aborted(Why::Wanted);
+                    break TxnOutcome::Aborted(AbortReason::Wanted);
                 }
             }
         };

@@ -5,7 +5,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::pictures::{Item, Picture};
 use lightcone_sim::protocol::{MsgView, Status, View, Weight};
 
-use super::{About, Database, Msg, Record, State};
+use super::{Database, Msg, Record, State, Topic};
 
 pub(super) fn status(state: &State) -> Status {
     match state {
@@ -100,9 +100,9 @@ pub(super) fn message(msg: &Msg) -> MsgView {
             let (writer, t) = (name(record.writer), record.database.t);
             let sentence = format!("There is t={t}, and the writer is {writer}.");
             match about {
-                About::Anything => routine("record", format!("t={t}"), sentence),
-                About::Writer => plain("record", format!("writer {writer}"), sentence),
-                About::Transaction(_) => plain("record", format!("t={t}"), sentence),
+                Topic::Anything => routine("record", format!("t={t}"), sentence),
+                Topic::Writer => plain("record", format!("writer {writer}"), sentence),
+                Topic::Transaction(_) => plain("record", format!("t={t}"), sentence),
             }
         }
         Msg::Transact(_, op, _) => plain("transact", op.to_string(), format!("Run this transaction: {op}.")),

@@ -37,6 +37,9 @@ use lightcone_sim::time::Ns;
 use client::Client;
 use writer::Writer;
 
+#[doc(hidden)]
+pub use crate::compat::single_writer::*;
+
 pub mod client;
 mod describe;
 mod explored;
@@ -133,7 +136,7 @@ pub enum Msg {
     /// To the storage: this is the next database, if nobody else has made one.
     Store(Database),
     /// From the storage: this is there. And what it was asked about.
-    Is(Record, About),
+    Is(Record, Topic),
     /// To the writer: run this transaction, of which so much is done.
     Transact(OpId, Op, Progress),
     /// From the writer, after a transaction: this is the database.
@@ -144,7 +147,7 @@ pub enum Msg {
 
 /// What the storage was asked about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum About {
+pub enum Topic {
     /// Nothing in particular.
     Anything,
     /// Who writes.

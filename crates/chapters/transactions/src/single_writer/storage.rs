@@ -2,7 +2,7 @@
 
 use lightcone_sim::protocol::{Ctx, Event};
 
-use super::{About, Msg, Params, SingleWriter, Variant};
+use super::{Msg, Params, SingleWriter, Topic, Variant};
 
 /// The storage answers every question with its record, after what the question changes.
 pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<'_, SingleWriter>) {
@@ -10,9 +10,9 @@ pub(super) fn on(params: &Params, event: Event<'_, SingleWriter>, ctx: &mut Ctx<
     let record = ctx.stable().clone();
     let (t, last) = (record.database.t, record.database.last);
     let about = match msg {
-        Msg::Look(id) => id.map_or(About::Anything, About::Transaction),
-        Msg::TakeOver(..) => About::Writer,
-        Msg::Store(next) => next.last.map_or(About::Anything, About::Transaction),
+        Msg::Look(id) => id.map_or(Topic::Anything, Topic::Transaction),
+        Msg::TakeOver(..) => Topic::Writer,
+        Msg::Store(next) => next.last.map_or(Topic::Anything, Topic::Transaction),
         _ => return,
     };
     match msg {

@@ -2,12 +2,12 @@
 
 use lightcone_kit::list::List;
 use lightcone_kit::txn::language::Op;
-use lightcone_kit::txn::outcome::{Outcome, Request, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Request, TxnOutcome};
 use lightcone_kit::txn::progress::{Next, Progress};
 use lightcone_sim::ids::{NodeId, OpId};
 use lightcone_sim::protocol::{Ctx, Event};
 
-use super::{About, Database, Msg, Record, STORAGE, SingleWriter, Timer, Variant};
+use super::{Database, Msg, Record, STORAGE, SingleWriter, Timer, Topic, Variant};
 
 /// Its memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -71,7 +71,7 @@ impl SingleWriter {
     /// A client wants a transaction. One that has been run is not run again.
     fn on_transact(&self, writer: &mut Writer, from: NodeId, task: Task, ctx: &mut Ctx<'_, SingleWriter>) {
         if !writer.writes {
-            return ctx.send(from, Msg::Is(writer.record.clone(), About::Writer));
+            return ctx.send(from, Msg::Is(writer.record.clone(), Topic::Writer));
         }
         if self.has_run(writer, task.id) {
             return ctx.send(from, Msg::News(writer.record.database.clone()));
@@ -117,15 +117,15 @@ impl SingleWriter {
                 Next::Ask(request) => request,
             };
             match request {
-                Request::Commit => break Outcome::Committed,
-                Request::Abort => break Outcome::Aborted(Why::Wanted),
+                Request::Commit => break TxnOutcome::Committed,
+                Request::Abort => break TxnOutcome::Aborted(AbortReason::Wanted),
                 _ => {}
             }
             let seen = request.perform(&mut current.next.items);
             current.progress.record(request, &seen);
         };
         let Current { task, progress, next, .. } = current;
-        if outcome != Outcome::Committed {
+        if outcome != TxnOutcome::Committed {
             next.items = writer.record.database.items.clone();
         }
         // How it ended belongs to the database, too: a copy of the request may come later.

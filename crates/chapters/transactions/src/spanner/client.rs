@@ -4,7 +4,7 @@
 use itertools::Itertools;
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::txn::items::{Items, Seen};
-use lightcone_kit::txn::outcome::Outcome;
+use lightcone_kit::txn::outcome::TxnOutcome;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::sorted::Map;
@@ -142,8 +142,8 @@ impl<'c> Runs<'c, Spanner, Question, Answer> for Step<'_, 'c> {
         }
     }
 
-    fn ended(&mut self, outcome: &Outcome) {
-        if *outcome != Outcome::Committed {
+    fn ended(&mut self, outcome: &TxnOutcome) {
+        if *outcome != TxnOutcome::Committed {
             self.client.told = (self.client.told.0 + 1, None);
         }
     }

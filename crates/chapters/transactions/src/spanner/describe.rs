@@ -11,7 +11,7 @@ use super::client::Client;
 use super::messages::{Answer, Commit, Fate, Question, Timestamp, Writes};
 use super::server::Server;
 use super::{Disk, State};
-use crate::groups::asking::Words;
+use crate::groups::asking::MessageText;
 use crate::pictures::{committed, if_any, pending};
 
 /// How many versions are shown.
@@ -90,7 +90,7 @@ fn written(writes: &Writes) -> String {
     writes.iter().map(word).join(" ")
 }
 
-fn fate(fate: &Fate) -> Words {
+fn fate(fate: &Fate) -> MessageText {
     match fate {
         Fate::Committed(at) => (
             "committed",
@@ -103,7 +103,7 @@ fn fate(fate: &Fate) -> Words {
     }
 }
 
-pub(super) fn question(question: &Question) -> Words {
+pub(super) fn question(question: &Question) -> MessageText {
     match question {
         Question::Read { items, .. } => {
             ("read", format!("r {items}"), format!("Lock {items} for reading. What is there?"))
@@ -133,12 +133,12 @@ pub(super) fn question(question: &Question) -> Words {
     }
 }
 
-fn vote(at: Timestamp) -> Words {
+fn vote(at: Timestamp) -> MessageText {
     let sentence = format!("My group is prepared. It can commit at {} or later.", ms(at));
     ("vote", "prepared".to_owned(), sentence)
 }
 
-fn commit_told(commit: &Commit) -> Words {
+fn commit_told(commit: &Commit) -> MessageText {
     let what = match written(&commit.writes) {
         writes if writes.is_empty() => "You have only read.".to_owned(),
         writes => format!("Write {writes}."),
@@ -151,7 +151,7 @@ fn commit_told(commit: &Commit) -> Words {
     ("commit", "commit".to_owned(), format!("Commit my transaction. {what} {role}"))
 }
 
-pub(super) fn answer(answer: &Answer) -> Words {
+pub(super) fn answer(answer: &Answer) -> MessageText {
     match answer {
         Answer::Values(seen) | Answer::Locked(seen, _) => {
             let values = match seen.iter().next() {

@@ -4,20 +4,23 @@ use itertools::Itertools;
 use lightcone_kit::readings::ms;
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::txn::items::Items;
-use lightcone_kit::txn::outcome::{Txn, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::Ns;
 
-use super::locks::{Held, Lock, Locks};
+use super::locks::{HeldLocks, Lock, Locks};
 use super::messages::{Age, Answer, Commit, Entry, Fate, Prepared, Question, Timestamp, Writes};
 use super::server::Step;
 use super::{Timer, Variant};
 use crate::groups::asking::{Call, GroupMsg};
 
+#[doc(hidden)]
+pub use crate::compat::spanner_leader::*;
+
 /// What only a leader knows. Its successor begins with what the log says.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Office {
+pub struct LeaderState {
     /// With which ballot it leads.
     ballot: Option<Ballot>,
     /// The greatest timestamp that it has given, or promised to leave alone.
@@ -25,22 +28,22 @@ pub struct Office {
     /// Who has locked what.
     pub locks: Locks,
     /// Entries under way, by transaction, with their timestamps.
-    written: Map<Txn, Timestamp>,
+    pending_entries: Map<Txn, Timestamp>,
     /// Transactions that this group coordinates.
-    pub deciding: Map<Txn, Deciding>,
+    pub deciding: Map<Txn, UndecidedTxn>,
     /// By client: which of its transactions has lost its locks here.
-    gone: Map<NodeId, u32>,
+    lost_locks: Map<NodeId, u32>,
     /// When it last heard of a transaction that has locks.
-    heard: Map<Txn, Ns>,
+    last_contact: Map<Txn, Ns>,
     /// Whether the timer is set by which forgotten transactions are found.
-    is_tidying: bool,
+    is_cleanup_timer_set: bool,
     /// As a follower: up to which timestamp it wants to be able to read.
     pub asked: Timestamp,
 }
 
 /// A transaction that is not decided yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Deciding {
+pub struct UndecidedTxn {
     /// What its client has asked for, and what this group is to write.
     commit: Option<(Call, Commit)>,
     /// Which groups are prepared, and at which timestamps.
@@ -49,14 +52,14 @@ pub struct Deciding {
     since: Ns,
 }
 
-impl Office {
+impl LeaderState {
     /// Whether something under way may write one of these items at this timestamp or before it.
     pub fn may_write(&self, items: &Items, at: Timestamp) -> bool {
         let writes = |txn: &Txn| {
             let held = self.locks.0.get(txn);
             held.is_some_and(|held| held.writes.iter().any(|written| written.meet(items)))
         };
-        self.written.iter().any(|(txn, written)| *written <= at && writes(txn))
+        self.pending_entries.iter().any(|(txn, written)| *written <= at && writes(txn))
     }
 
     fn next_timestamp(&mut self) -> Timestamp {
@@ -67,15 +70,15 @@ impl Office {
     /// A transaction has lost its locks, and cannot commit any more.
     fn forget(&mut self, txn: Txn) {
         self.locks.0.remove(&txn);
-        self.heard.remove(&txn);
-        let gone = self.gone.or_default(txn.client);
+        self.last_contact.remove(&txn);
+        let gone = self.lost_locks.or_default(txn.client);
         *gone = (*gone).max(txn.number);
     }
 }
 
 impl Step<'_, '_> {
     /// It begins to lead, or leads no more.
-    pub(super) fn take_office(&mut self) {
+    pub(super) fn update_leadership(&mut self) {
         let ballot = self.server.replica.leads();
         if ballot == self.server.office.ballot {
             return;
@@ -83,14 +86,14 @@ impl Step<'_, '_> {
         let store = &self.server.store;
         // Timestamps only grow, also those that an earlier leader has promised to leave alone.
         let last = store.safe.max(store.newest).max(self.latest());
-        let held = |prepared: &Prepared| Held {
+        let held = |prepared: &Prepared| HeldLocks {
             age: prepared.age,
             reads: prepared.reads.clone(),
             writes: prepared.writes.keys().cloned().map(Items::One).collect_vec(),
         };
         let locks = store.prepared.iter().map(|(txn, prepared)| (*txn, held(prepared)));
         let locks = Locks(locks.filter(|_| ballot.is_some()).collect());
-        self.server.office = Office { ballot, last, locks, ..Office::default() };
+        self.server.office = LeaderState { ballot, last, locks, ..LeaderState::default() };
     }
 
     pub(super) fn answer_as_leader(&mut self, from: NodeId, call: &Call, question: &Question) -> bool {
@@ -105,7 +108,7 @@ impl Step<'_, '_> {
             Question::Vote(group, vote) => self.vote(from, txn, *group, vote),
             Question::Wound(by) => {
                 if self.server.store.ended.get(&txn).is_none() {
-                    self.give_up(txn, Why::Other(format!("{by}'s transaction is older")));
+                    self.give_up(txn, AbortReason::Other(format!("{by}'s transaction is older")));
                 }
                 true
             }
@@ -124,13 +127,13 @@ impl Step<'_, '_> {
     }
 
     /// Why a transaction cannot go on here, if it cannot.
-    fn obstacle(&self, txn: Txn, again: Option<Ballot>) -> Option<Why> {
+    fn obstacle(&self, txn: Txn, again: Option<Ballot>) -> Option<AbortReason> {
         let office = &self.server.office;
-        let is_gone = office.gone.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
+        let is_gone = office.lost_locks.get(&txn.client).is_some_and(|gone| txn.number <= *gone);
         if again.is_some() && again != office.ballot {
-            Some(Why::Other("a group has another leader, which does not know its locks".to_owned()))
+            Some(AbortReason::Other("a group has another leader, which does not know its locks".to_owned()))
         } else if is_gone || (again.is_some() && !office.locks.0.contains_key(&txn)) {
-            Some(Why::Other(
+            Some(AbortReason::Other(
                 "an older transaction has taken its locks, or it was silent for too long".to_owned(),
             ))
         } else {
@@ -153,7 +156,7 @@ impl Step<'_, '_> {
             }
         }
         let now = self.ctx.monotonic();
-        self.server.office.heard.insert(txn, now);
+        self.server.office.last_contact.insert(txn, now);
         true
     }
 
@@ -162,17 +165,17 @@ impl Step<'_, '_> {
         let (mine, client) = (self.spanner.groups.of(self.ctx.me()), by.client);
         if let Some(prepared) = self.server.store.prepared.get(&txn) {
             let coordinator = prepared.coordinator;
-            let is_first = self.server.office.heard.remove(&txn).is_some();
+            let is_first = self.server.office.last_contact.remove(&txn).is_some();
             if is_first && coordinator != mine {
                 self.send_to_leader(coordinator, txn, Question::Wound(client));
             }
             return false;
         }
-        if self.server.office.written.contains_key(&txn) {
+        if self.server.office.pending_entries.contains_key(&txn) {
             return false;
         }
         if self.server.office.deciding.contains_key(&txn) {
-            self.give_up(txn, Why::Other(format!("{client}'s transaction is older")));
+            self.give_up(txn, AbortReason::Other(format!("{client}'s transaction is older")));
             return false;
         }
         self.ctx.note(|| {
@@ -209,7 +212,10 @@ impl Step<'_, '_> {
         }
         let office = &self.server.office;
         let is_asked = office.deciding.get(&txn).is_some_and(|deciding| deciding.commit.is_some());
-        if is_asked || office.written.contains_key(&txn) || self.server.store.prepared.contains_key(&txn) {
+        if is_asked
+            || office.pending_entries.contains_key(&txn)
+            || self.server.store.prepared.contains_key(&txn)
+        {
             return true;
         }
         if let Some(why) = self.obstacle(txn, commit.again) {
@@ -246,17 +252,17 @@ impl Step<'_, '_> {
             reads: reads.unwrap_or_default(),
             coordinator: commit.coordinator,
         };
-        self.server.office.written.insert(txn, at);
+        self.server.office.pending_entries.insert(txn, at);
         self.write(Entry::Prepare(txn, prepared));
     }
 
-    fn deciding(&mut self, txn: Txn) -> &mut Deciding {
+    fn deciding(&mut self, txn: Txn) -> &mut UndecidedTxn {
         let since = self.ctx.monotonic();
-        let new = Deciding { commit: None, votes: Map::new(), since };
+        let new = UndecidedTxn { commit: None, votes: Map::new(), since };
         self.server.office.deciding.get_or_insert(txn, new)
     }
 
-    fn vote(&mut self, from: NodeId, txn: Txn, group: u16, vote: &Result<Timestamp, Why>) -> bool {
+    fn vote(&mut self, from: NodeId, txn: Txn, group: u16, vote: &Result<Timestamp, AbortReason>) -> bool {
         if let Some(fate) = self.server.store.ended.get(&txn).cloned() {
             self.ctx.send(from, GroupMsg::Ask(Call::about(txn), Question::End(fate)));
             return true;
@@ -275,12 +281,13 @@ impl Step<'_, '_> {
     /// all that this leader has given (§4.2.1).
     fn decide(&mut self, txn: Txn) {
         let mine = self.spanner.groups.of(self.ctx.me());
-        let Some(Deciding { commit: Some((_, commit)), votes, .. }) = self.server.office.deciding.get(&txn)
+        let Some(UndecidedTxn { commit: Some((_, commit)), votes, .. }) =
+            self.server.office.deciding.get(&txn)
         else {
             return;
         };
         let is_ready = |group: &u16| *group == mine || votes.contains_key(group);
-        if self.server.office.written.contains_key(&txn) || !commit.groups.iter().all(is_ready) {
+        if self.server.office.pending_entries.contains_key(&txn) || !commit.groups.iter().all(is_ready) {
             return;
         }
         let prepared = votes.values().copied().max().unwrap_or(Timestamp::MIN);
@@ -292,15 +299,17 @@ impl Step<'_, '_> {
         self.ctx.note(|| {
             format!("All groups are prepared. The coordinator picks the commit timestamp {}.", ms(at))
         });
-        self.server.office.written.insert(txn, at);
+        self.server.office.pending_entries.insert(txn, at);
         self.write(Entry::End(txn, Fate::Committed(at), writes));
     }
 
     /// Aborts a transaction that this group coordinates, if it can still do so.
-    fn give_up(&mut self, txn: Txn, why: Why) {
-        if !self.server.office.written.contains_key(&txn) && !self.server.store.ended.contains_key(&txn) {
+    fn give_up(&mut self, txn: Txn, why: AbortReason) {
+        if !self.server.office.pending_entries.contains_key(&txn)
+            && !self.server.store.ended.contains_key(&txn)
+        {
             self.deciding(txn);
-            self.server.office.written.insert(txn, Timestamp::MAX);
+            self.server.office.pending_entries.insert(txn, Timestamp::MAX);
             self.write(Entry::End(txn, Fate::Aborted(why), Writes::default()));
         }
     }
@@ -308,11 +317,11 @@ impl Step<'_, '_> {
     /// The coordinator has decided.
     fn end(&mut self, txn: Txn, fate: &Fate) {
         if self.server.store.prepared.contains_key(&txn) {
-            if !self.server.office.written.contains_key(&txn) {
-                self.server.office.written.insert(txn, Timestamp::MAX);
+            if !self.server.office.pending_entries.contains_key(&txn) {
+                self.server.office.pending_entries.insert(txn, Timestamp::MAX);
                 self.write(Entry::End(txn, fate.clone(), Writes::default()));
             }
-        } else if !self.server.office.written.contains_key(&txn) {
+        } else if !self.server.office.pending_entries.contains_key(&txn) {
             self.server.office.forget(txn);
         }
     }
@@ -324,12 +333,12 @@ impl Step<'_, '_> {
         }
         match entry {
             Entry::Prepare(txn, _) => {
-                self.server.office.written.remove(txn);
+                self.server.office.pending_entries.remove(txn);
                 self.send_vote(*txn);
             }
             Entry::End(txn, fate, _) => {
                 let office = &mut self.server.office;
-                office.written.remove(txn);
+                office.pending_entries.remove(txn);
                 office.last = office.last.max(self.server.store.newest);
                 let deciding = office.deciding.remove(txn);
                 office.forget(*txn);
@@ -342,7 +351,7 @@ impl Step<'_, '_> {
     }
 
     /// Tells the client and all participants how a transaction has ended.
-    fn announce(&mut self, txn: Txn, fate: &Fate, deciding: &Deciding) {
+    fn announce(&mut self, txn: Txn, fate: &Fate, deciding: &UndecidedTxn) {
         let mine = self.spanner.groups.of(self.ctx.me());
         let mut groups = deciding.votes.keys().copied().collect_vec();
         if let Some((call, commit)) = &deciding.commit {
@@ -366,22 +375,22 @@ impl Step<'_, '_> {
     pub(super) fn plan_to_tidy(&mut self) {
         let office = &mut self.server.office;
         let has_any = !office.locks.0.is_empty() || !office.deciding.is_empty();
-        if office.ballot.is_some() && has_any && !office.is_tidying {
-            office.is_tidying = true;
+        if office.ballot.is_some() && has_any && !office.is_cleanup_timer_set {
+            office.is_cleanup_timer_set = true;
             self.ctx.set_timer_after(Timer::Tidy, self.spanner.params.patience);
         }
     }
 
     /// Asks again how prepared transactions end, and gives up those of which nobody has heard for long.
     pub(super) fn tidy(&mut self) {
-        self.server.office.is_tidying = false;
+        self.server.office.is_cleanup_timer_set = false;
         if self.server.office.ballot.is_none() {
             return;
         }
         let (now, mine) = (self.ctx.monotonic(), self.spanner.groups.of(self.ctx.me()));
         let (idle, patience, office) =
             (self.spanner.params.idle, self.spanner.params.patience, &self.server.office);
-        let is_late = |txn: &Txn| office.heard.get(txn).is_none_or(|heard| now >= *heard + patience);
+        let is_late = |txn: &Txn| office.last_contact.get(txn).is_none_or(|heard| now >= *heard + patience);
         let prepared = self.server.store.prepared.iter().filter(|(txn, _)| is_late(txn));
         let prepared =
             prepared.map(|(txn, prepared)| (*txn, prepared.coordinator, prepared.at)).collect_vec();
@@ -395,12 +404,12 @@ impl Step<'_, '_> {
         let late = |since: Ns| now >= since + idle;
         let undecided = office.deciding.iter().filter(|(_, deciding)| late(deciding.since));
         let undecided = undecided.map(|(txn, _)| *txn).collect_vec();
-        let silent = office.heard.iter().filter(|(txn, heard)| {
-            late(**heard) && !office.written.contains_key(txn) && !office.deciding.contains_key(txn)
+        let silent = office.last_contact.iter().filter(|(txn, heard)| {
+            late(**heard) && !office.pending_entries.contains_key(txn) && !office.deciding.contains_key(txn)
         });
         let silent = silent.map(|(txn, _)| *txn).collect_vec();
         for txn in undecided {
-            self.give_up(txn, Why::Other("not all groups were prepared in time".to_owned()));
+            self.give_up(txn, AbortReason::Other("not all groups were prepared in time".to_owned()));
         }
         for txn in silent.into_iter().filter(|txn| !self.server.store.prepared.contains_key(txn)) {
             self.server.office.forget(txn);

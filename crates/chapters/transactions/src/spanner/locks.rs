@@ -8,9 +8,12 @@ use lightcone_sim::sorted::Map;
 
 use super::messages::Age;
 
+#[doc(hidden)]
+pub use crate::compat::spanner_locks::*;
+
 /// What a transaction has locked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Held {
+pub struct HeldLocks {
     /// How old it is.
     pub age: Age,
     /// What it reads.
@@ -19,7 +22,7 @@ pub struct Held {
     pub writes: Vec<Items>,
 }
 
-impl Held {
+impl HeldLocks {
     fn meets(&self, items: &Items, to_write: bool) -> bool {
         let is_met = |held: &[Items]| held.iter().any(|held| held.meet(items));
         is_met(&self.writes) || (to_write && is_met(&self.reads))
@@ -28,7 +31,7 @@ impl Held {
 
 /// All locks of a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Locks(pub Map<Txn, Held>);
+pub struct Locks(pub Map<Txn, HeldLocks>);
 
 /// Whether a lock can be had.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,11 +47,11 @@ pub enum Lock {
 impl Locks {
     /// Locks items for a transaction, if nobody else's lock is in the way.
     pub fn take(&mut self, txn: Txn, age: Age, items: &[Items], to_write: bool) -> Lock {
-        let in_the_way = |held: &Held| items.iter().any(|items| held.meets(items, to_write));
+        let in_the_way = |held: &HeldLocks| items.iter().any(|items| held.meets(items, to_write));
         let others = self.0.iter().filter(|(other, held)| **other != txn && in_the_way(held));
         let others = others.map(|(other, held)| (*other, held.age)).collect_vec();
         if others.is_empty() {
-            let new = Held { age, reads: Vec::new(), writes: Vec::new() };
+            let new = HeldLocks { age, reads: Vec::new(), writes: Vec::new() };
             let held = self.0.get_or_insert(txn, new);
             let list = if to_write { &mut held.writes } else { &mut held.reads };
             for items in items {

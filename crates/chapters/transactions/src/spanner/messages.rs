@@ -4,7 +4,7 @@ use std::fmt;
 
 use lightcone_kit::synod::Ballot;
 use lightcone_kit::txn::items::{Items, Key, Seen, Value};
-use lightcone_kit::txn::outcome::{Txn, Why};
+use lightcone_kit::txn::outcome::{AbortReason, Txn};
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::sorted::Map;
 use lightcone_sim::time::LocalNs;
@@ -39,7 +39,7 @@ pub enum Question {
     /// By a client: what these items were at a timestamp (§4.2.2).
     ReadAt(Items, Timestamp),
     /// By a participant, of the coordinator: this group is prepared, at this timestamp; or it cannot be.
-    Vote(u16, Result<Timestamp, Why>),
+    Vote(u16, Result<Timestamp, AbortReason>),
     /// By a group in which an older transaction waits for this one, of the coordinator: give it up, if you still can.
     Wound(NodeId),
     /// By the coordinator, of a participant: this is how the transaction ends.
@@ -80,7 +80,7 @@ pub enum Fate {
     /// It is committed at this timestamp.
     Committed(Timestamp),
     /// It has no effect.
-    Aborted(Why),
+    Aborted(AbortReason),
 }
 
 /// A message.

@@ -10,7 +10,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::{Ctx, Event};
 use lightcone_sim::time::{LocalNs, Ns};
 
-use super::leader::Office;
+use super::leader::LeaderState;
 use super::messages::{Answer, Entry, Fate, Question, Timestamp};
 use super::store::Store;
 use super::{Spanner, Timer, Variant};
@@ -28,7 +28,7 @@ pub struct Server {
     /// What the log says.
     pub store: Store,
     /// What only a leader knows.
-    pub office: Office,
+    pub office: LeaderState,
     /// Who leads the other groups.
     pub leaders: Leaders,
     /// The next entry of the log, if its timestamp may not have passed.
@@ -77,7 +77,7 @@ impl Server {
         let mut server = Server {
             replica: Replica::start(spanner, ctx),
             store: Store::default(),
-            office: Office::default(),
+            office: LeaderState::default(),
             leaders: Leaders::default(),
             held: None,
             waits: false,
@@ -119,7 +119,7 @@ impl Step<'_, '_> {
     fn settle(&mut self) {
         loop {
             self.take_log();
-            self.take_office();
+            self.update_leadership();
             for waiting in std::mem::take(&mut self.server.waiting) {
                 if !self.answer(&waiting) {
                     self.server.waiting.push(waiting);

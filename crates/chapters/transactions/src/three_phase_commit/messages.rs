@@ -61,7 +61,7 @@ pub enum Msg {
     /// I was down: how did this end?
     HowDidItEnd(Txn),
     /// To a client: how it ended.
-    Outcome(OpId, Outcome),
+    Outcome(OpId, CommitResult),
 }
 
 /// A server's disk: its transactions.
@@ -92,7 +92,7 @@ pub enum Waits {
 
 /// A transaction in a server's memory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Open {
+pub struct OpenTxn {
     /// What it waits for.
     pub(super) waits: Waits,
     /// Servers that did not answer in time.
@@ -105,7 +105,7 @@ pub struct Open {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// A server, with the transactions that have no decision yet.
-    Server(Map<Txn, Open>),
+    Server(Map<Txn, OpenTxn>),
     /// A client.
     Client(Calls<Run>),
 }
@@ -152,19 +152,19 @@ impl fmt::Display for Run {
 
 /// The response to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum CommitResult {
     /// It is committed, or aborted.
     Decided(bool),
     /// Nobody has said how it ended.
     Unknown,
 }
 
-impl fmt::Display for Outcome {
+impl fmt::Display for CommitResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Outcome::Decided(true) => "committed",
-            Outcome::Decided(false) => "aborted",
-            Outcome::Unknown => "no answer",
+            CommitResult::Decided(true) => "committed",
+            CommitResult::Decided(false) => "aborted",
+            CommitResult::Unknown => "no answer",
         })
     }
 }

@@ -38,7 +38,10 @@ use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::sorted::{Map, Set};
 use lightcone_sim::time::Ns;
 
-pub use messages::{Disk, Msg, Open, Outcome, Phase, Run, State, Timer, Txn, Waits};
+pub use messages::{CommitResult, Disk, Msg, OpenTxn, Phase, Run, State, Timer, Txn, Waits};
+
+#[doc(hidden)]
+pub use crate::compat::three_phase_commit::*;
 
 /// How long a client waits for the outcome.
 const PATIENCE: Ns = Ns::s(1);
@@ -70,11 +73,11 @@ variants! {
     }
 }
 
-type Transactions = Map<Txn, Open>;
+type Transactions = Map<Txn, OpenTxn>;
 
 /// Without failures (§7.5.1).
 impl ThreePhaseCommit {
-    fn wait(&self, open: &mut Open, txn: Txn, waits: Waits, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+    fn wait(&self, open: &mut OpenTxn, txn: Txn, waits: Waits, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         // Who waits for a coordinator gives it the time to wait for others.
         let times = if matches!(waits, Waits::Coordinator(_)) { 2 } else { 1 };
         open.waits = waits;
@@ -108,9 +111,9 @@ impl ThreePhaseCommit {
             disk.phases.insert(txn, phase);
         });
         if phase == Phase::Aborted {
-            return ctx.send(client.0, Msg::Outcome(client.1, Outcome::Decided(false)));
+            return ctx.send(client.0, Msg::Outcome(client.1, CommitResult::Decided(false)));
         }
-        let mut open = Open { waits: Waits::Others, down: Set::new(), client: Some(client) };
+        let mut open = OpenTxn { waits: Waits::Others, down: Set::new(), client: Some(client) };
         for peer in ctx.peers() {
             ctx.send(peer, Msg::VoteRequest(txn, no.clone()));
         }
@@ -134,7 +137,7 @@ impl ThreePhaseCommit {
         Self::enter(txn, if says_yes { Phase::Uncertain } else { Phase::Aborted }, ctx);
         ctx.send(from, Msg::Vote(txn, says_yes));
         if says_yes {
-            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
+            let mut open = OpenTxn { waits: Waits::Others, down: Set::new(), client: None };
             self.wait(&mut open, txn, Waits::Coordinator(from), ctx);
             all.insert(txn, open);
         }
@@ -143,7 +146,7 @@ impl ThreePhaseCommit {
     /// All have voted yes: before anybody commits, all are to know that.
     fn count_votes(&self, all: &mut Transactions, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let is_complete =
-            |open: &Open| matches!(&open.waits, Waits::Votes(yes) if yes.len() == ctx.server_count());
+            |open: &OpenTxn| matches!(&open.waits, Waits::Votes(yes) if yes.len() == ctx.server_count());
         if !all.get(&txn).is_some_and(is_complete) {
             return;
         }
@@ -188,7 +191,7 @@ impl ThreePhaseCommit {
         Self::enter(txn, if commits { Phase::Committed } else { Phase::Aborted }, ctx);
         ctx.cancel(Timer::Silence(txn));
         if let Some((client, op)) = all.remove(&txn).and_then(|open| open.client) {
-            ctx.send(client, Msg::Outcome(op, Outcome::Decided(commits)));
+            ctx.send(client, Msg::Outcome(op, CommitResult::Decided(commits)));
         }
     }
 
@@ -207,13 +210,13 @@ impl ThreePhaseCommit {
             Msg::Run(op, no) => self.begin(all, (from, *op), no, ctx),
             Msg::VoteRequest(txn, no) => self.on_vote_request(all, from, *txn, no, ctx),
             Msg::Vote(txn, true) => {
-                if let Some(Open { waits: Waits::Votes(yes), .. }) = all.get_mut(txn) {
+                if let Some(OpenTxn { waits: Waits::Votes(yes), .. }) = all.get_mut(txn) {
                     yes.insert(from);
                     self.count_votes(all, *txn, ctx);
                 }
             }
             Msg::Vote(txn, false) => {
-                if matches!(all.get(txn), Some(Open { waits: Waits::Votes(_), .. })) {
+                if matches!(all.get(txn), Some(OpenTxn { waits: Waits::Votes(_), .. })) {
                     ctx.note(|| format!("{from} voted no, so all abort."));
                     self.decide(all, *txn, false, ctx);
                 }
@@ -227,7 +230,7 @@ impl ThreePhaseCommit {
                 }
             }
             Msg::Ack(txn) => {
-                let Some(Open { waits: Waits::Acks(unaware), .. }) = all.get_mut(txn) else { return };
+                let Some(OpenTxn { waits: Waits::Acks(unaware), .. }) = all.get_mut(txn) else { return };
                 unaware.remove(&from);
                 if unaware.is_empty() {
                     self.decide(all, *txn, true, ctx);
@@ -257,7 +260,7 @@ impl ThreePhaseCommit {
             Event::Message { msg: Msg::Outcome(id, outcome), .. } if pending_id == Some(*id) => {
                 calls.answer(&(), *outcome, ctx)
             }
-            Event::Timer(_) => calls.give_up(&(), Outcome::Unknown, ctx),
+            Event::Timer(_) => calls.give_up(&(), CommitResult::Unknown, ctx),
             Event::Message { .. } => {}
         }
     }
@@ -270,7 +273,7 @@ impl Protocol for ThreePhaseCommit {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Run;
-    type Ret = Outcome;
+    type Ret = CommitResult;
     const NAME: &'static str = "3pc";
     const TITLE: &'static str = "Three-phase commit";
     const CHAPTER: &'static str = "Transactions";
@@ -307,7 +310,7 @@ impl Protocol for ThreePhaseCommit {
         let mut all = Map::new();
         let undecided = ctx.stable().phases.iter().filter(|(_, phase)| !phase.is_final());
         for txn in undecided.map(|(txn, _)| *txn).collect_vec() {
-            let mut open = Open { waits: Waits::Others, down: Set::new(), client: None };
+            let mut open = OpenTxn { waits: Waits::Others, down: Set::new(), client: None };
             self.ask_how_it_ended(&mut open, txn, ctx);
             all.insert(txn, open);
         }

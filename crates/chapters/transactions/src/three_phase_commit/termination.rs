@@ -4,7 +4,7 @@ use lightcone_sim::ids::NodeId;
 use lightcone_sim::protocol::Ctx;
 use lightcone_sim::sorted::Map;
 
-use super::{Msg, Open, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};
+use super::{Msg, OpenTxn, Phase, ThreePhaseCommit, Transactions, Txn, Variant, Waits};
 
 impl ThreePhaseCommit {
     /// Somebody has not answered in time, and so is down.
@@ -48,7 +48,7 @@ impl ThreePhaseCommit {
     }
 
     /// This server coordinates: how far are the others?
-    fn ask_states(&self, open: &mut Open, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+    fn ask_states(&self, open: &mut OpenTxn, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} is the lowest server that is up. As the new coordinator, it asks the others for their states."));
         for peer in ctx.peers().filter(|peer| !open.down.contains(peer)) {
@@ -102,7 +102,7 @@ impl ThreePhaseCommit {
         phase: Phase,
         ctx: &mut Ctx<'_, ThreePhaseCommit>,
     ) {
-        let Some(Open { waits: Waits::States(states), down, .. }) = all.get_mut(&txn) else { return };
+        let Some(OpenTxn { waits: Waits::States(states), down, .. }) = all.get_mut(&txn) else { return };
         states.insert(from, phase);
         if states.len() + down.len() == ctx.server_count() {
             let states = states.clone();
@@ -144,7 +144,7 @@ impl ThreePhaseCommit {
     }
 
     /// A server that was down asks everybody, until one knows.
-    pub(super) fn ask_how_it_ended(&self, open: &mut Open, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
+    pub(super) fn ask_how_it_ended(&self, open: &mut OpenTxn, txn: Txn, ctx: &mut Ctx<'_, ThreePhaseCommit>) {
         let me = ctx.me();
         ctx.note(|| format!("{me} was down during {txn}, and asks for the decision."));
         for peer in ctx.peers() {

@@ -10,11 +10,14 @@ use lightcone_sim::sorted::{Map, Set};
 use super::messages::{Msg, Record, Timer, Txn};
 use super::{COORDINATOR, TwoPhaseCommit, Variant, log};
 
+#[doc(hidden)]
+pub use crate::compat::two_phase_commit_coordinator::*;
+
 /// The coordinator's memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Coordinator {
     /// Transactions that are not over.
-    pub open: Map<Txn, Open>,
+    pub open: Map<Txn, TxnPhase>,
     /// What was decided.
     pub decided: TreeMap<Txn, Decision>,
     /// What became of each client's call, so that a repeated call is not run twice.
@@ -23,7 +26,7 @@ pub struct Coordinator {
 
 /// How far a transaction has come.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Open {
+pub enum TxnPhase {
     /// Participants do their work.
     Working {
         /// For whom.
@@ -47,11 +50,11 @@ pub enum Open {
     },
 }
 
-impl Open {
+impl TxnPhase {
     fn op(&self) -> Option<OpId> {
         match self {
-            Open::Working { op, .. } | Open::Voting { op, .. } => Some(*op),
-            Open::Telling { .. } => None,
+            TxnPhase::Working { op, .. } | TxnPhase::Voting { op, .. } => Some(*op),
+            TxnPhase::Telling { .. } => None,
         }
     }
 }
@@ -99,7 +102,7 @@ impl TwoPhaseCommit {
         let txn = Txn(ctx.stable().last_txn.0.saturating_add(1));
         ctx.persist(|disk| disk.last_txn = txn);
         coordinator.by_op.insert(op, txn);
-        coordinator.open.insert(txn, Open::Working { op, missing: self.participants() });
+        coordinator.open.insert(txn, TxnPhase::Working { op, missing: self.participants() });
         for node in self.participants() {
             ctx.send(node, Msg::Work { txn, breaks_a_rule: no.contains(&node) });
         }
@@ -113,7 +116,7 @@ impl TwoPhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        let Some(Open::Working { op, missing }) = coordinator.open.get_mut(&txn) else { return };
+        let Some(TxnPhase::Working { op, missing }) = coordinator.open.get_mut(&txn) else { return };
         missing.remove(&from);
         if missing.is_empty() {
             let op = *op;
@@ -131,7 +134,7 @@ impl TwoPhaseCommit {
     ) {
         ctx.note(|| format!("All work on {txn} is done. {COORDINATOR} logs start-2pc and asks for votes."));
         log(Record::Start { txn, op }, ctx);
-        coordinator.open.insert(txn, Open::Voting { op, missing: self.participants() });
+        coordinator.open.insert(txn, TxnPhase::Voting { op, missing: self.participants() });
         send_all(self.participants(), &Msg::VoteRequest { txn }, ctx);
         ctx.set_timer_after(Timer::Votes(txn), self.params.vote_timeout);
     }
@@ -144,7 +147,7 @@ impl TwoPhaseCommit {
         vote: Vote,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        let Some(Open::Voting { missing, .. }) = coordinator.open.get_mut(&txn) else {
+        let Some(TxnPhase::Voting { missing, .. }) = coordinator.open.get_mut(&txn) else {
             return ctx.note(|| {
                 format!("{from}'s {vote} comes too late: {COORDINATOR} no longer counts votes on {txn}.")
             });
@@ -171,7 +174,8 @@ impl TwoPhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        let Some(Open::Working { missing, .. } | Open::Voting { missing, .. }) = coordinator.open.get(&txn)
+        let Some(TxnPhase::Working { missing, .. } | TxnPhase::Voting { missing, .. }) =
+            coordinator.open.get(&txn)
         else {
             return;
         };
@@ -196,7 +200,7 @@ impl TwoPhaseCommit {
         if self.params.variant != Variant::DecisionNotForced {
             // Before phase one the log does not name the call. After a crash, a copy of the call would run again, and could commit.
             let unlogged = match coordinator.open.get(&txn) {
-                Some(&Open::Working { op, .. }) => Some(op),
+                Some(&TxnPhase::Working { op, .. }) => Some(op),
                 _ => None,
             };
             ctx.persist(|disk| {
@@ -207,7 +211,8 @@ impl TwoPhaseCommit {
             });
         }
         coordinator.decided.insert(txn, decision);
-        let before = coordinator.open.insert(txn, Open::Telling { decision, missing: self.participants() });
+        let before =
+            coordinator.open.insert(txn, TxnPhase::Telling { decision, missing: self.participants() });
         send_all(self.participants(), &Msg::Decision { txn, decision }, ctx);
         if let Some(op) = before.and_then(|open| open.op()) {
             ctx.send(op.client, Msg::Outcome { op, txn, decision });
@@ -223,7 +228,7 @@ impl TwoPhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        let Some(Open::Telling { decision, missing }) = coordinator.open.get_mut(&txn) else { return };
+        let Some(TxnPhase::Telling { decision, missing }) = coordinator.open.get_mut(&txn) else { return };
         let decision = *decision;
         missing.remove(&from);
         if !missing.is_empty() {
@@ -247,7 +252,7 @@ impl TwoPhaseCommit {
         txn: Txn,
         ctx: &mut Ctx<'_, TwoPhaseCommit>,
     ) {
-        let Some(Open::Telling { decision, missing }) = coordinator.open.get(&txn) else { return };
+        let Some(TxnPhase::Telling { decision, missing }) = coordinator.open.get(&txn) else { return };
         send_all(missing.iter().copied(), &Msg::Decision { txn, decision: *decision }, ctx);
         ctx.set_timer_after(Timer::Acks(txn), self.params.ack_timeout);
     }
@@ -260,11 +265,13 @@ impl TwoPhaseCommit {
             match record {
                 Record::Start { txn, op } => {
                     coordinator.by_op.insert(op, txn);
-                    coordinator.open.insert(txn, Open::Voting { op, missing: self.participants() });
+                    coordinator.open.insert(txn, TxnPhase::Voting { op, missing: self.participants() });
                 }
                 Record::Decided { txn, decision } => {
                     coordinator.decided.insert(txn, decision);
-                    coordinator.open.insert(txn, Open::Telling { decision, missing: self.participants() });
+                    coordinator
+                        .open
+                        .insert(txn, TxnPhase::Telling { decision, missing: self.participants() });
                 }
                 Record::End { txn } => {
                     coordinator.open.remove(&txn);
@@ -274,7 +281,7 @@ impl TwoPhaseCommit {
         }
         let open = coordinator.open.clone();
         for (&txn, open) in open.iter() {
-            if let Open::Telling { decision, .. } = open {
+            if let TxnPhase::Telling { decision, .. } = open {
                 ctx.note(|| format!("{COORDINATOR} finds {decision} {txn} in its log, but no end. It sends the decision again."));
                 self.on_acks_timeout(&mut coordinator, txn, ctx);
             } else {

@@ -10,7 +10,7 @@ use lightcone_sim::protocol::{LogItem, LogView, MsgView, Status, View, Weight};
 use lightcone_sim::sorted::Set;
 use lightcone_sim::time::{LocalNs, Ns};
 
-use super::coordinator::{Coordinator, Open};
+use super::coordinator::{Coordinator, TxnPhase};
 use super::messages::{Msg, Record, Txn};
 use super::participant::{Participant, Uncertain};
 use super::{Stable, State};
@@ -56,8 +56,8 @@ pub(super) fn pictures(state: Option<&State>, stable: &Stable, participants: usi
         Some(State::Client(_)) => return Vec::new(),
         Some(State::Coordinator(coordinator)) => {
             let votes = coordinator.open.values().find_map(|open| match open {
-                Open::Voting { missing, .. } => Some(participants - missing.len()),
-                Open::Telling { decision: Decision::Commit, .. } => Some(participants),
+                TxnPhase::Voting { missing, .. } => Some(participants - missing.len()),
+                TxnPhase::Telling { decision: Decision::Commit, .. } => Some(participants),
                 _ => None,
             });
             let votes = votes.map(|yes| Picture::count("votes", yes, participants, participants));
@@ -135,9 +135,9 @@ fn coordinator_view(coordinator: &Coordinator, stable: &Stable) -> View {
     let mut view = View::default().durable("last transaction", stable.last_txn);
     for (txn, open) in coordinator.open.iter() {
         let text = match open {
-            Open::Working { missing, .. } => format!("{txn}: {} still at work", names(missing)),
-            Open::Voting { missing, .. } => format!("{txn}: waits for the votes of {}", names(missing)),
-            Open::Telling { decision, missing } => {
+            TxnPhase::Working { missing, .. } => format!("{txn}: {} still at work", names(missing)),
+            TxnPhase::Voting { missing, .. } => format!("{txn}: waits for the votes of {}", names(missing)),
+            TxnPhase::Telling { decision, missing } => {
                 format!("{txn}: {decision}, not acknowledged by {}", names(missing))
             }
         };

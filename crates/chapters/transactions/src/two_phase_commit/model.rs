@@ -1,6 +1,6 @@
 //! The small system that `lightcone explore` searches.
 
-use lightcone_kit::model::{Context, Model, OfRuns, Query, Searched};
+use lightcone_kit::model::{Context, Model, Query, ScenarioSearch, Searched};
 
 use super::{Params, TwoPhaseCommit, Variant};
 
@@ -14,7 +14,11 @@ impl Searched for TwoPhaseCommit {
                 0,
             ),
         ],
-        of_runs: Some(OfRuns { timers: Some(1), calls: 1, ..OfRuns::usual::<TwoPhaseCommit>() }),
+        of_runs: Some(ScenarioSearch {
+            timers: Some(1),
+            calls: 1,
+            ..ScenarioSearch::usual::<TwoPhaseCommit>()
+        }),
         ..Model::new::<TwoPhaseCommit>(ask)
     };
 }

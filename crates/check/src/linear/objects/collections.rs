@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use ecow::EcoString;
 use serde_json::Value;
 
-use super::super::sequential::{Answer, Hint, Leaves, Sequential};
+use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{shown, unknown, whole};
 use crate::value::{elements, identity};
 
@@ -76,12 +76,12 @@ impl Sequential for Queue {
     fn hint(&self, call: &Move) -> Hint<VecDeque<Value>> {
         let alone = |value: &Value| VecDeque::from([value.clone()]);
         let leaves = match call {
-            Move::Len(_) => Leaves::Same,
-            _ if self.is_filled => Leaves::Any,
+            Move::Len(_) => StateAfter::Same,
+            _ if self.is_filled => StateAfter::Any,
             // Who gets null cannot tell this from an empty queue.
-            Move::In(Value::Null) => Leaves::Any,
-            Move::In(value) => Leaves::In(alone(value)),
-            Move::Out(result) => Leaves::Out(result.as_ref().map(alone)),
+            Move::In(Value::Null) => StateAfter::Any,
+            Move::In(value) => StateAfter::In(alone(value)),
+            Move::Out(result) => StateAfter::Out(result.as_ref().map(alone)),
         };
         Hint { needs: None, leaves }
     }
@@ -145,7 +145,7 @@ fn can_return(call: &Move, next: Option<&Value>, len: usize) -> bool {
 }
 
 fn hint<S>(call: &Move) -> Hint<S> {
-    let leaves = if matches!(call, Move::Len(_)) { Leaves::Same } else { Leaves::Any };
+    let leaves = if matches!(call, Move::Len(_)) { StateAfter::Same } else { StateAfter::Any };
     Hint { needs: None, leaves }
 }
 
@@ -197,8 +197,8 @@ impl Sequential for Set {
 
     fn hint(&self, call: &SetCall) -> Hint<BTreeSet<EcoString>> {
         match call {
-            SetCall::Read(result) => Hint { needs: Some(result.clone()), leaves: Leaves::Same },
-            SetCall::Add(_) => Hint { needs: None, leaves: Leaves::More },
+            SetCall::Read(result) => Hint { needs: Some(result.clone()), leaves: StateAfter::Same },
+            SetCall::Add(_) => Hint { needs: None, leaves: StateAfter::More },
         }
     }
 

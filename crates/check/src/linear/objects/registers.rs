@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use ecow::EcoString;
 use serde_json::Value;
 
-use super::super::sequential::{Answer, Hint, Leaves, Sequential};
+use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{pair, shown, text, unknown};
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 
 /// What it means that a `cas` failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ impl FailedCas {
     /// met a `cas` as well.
     pub fn of(history: &History) -> FailedCas {
         let is_refused =
-            |one: &Operation| one.outcome == Outcome::Fail && one.f != "cas" && one.told.is_null();
+            |one: &Operation| one.outcome == OpStatus::Fail && one.f != "cas" && one.told.is_null();
         if history.operations.iter().any(is_refused) { FailedCas::Refused } else { FailedCas::Compared }
     }
 }
@@ -72,12 +72,12 @@ impl<V: Clone + Eq> Access<V> {
 
     fn hint(&self) -> Hint<V> {
         let (needs, leaves) = match self {
-            Access::Read(value) => (Some(value), Leaves::Same),
-            Access::Write(value) => (None, Leaves::This(value.clone())),
-            Access::Append(_) => (None, Leaves::More),
-            Access::Cas { done: Some(false), .. } => (None, Leaves::Same),
-            Access::Cas { to, done: None, .. } => (None, Leaves::Maybe(to.clone())),
-            Access::Cas { from, to, .. } => (Some(from), Leaves::This(to.clone())),
+            Access::Read(value) => (Some(value), StateAfter::Same),
+            Access::Write(value) => (None, StateAfter::This(value.clone())),
+            Access::Append(_) => (None, StateAfter::More),
+            Access::Cas { done: Some(false), .. } => (None, StateAfter::Same),
+            Access::Cas { to, done: None, .. } => (None, StateAfter::Maybe(to.clone())),
+            Access::Cas { from, to, .. } => (Some(from), StateAfter::This(to.clone())),
         };
         Hint { needs: needs.cloned(), leaves }
     }
@@ -266,7 +266,7 @@ impl Sequential for MultiRegister {
 
     fn hint(&self, call: &Vec<Step>) -> Hint<Self::State> {
         let reads = call.iter().all(|step| matches!(step, Step::Read(..)));
-        Hint { needs: None, leaves: if reads { Leaves::Same } else { Leaves::Any } }
+        Hint { needs: None, leaves: if reads { StateAfter::Same } else { StateAfter::Any } }
     }
 
     fn size(&self, state: &Self::State) -> usize {

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::super::sequential::{Answer, Hint, Leaves, Sequential};
+use super::super::sequential::{Answer, Hint, Sequential, StateAfter};
 use super::{shown, unknown, whole};
 use crate::value::Numerals;
 
@@ -37,7 +37,7 @@ impl Sequential for Mutex {
     }
 
     fn hint(&self, call: &bool) -> Hint<bool> {
-        Hint { needs: Some(!call), leaves: Leaves::This(*call) }
+        Hint { needs: Some(!call), leaves: StateAfter::This(*call) }
     }
 }
 
@@ -70,8 +70,8 @@ impl Sequential for Consensus {
 
     fn hint(&self, (proposed, result): &Self::Call) -> Hint<Option<Value>> {
         let leaves = match result {
-            Some(result) => Leaves::This(Some(result.clone())),
-            None => Leaves::Maybe(Some(proposed.clone())),
+            Some(result) => StateAfter::This(Some(result.clone())),
+            None => StateAfter::Maybe(Some(proposed.clone())),
         };
         Hint { needs: None, leaves }
     }
@@ -124,8 +124,8 @@ impl Sequential for Counter {
 
     fn hint(&self, call: &Sum) -> Hint<i128> {
         match call {
-            Sum::Read(result) => Hint { needs: Some(*result), leaves: Leaves::Same },
-            Sum::Add(_) => Hint { needs: None, leaves: Leaves::More },
+            Sum::Read(result) => Hint { needs: Some(*result), leaves: StateAfter::Same },
+            Sum::Add(_) => Hint { needs: None, leaves: StateAfter::More },
         }
     }
 }

@@ -10,7 +10,7 @@ use lightcone_measure::{Plan, Readings, Recorder};
 use lightcone_sim::time::Ns;
 
 use crate::failure::{Code, Failure};
-use crate::memory::Room;
+use crate::memory::MemoryLimits;
 
 /// A thread reports after at most so many events.
 const SLICE: u64 = 200_000;
@@ -21,7 +21,7 @@ const EVENT_BYTES: u64 = 512 << 10;
 /// The addresses that the allocator reserves for a thread, and room to work in, in bytes.
 const THREAD_BYTES: u64 = 256 << 20;
 
-enum News {
+enum WorkerMessage {
     /// This share of the run is done.
     Reached(f64),
     Ended(Result<Readings, Failure>),
@@ -36,7 +36,7 @@ pub(super) fn compute(
 ) -> Result<Vec<Readings>, Failure> {
     let threads =
         threads.map_or_else(|| thread::available_parallelism().map_or(1, NonZero::get), usize::from);
-    let threads = (Room::new(100).left() / THREAD_BYTES).clamp(1, threads.min(plan.runs()) as u64);
+    let threads = (MemoryLimits::new(100).left() / THREAD_BYTES).clamp(1, threads.min(plan.runs()) as u64);
     let on_terminal = !in_lines && io::stderr().is_terminal();
     let next = AtomicUsize::new(0);
     let mut ended: Vec<_> = (0..plan.runs()).map(|_| None).collect();
@@ -49,8 +49,8 @@ pub(super) fn compute(
         let (mut shares, mut shown) = (vec![0.0; plan.runs()], 0);
         for (run, news) in news {
             shares[run] = match news {
-                News::Reached(share) => share,
-                News::Ended(readings) => {
+                WorkerMessage::Reached(share) => share,
+                WorkerMessage::Ended(readings) => {
                     ended[run] = Some(readings);
                     1.0
                 }
@@ -73,24 +73,24 @@ pub(super) fn compute(
 }
 
 /// Takes one run after another. After a failure no further run begins.
-fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, News)>) {
-    let room = Room::new(SHARE);
+fn work(plan: &Plan, threads: u64, next: &AtomicUsize, sender: &Sender<(usize, WorkerMessage)>) {
+    let memory_limits = MemoryLimits::new(SHARE);
     let runs = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
     for run in runs.take_while(|&run| run < plan.runs()) {
         let readings = plan.start(run).map_err(Failure::BadInput).and_then(|mut recorder| {
-            let slice = || (room.left() / EVENT_BYTES / threads).clamp(64, SLICE);
+            let slice = || (memory_limits.left() / EVENT_BYTES / threads).clamp(64, SLICE);
             while !recorder.advance(slice()).map_err(Failure::BadInput)? {
-                if room.is_full() {
+                if memory_limits.is_full() {
                     return Err(out_of_memory(&recorder, plan.scenario(run).until));
                 }
-                let _ = sender.send((run, News::Reached(recorder.progress())));
+                let _ = sender.send((run, WorkerMessage::Reached(recorder.progress())));
             }
             Ok(recorder.readings())
         });
         if readings.is_err() {
             next.store(plan.runs(), Ordering::Relaxed);
         }
-        let _ = sender.send((run, News::Ended(readings)));
+        let _ = sender.send((run, WorkerMessage::Ended(readings)));
     }
 }
 

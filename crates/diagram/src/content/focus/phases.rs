@@ -24,7 +24,7 @@ impl Phase {
 
 /// The last phase with some label, while messages may still join it.
 #[derive(Default)]
-struct Open {
+struct OpenPhase {
     place: usize,
     links: Set<(NodeId, NodeId)>,
     until: Ns,
@@ -35,14 +35,14 @@ pub(super) fn phases(session: &dyn Session, messages: impl Iterator<Item = MsgId
     let mut records: Vec<_> = messages.filter_map(|id| Some((id, session.trace().message(id)?))).collect();
     records.sort_by_key(|(id, record)| (record.sent, *id));
     let mut phases: Vec<Phase> = Vec::new();
-    let mut open: Map<(&'static str, String), Open> = Map::new();
+    let mut open: Map<(&'static str, String), OpenPhase> = Map::new();
     for (id, record) in records {
         let Some(content) = session.message(id) else { continue };
         let last = open.or_default((content.kind, content.label.clone()));
         let link = (id.node, record.to);
         let is_again = last.links.contains(&link) && !id.is_copy();
         if last.links.is_empty() || is_again || record.sent.0 > last.until {
-            *last = Open { place: phases.len(), ..Open::default() };
+            *last = OpenPhase { place: phases.len(), ..OpenPhase::default() };
             phases.push(Phase { kind: content.kind, label: content.label, messages: Vec::new() });
         }
         // The answers to one broadcast set out up to a few flights apart.

@@ -204,9 +204,9 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
             let value_at = at.end - value.len()..at.end;
             read_keyed(&key.to_ascii_lowercase(), &value.replace('"', ""), session).map_err(
                 |bad| match bad {
-                    Bad::Key(text) => BadQuery { at: from..from + key.len(), text },
-                    Bad::Value(text) if value.is_empty() => BadQuery { at: from..at.end, text },
-                    Bad::Value(text) => BadQuery { at: value_at, text },
+                    BadTerm::Key(text) => BadQuery { at: from..from + key.len(), text },
+                    BadTerm::Value(text) if value.is_empty() => BadQuery { at: from..at.end, text },
+                    BadTerm::Value(text) => BadQuery { at: value_at, text },
                 },
             )?
         }
@@ -216,17 +216,17 @@ fn read_term(text: &str, at: Range<usize>, session: &dyn Session) -> Result<Term
 }
 
 /// Which half of `key:value` is wrong, and why.
-enum Bad {
+enum BadTerm {
     Key(String),
     Value(String),
 }
 
-fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion, Bad> {
+fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion, BadTerm> {
     let known = KEYS.iter().find(|(name, others)| *name == key || others.contains(&key));
-    let time = || time(value, session).map_err(Bad::Value);
+    let time = || time(value, session).map_err(BadTerm::Value);
     let length = || match value.parse() {
         Ok(length) if value.ends_with('s') => Ok(length),
-        _ => Err(Bad::Value("this needs a length of time: 200ms or 1.5s".to_owned())),
+        _ => Err(BadTerm::Value("this needs a length of time: 200ms or 1.5s".to_owned())),
     };
     Ok(match known.map_or("", |(name, _)| *name) {
         "host" => Criterion::Host(hosts(value, session)?),
@@ -251,13 +251,13 @@ fn read_keyed(key: &str, value: &str, session: &dyn Session) -> Result<Criterion
             let text = format!(
                 "there is no `{key}:`. The keys are {keys}, {PATTERN_KEY}. To find it as text, put it in quotes"
             );
-            return Err(Bad::Key(text));
+            return Err(BadTerm::Key(text));
         }
     })
 }
 
 /// What each name of a list stands for.
-fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, Bad>) -> Result<Vec<T>, Bad> {
+fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, BadTerm>) -> Result<Vec<T>, BadTerm> {
     let mut all = Vec::new();
     for name in list.to_lowercase().split(',') {
         all.append(&mut read(name.trim())?);
@@ -266,7 +266,7 @@ fn each<T>(list: &str, mut read: impl FnMut(&str) -> Result<Vec<T>, Bad>) -> Res
 }
 
 /// Hosts of this name, or else all with it in their names.
-fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, Bad> {
+fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, BadTerm> {
     let names: Vec<(NodeId, String)> =
         session.trace().nodes().iter().map(|node| (node, name_of(session.scenario(), node))).collect();
     each(value, |given| {
@@ -286,7 +286,7 @@ fn hosts(value: &str, session: &dyn Session) -> Result<Vec<NodeId>, Bad> {
 }
 
 /// Nothing is called so, but something else is.
-fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> Bad {
+fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a str>) -> BadTerm {
     let more = names.len().saturating_sub(OFFERED);
     let mut text = match given {
         "" => format!("which {what}?"),
@@ -298,7 +298,7 @@ fn unknown<'a>(what: &str, given: &str, names: impl ExactSizeIterator<Item = &'a
         // Memory takes all that is written to it.
         let _ = write!(text, " and {more} more");
     }
-    Bad::Value(text)
+    BadTerm::Value(text)
 }
 
 /// A time of the run, or the number of an event where only their order is known.

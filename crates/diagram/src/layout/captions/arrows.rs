@@ -4,16 +4,16 @@ use lightcone_sim::ids::MsgId;
 use lightcone_sim::sorted::Set;
 use lightcone_sim::trace::FateKind;
 
-use crate::base::place::Words;
+use crate::base::place::PlacedText;
 use crate::base::scene::Target;
 use crate::base::text::{short_label, shorten};
 use crate::base::view::{Flow, Labels};
 use crate::content::focus::Phase;
 use crate::layout::captions::writer::Writer;
-use crate::layout::labels::{About, Area, Caption, Line};
+use crate::layout::event_layout::Arrow;
+use crate::layout::labels::{Area, Caption, CaptionTarget, Line};
 use crate::layout::proposals::{at_arrow, by, on_arrow};
 use crate::layout::shaft::Shaft;
-use crate::layout::weave::Arrow;
 
 /// How hard a label looks for room.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl Writer<'_> {
         }
         let mut labelled: Set<(usize, u32, String)> = Set::new();
         for place in own {
-            let arrow = &layout.weave.arrows[place as usize];
+            let arrow = &layout.event_layout.arrows[place as usize];
             let Some(content) = self.session.message(arrow.id) else { continue };
             let label =
                 if layout.view.labels == Labels::Kinds { content.kind.to_owned() } else { content.label };
@@ -59,7 +59,7 @@ impl Writer<'_> {
     /// Gives each group in focus a label, and then those of its other senders one that have room for it.
     fn phases(&mut self, phases: &[Phase], own: &[u32]) -> usize {
         let (layout, text) = (self.layout, self.text);
-        let arrow = |place: u32| &layout.weave.arrows[place as usize];
+        let arrow = |place: u32| &layout.event_layout.arrows[place as usize];
         let mut groups: Vec<(&str, &Phase, Vec<u32>, Option<u32>)> = Vec::new();
         for phase in phases {
             let ids: Set<MsgId> = phase.messages.iter().copied().collect();
@@ -93,11 +93,11 @@ impl Writer<'_> {
 
     /// The arrows whose words stand in the span, in order of time: what comes later takes no room from what was before.
     fn own_arrows(&self) -> Vec<u32> {
-        let weave = &self.layout.weave;
+        let event_layout = &self.layout.event_layout;
         let mut places = Vec::new();
-        for chunk in weave.chunks_within(self.span).map(|chunk| &weave.chunks[chunk]) {
+        for chunk in event_layout.chunks_within(self.span).map(|chunk| &event_layout.chunks[chunk]) {
             let is_own = |&&place: &&u32| {
-                let arrow = &weave.arrows[place as usize];
+                let arrow = &event_layout.arrows[place as usize];
                 let middle = arrow.x0 + (arrow.x1 - arrow.x0) * self.seen_part(arrow) / 2.0;
                 let is_here = middle >= self.span.0 && middle < self.span.1;
                 let is_news = !arrow.id.is_copy() || arrow.forged || self.layout.folds.focus.is_some();
@@ -107,26 +107,31 @@ impl Writer<'_> {
                 places.extend(chunk.arrows.iter().filter(is_own));
             }
         }
-        places.sort_by_key(|&place| weave.arrows[place as usize].sent);
+        places.sort_by_key(|&place| event_layout.arrows[place as usize].sent);
         places
     }
 
     /// How much of its way an arrow is drawn: in a frame whose future is hidden or cut off, up to there.
     pub fn seen_part(&self, arrow: &Arrow) -> f64 {
-        let end = self.horizon.min(self.layout.weave.window.map_or(f64::INFINITY, |window| window.1));
+        let end = self.horizon.min(self.layout.event_layout.window.map_or(f64::INFINITY, |window| window.1));
         let seen = ((end - arrow.x0) / (arrow.x1 - arrow.x0).max(1e-9)).max(0.04);
         if arrow.held { 0.3 } else { arrow.part.min(seen) }
     }
 
     /// Whether the same words stand right beside these.
-    fn stutters(&self, words: &Words, apart: f64) -> bool {
+    fn stutters(&self, words: &PlacedText, apart: f64) -> bool {
         let area = Area::of(words).padded(self.text * 1.2 * apart, self.text * 0.9 * apart);
         let mut same = self.captions.iter().filter(|caption| caption.words.content == words.content);
         same.any(|caption| Area::of(&caption.words).overlaps(&area))
     }
 
     /// Places for a label at an arrow, the best first, and the arrow's own line.
-    fn proposals(&self, arrow: &Arrow, words: &Words, effort: Effort) -> Option<(Vec<Words>, Line)> {
+    fn proposals(
+        &self,
+        arrow: &Arrow,
+        words: &PlacedText,
+        effort: Effort,
+    ) -> Option<(Vec<PlacedText>, Line)> {
         let shaft = Shaft::of(arrow, &self.layout.lanes)?;
         let (from, to) = (self.flow().xy(shaft.from), self.flow().xy(shaft.after(self.seen_part(arrow))));
         let mut proposals = match self.bow(arrow, shaft) {
@@ -153,13 +158,14 @@ impl Writer<'_> {
         let layout = self.layout;
         let in_focus = layout.folds.focus.is_some();
         let larger = if in_focus && self.flow() == Flow::LeftToRight { 13.0 / 12.0 } else { 1.0 };
-        let words = Words::unplaced(label, self.text * larger, in_focus);
+        let words = PlacedText::unplaced(label, self.text * larger, in_focus);
         let most = if effort == Effort::Anywhere { usize::MAX } else { 0 };
-        let mut best: Option<(usize, Words, u32)> = None;
+        let mut best: Option<(usize, PlacedText, u32)> = None;
         'search: for &place in places {
-            let (proposals, own) = self.proposals(&layout.weave.arrows[place as usize], &words, effort)?;
+            let (proposals, own) =
+                self.proposals(&layout.event_layout.arrows[place as usize], &words, effort)?;
             for words in proposals {
-                let Some(cost) = self.ground.cost_at_arrow(&words, own, most) else { continue };
+                let Some(cost) = self.occupancy.cost_at_arrow(&words, own, most) else { continue };
                 if best.as_ref().is_none_or(|best| cost < best.0) {
                     best = Some((cost, words, place));
                 }
@@ -169,8 +175,8 @@ impl Writer<'_> {
             }
         }
         let (_, words, place) = best?;
-        self.ground.take_text(&words);
-        let arrow = &layout.weave.arrows[place as usize];
+        self.occupancy.take_text(&words);
+        let arrow = &layout.event_layout.arrows[place as usize];
         let class = match (arrow.client, arrow.fate) {
             (true, _) => "label client",
             _ if !self.is_known(arrow.over) => "label",
@@ -186,7 +192,7 @@ impl Writer<'_> {
             leader: None,
             block: None,
             from: arrow.sent,
-            about: About::Arrow(place),
+            about: CaptionTarget::Arrow(place),
         });
         Some(place)
     }

@@ -5,18 +5,18 @@ use lightcone_sim::protocol::Weight;
 use lightcone_sim::trace::{EventKind, EventRecord, Instant, Lane};
 
 use crate::base::palette::hue;
-use crate::base::place::Words;
+use crate::base::place::PlacedText;
 use crate::base::scene::Target;
 use crate::base::view::Flow;
 use crate::content::names::abbreviation;
 use crate::content::titles::lost_its_disk;
 use crate::layout::captions::writer::{CROSSINGS, Writer};
-use crate::layout::labels::{About, Caption};
+use crate::layout::event_layout::events_between;
+use crate::layout::labels::{Caption, CaptionTarget};
 use crate::layout::proposals::by;
-use crate::layout::weave::events_between;
 
 /// A word by an event.
-struct Word {
+struct EventCaption {
     lane: usize,
     id: EventId,
     /// What matters most has the least.
@@ -36,10 +36,10 @@ impl Writer<'_> {
         let trace = self.session.trace();
         let mut words = Vec::new();
         for (lane, (node, line)) in trace.lanes().enumerate() {
-            for index in events_between(&self.layout.weave, lane, self.span) {
+            for index in events_between(&self.layout.event_layout, lane, self.span) {
                 let Some(event) = line.events.get(index as usize - 1) else { continue };
                 let is_back = event.kind == EventKind::Recover;
-                words.push(Word {
+                words.push(EventCaption {
                     lane,
                     id: EventId { node, index },
                     rank: 0,
@@ -64,12 +64,12 @@ impl Writer<'_> {
             for writes in line.writes.chunk_by(|one, next| one.step == next.step) {
                 let (id, over) = (EventId { node, index: writes[0].event }, writes[writes.len() - 1].over);
                 let Some(event) = trace.event(id).filter(|_| self.event_here(id).is_some()) else { continue };
-                words.push(Word {
+                words.push(EventCaption {
                     lane,
                     id,
                     rank: 2,
                     contents: vec!["writes to disk".to_owned(), "disk".to_owned()],
-                    until: self.layout.weave.event(lane, over).unwrap_or(f64::INFINITY),
+                    until: self.layout.event_layout.event(lane, over).unwrap_or(f64::INFINITY),
                     from: event.key.instant(),
                     hue: None,
                     class: "role-word",
@@ -97,7 +97,7 @@ impl Writer<'_> {
         line: &Lane,
         place: usize,
         event: &EventRecord,
-    ) -> Option<Word> {
+    ) -> Option<EventCaption> {
         // The end of the bar already shows that a client is back in its plain role.
         let after = line.statuses[place].1.filter(|after| !id.node.is_client() || after.epoch.is_some())?;
         let whole = self.session.role_words(after);
@@ -126,12 +126,12 @@ impl Writer<'_> {
         };
         let next = line.statuses.get(place + 1).filter(|&&(index, _)| is_known(index));
         // Two words at one mark would not tell which came last.
-        let mark = |index| self.layout.weave.event(lane, index);
+        let mark = |index| self.layout.event_layout.event(lane, index);
         if next.is_some_and(|&(index, _)| mark(index) == mark(id.index)) {
             return None;
         }
         let until = next.and_then(|&(index, _)| mark(index));
-        Some(Word {
+        Some(EventCaption {
             lane,
             id,
             rank: if is_same { 2 } else { 1 },
@@ -143,7 +143,7 @@ impl Writer<'_> {
         })
     }
 
-    fn word(&mut self, word: Word) {
+    fn word(&mut self, word: EventCaption) {
         let Some((lane, x)) = self.event_here(word.id) else { return };
         let Some(across) = self.layout.lanes.across_at(lane) else { return };
         let flow = self.flow();
@@ -154,11 +154,11 @@ impl Writer<'_> {
                 Flow::LeftToRight => (step / 2, step % 2),
                 Flow::TopToBottom => (step % count, step / count),
             };
-            let bold = Words::unplaced(&*word.contents[content], self.text, true);
+            let bold = PlacedText::unplaced(&*word.contents[content], self.text, true);
             let [near, far] = by(flow, x, across, &bold);
             let mut places = if place == 0 { near } else { far };
             places.retain(|words| flow.place(words.x, words.y).along <= word.until.max(x + self.text));
-            if let Some(words) = self.ground.place(places, CROSSINGS) {
+            if let Some(words) = self.occupancy.place(places, CROSSINGS) {
                 return self.add(Caption {
                     key: format!("{}-{}", word.class, word.id),
                     class: word.class,
@@ -168,7 +168,7 @@ impl Writer<'_> {
                     leader: None,
                     block: None,
                     from: word.from,
-                    about: About::Event(word.lane, word.id),
+                    about: CaptionTarget::Event(word.lane, word.id),
                 });
             }
         }

@@ -17,9 +17,9 @@ use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 
 use crate::layout::captions::writer::Writer;
-use crate::layout::labels::{Area, Caption, Ground};
+use crate::layout::event_layout::Chunk;
+use crate::layout::labels::{Area, Caption, Occupancy};
 use crate::layout::measures::CHUNK;
-use crate::layout::weave::Chunk;
 use crate::layout::{Layout, late};
 
 impl Layout {
@@ -30,7 +30,7 @@ impl Layout {
 
     /// How far along that is; without it, infinitely far.
     pub(crate) fn horizon(&self) -> f64 {
-        self.hidden_after().map_or(f64::INFINITY, |end| self.weave.axis.x_of((end, 0)))
+        self.hidden_after().map_or(f64::INFINITY, |end| self.event_layout.axis.x_of((end, 0)))
     }
 
     /// A chunk's captions, placed when first asked for.
@@ -85,7 +85,7 @@ fn write(layout: &Layout, session: &dyn Session, span: (f64, f64)) -> Vec<Captio
         writer.pulses();
     };
     let mut writer = begin();
-    if layout.weave.chunks.get(writer.chunk).is_some_and(Chunk::is_dense) {
+    if layout.event_layout.chunks.get(writer.chunk).is_some_and(Chunk::is_dense) {
         writer.bands();
         writer.density_caption();
         return writer.captions;
@@ -112,13 +112,14 @@ pub(crate) fn captions_of_two(
     let mut two = [Writer::new(first.0, first.1, chunk), Writer::new(second.0, second.1, chunk)];
     two[1].has_caption = Some(has_caption);
     let is_dense =
-        [first.0, second.0].map(|layout| layout.weave.chunks.get(chunk).is_some_and(Chunk::is_dense));
+        [first.0, second.0].map(|layout| layout.event_layout.chunks.get(chunk).is_some_and(Chunk::is_dense));
     // Both write on one ground, each thing of the first before the same of the second.
     let mut turn = |writes: &dyn Fn(&mut Writer<'_>, bool)| {
         for (place, dense) in is_dense.into_iter().enumerate() {
             writes(&mut two[place], dense);
-            let ground = std::mem::replace(&mut two[place].ground, Ground::new((0.0, 0.0, 0.0, 0.0)));
-            two[1 - place].ground = ground;
+            let occupancy =
+                std::mem::replace(&mut two[place].occupancy, Occupancy::new((0.0, 0.0, 0.0, 0.0)));
+            two[1 - place].occupancy = occupancy;
         }
     };
     turn(&|writer, _| writer.take_obstacles());

@@ -3,12 +3,12 @@
 use lightcone_sim::ids::EntryId;
 use lightcone_sim::trace::Instant;
 
-use crate::base::place::Words;
+use crate::base::place::PlacedText;
 use crate::base::scene::Target;
 use crate::base::text::grouped;
 use crate::layout::bars::AGAIN;
 use crate::layout::captions::writer::{CROSSINGS, Writer};
-use crate::layout::labels::{About, Caption};
+use crate::layout::labels::{Caption, CaptionTarget};
 use crate::layout::proposals::in_strip;
 
 impl Writer<'_> {
@@ -17,7 +17,7 @@ impl Writer<'_> {
         let layout = self.layout;
         for band in &layout.bands {
             let Some(strip) = band.strips.first() else { continue };
-            let [near, far] = band.span(strip, &layout.weave);
+            let [near, far] = band.span(strip, &layout.event_layout);
             let (from, to) = (near.0.max(far.0).max(self.span.0), near.1.min(far.1).min(self.span.1));
             if to <= from || !self.is_known(band.from) {
                 continue;
@@ -33,7 +33,7 @@ impl Writer<'_> {
                 let is_wall =
                     layout.window().is_some() && strip.lanes.0 != strip.lanes.1 && !groups.contains('→');
                 for name in if is_wall { ["partition", "cut"] } else { [band.name.as_str(), groups] } {
-                    let words = Words::unplaced(name, self.text, true);
+                    let words = PlacedText::unplaced(name, self.text, true);
                     let strips = band.strips.iter().flat_map(|strip| {
                         let across = (strip.near, strip.far);
                         let mut proposals = in_strip(self.flow(), (from, from + long), across, &words);
@@ -44,7 +44,7 @@ impl Writer<'_> {
                         }
                         proposals
                     });
-                    if let Some(words) = self.ground.place(strips.collect::<Vec<_>>(), CROSSINGS) {
+                    if let Some(words) = self.occupancy.place(strips.collect::<Vec<_>>(), CROSSINGS) {
                         let key = format!("band-{}-{}-{piece}", band.entry, self.span.0 as u64);
                         self.name(key, band.entry, class, words, band.from);
                         break;
@@ -54,7 +54,7 @@ impl Writer<'_> {
         }
     }
 
-    fn name(&mut self, key: String, entry: EntryId, class: &'static str, words: Words, from: Instant) {
+    fn name(&mut self, key: String, entry: EntryId, class: &'static str, words: PlacedText, from: Instant) {
         let target = Some(Target::Entry(entry));
         self.add(Caption {
             key,
@@ -65,25 +65,26 @@ impl Writer<'_> {
             leader: None,
             block: None,
             from,
-            about: About::Other,
+            about: CaptionTarget::Other,
         });
     }
 
     /// How much is drawn together where there is no room for each.
     pub fn density_caption(&mut self) {
-        let drawn = self.layout.weave.chunks[self.chunk].drawn;
+        let drawn = self.layout.event_layout.chunks[self.chunk].drawn;
         let content = format!("{} messages here; zoom in to see each", grouped(drawn));
-        let words = Words::unplaced(content, self.text, true);
+        let words = PlacedText::unplaced(content, self.text, true);
         let lanes = &self.layout.lanes;
         let gaps = lanes.shown().iter().filter_map(|&node| lanes.across(node));
-        let proposals: Vec<Words> = gaps
+        let proposals: Vec<PlacedText> = gaps
             .flat_map(|across| {
                 let near = across + lanes.gap * 0.35;
                 in_strip(self.flow(), self.span, (near, near + lanes.gap * 0.3), &words)
             })
             .collect();
-        let Some(words) = self.ground.place(proposals, usize::MAX) else { return };
-        let from = self.layout.weave.chunks[self.chunk].times.map_or_else(Default::default, |times| times.0);
+        let Some(words) = self.occupancy.place(proposals, usize::MAX) else { return };
+        let from =
+            self.layout.event_layout.chunks[self.chunk].times.map_or_else(Default::default, |times| times.0);
         let key = format!("dense-{}", self.chunk);
         self.add(Caption {
             key,
@@ -94,7 +95,7 @@ impl Writer<'_> {
             leader: None,
             block: None,
             from,
-            about: About::Other,
+            about: CaptionTarget::Other,
         });
     }
 }

@@ -4,17 +4,17 @@ use lightcone_sim::ids::EventId;
 use lightcone_sim::recorded::is_recorded;
 use lightcone_sim::session::Session;
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::shorten;
 use crate::base::view::{Flow, Labels, Stamps};
 use crate::content::stamps::stamp;
 use crate::layout::Layout;
 use crate::layout::captions::writer::{CROSSINGS, Writer};
-use crate::layout::labels::{About, Caption};
+use crate::layout::event_layout::events_between;
+use crate::layout::labels::{Caption, CaptionTarget};
 use crate::layout::measures::CHUNK;
 use crate::layout::proposals::by;
-use crate::layout::weave::events_between;
 
 impl Writer<'_> {
     /// What a logical clock shows at each event that has room for it.
@@ -42,7 +42,9 @@ impl Writer<'_> {
             let Some(words) = session.caption(event).filter(|_| has_label) else { return Vec::new() };
             let last = layout.folds.bunch(lane, event.index).map_or(event.index, |bunch| bunch.last);
             let room = |after: u32| match layout.view.flow {
-                Flow::LeftToRight => layout.weave.event(lane, last + after).map_or(CHUNK, |next| next - x),
+                Flow::LeftToRight => {
+                    layout.event_layout.event(lane, last + after).map_or(CHUNK, |next| next - x)
+                }
                 Flow::TopToBottom => layout.lanes.gap,
             };
             let short = |after| shorten(words, text, room(after) - text * 1.3);
@@ -69,18 +71,18 @@ impl Writer<'_> {
         let (layout, is_close) = (self.layout, class == "stamp");
         for (lane, (node, _)) in self.session.trace().lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
-            for index in events_between(&layout.weave, lane, self.span) {
+            for index in events_between(&layout.event_layout, lane, self.span) {
                 let event = EventId { node, index };
                 let Some((_, x)) = self.event_here(event) else { continue };
                 let placed = words(event, (lane, x)).into_iter().find_map(|content| {
-                    let words = Words::unplaced(content, self.text, false);
+                    let words = PlacedText::unplaced(content, self.text, false);
                     // Farther away it would be read as another event's.
                     let (own, _) = self.flow().xy(at(x, across));
-                    let is_near = |words: &Words| !is_close || (words.x - own).abs() < words.size;
+                    let is_near = |words: &PlacedText| !is_close || (words.x - own).abs() < words.size;
                     let proposals = by(self.flow(), x, across, &words).into_iter().flatten().filter(is_near);
                     let paired = self.is_paired(event).then(|| above_or_below((x, across), &words, is_close));
-                    let paired = paired.and_then(|paired| self.ground.place(paired, CROSSINGS));
-                    paired.or_else(|| self.ground.place(proposals, CROSSINGS))
+                    let paired = paired.and_then(|paired| self.occupancy.place(paired, CROSSINGS));
+                    paired.or_else(|| self.occupancy.place(proposals, CROSSINGS))
                 });
                 let Some(words) = placed else { continue };
                 let from = self.session.trace().event(event).map(|record| record.key.instant());
@@ -93,7 +95,7 @@ impl Writer<'_> {
                     leader: None,
                     block: None,
                     from: from.unwrap_or_default(),
-                    about: About::Event(lane, event),
+                    about: CaptionTarget::Event(lane, event),
                 });
             }
         }
@@ -101,12 +103,12 @@ impl Writer<'_> {
 }
 
 /// Places for a clock below its event, or for a name above it. Side by side, a name would be read with its neighbour's clock.
-fn above_or_below((x, y): (f64, f64), words: &Words, is_clock: bool) -> Vec<Words> {
+fn above_or_below((x, y): (f64, f64), words: &PlacedText, is_clock: bool) -> Vec<PlacedText> {
     let places: &[_] = match is_clock {
         true => &[(0.0, 1.5, Anchor::Middle), (0.0, 2.75, Anchor::Middle)],
         false => &[(0.0, -0.75, Anchor::Middle), (0.3, -0.75, Anchor::Start), (-0.3, -0.75, Anchor::End)],
     };
-    let moved = |&(dx, dy, anchor): &(f64, f64, Anchor)| Words {
+    let moved = |&(dx, dy, anchor): &(f64, f64, Anchor)| PlacedText {
         x: x + dx * words.size,
         y: y + dy * words.size,
         anchor,

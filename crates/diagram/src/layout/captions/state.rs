@@ -32,13 +32,13 @@ impl Writer<'_> {
         for span in self.layout.spans(self.session, self.span, until) {
             let (x, y) = self.flow().xy(at((span.from + span.reach) / 2.0, span.middle));
             let (wide, high) = self.flow().xy(at((span.reach - span.from) / 2.0, self.text * 0.7));
-            self.ground.take(Area::upright(x, y, wide, high));
+            self.occupancy.take(Area::upright(x, y, wide, high));
         }
         for stay in self.layout.stays().iter().filter(|stay| !stay.labels.is_empty()) {
             let (from, to) = stay.reach;
             let (x, y) = self.flow().xy(at((from + to) / 2.0, stay.middle));
             let (wide, high) = self.flow().xy(at((to - from) / 2.0, stay.half));
-            self.ground.take(Area::upright(x, y, wide, high));
+            self.occupancy.take(Area::upright(x, y, wide, high));
         }
     }
 
@@ -70,15 +70,15 @@ impl Writer<'_> {
             let tries = [(whole, 0), (short, 0), (figure, 0), (figure, 1), (figure, CROSSINGS)];
             // Lanes that run down leave no room between them.
             let crossings = |area: &Area| match self.flow() {
-                Flow::LeftToRight => self.ground.crossings(area),
-                Flow::TopToBottom => self.ground.crossings_over_lanes(area),
+                Flow::LeftToRight => self.occupancy.crossings(area),
+                Flow::TopToBottom => self.occupancy.crossings_over_lanes(area),
             };
             let is_free = |area: &Area, most| crossings(area).is_some_and(|lines| lines <= most);
             let found = tries.into_iter().find_map(|(wide, most)| {
                 Some((wide, around(wide).into_iter().find(|area| is_free(area, most))?))
             });
             let Some((wide, area)) = found else { continue };
-            self.ground.take(area);
+            self.occupancy.take(area);
             let placed = flow(if wide < whole { &plain } else { &named }, (wide, BOX));
             let reason = Reason { at: (area.x - area.half.0, area.y), placed, title: plain.title };
             layout.tail.reasons.borrow_mut().insert((*event, picture.name), reason);

@@ -10,19 +10,19 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::Instant;
 
 use crate::base::palette::hue;
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Target;
 use crate::base::text::grouped;
 use crate::base::view::Flow;
 use crate::content::status::tells_clocks;
-use crate::layout::labels::{About, Area, Caption, Ground, Line, OVER_LANE, OVER_MARK};
+use crate::layout::event_layout::{Arrow, events_between};
+use crate::layout::labels::{Area, Caption, CaptionTarget, Line, OVER_LANE, OVER_MARK, Occupancy};
 use crate::layout::measures::CHUNK;
 use crate::layout::numbers::{digits_of, seconds_text};
 use crate::layout::proposals::{blocks, by_pulse, by_tick, leader};
 use crate::layout::pulses::{Pulse, pulses_in};
 use crate::layout::shaft::Shaft;
 use crate::layout::ticks::ticks_of;
-use crate::layout::weave::{Arrow, events_between};
 use crate::layout::{Layout, bars};
 
 /// A word that matters may be crossed by so many arrows before it hides; what is said of an arrow, by none: it would
@@ -39,7 +39,7 @@ pub(crate) struct Writer<'a> {
     /// See [`Layout::horizon`].
     pub horizon: f64,
     pub text: f64,
-    pub ground: Ground,
+    pub occupancy: Occupancy,
     pub captions: Vec<Caption>,
     /// Events of which nothing is said: another run says it.
     pub has_caption: Option<&'a dyn Fn(EventId) -> bool>,
@@ -53,12 +53,12 @@ impl<'a> Writer<'a> {
 
     /// A writer for any part of the axis.
     pub fn between(layout: &'a Layout, session: &'a dyn Session, (from, to): (f64, f64)) -> Writer<'a> {
-        let to = to.min(layout.weave.length);
+        let to = to.min(layout.event_layout.length);
         let text = layout.view.text_px;
         let flow = layout.view.flow;
         let (left, top) = flow.xy(at(from, layout.lanes.from - text * 0.3));
         let (right, bottom) = flow.xy(at(to, layout.lanes.to + text * 0.3));
-        let ground = Ground::new((left, top, right, bottom));
+        let occupancy = Occupancy::new((left, top, right, bottom));
         Writer {
             layout,
             session,
@@ -66,7 +66,7 @@ impl<'a> Writer<'a> {
             span: (from, to),
             horizon: layout.horizon(),
             text,
-            ground,
+            occupancy,
             captions: Vec::new(),
             has_caption: None,
         }
@@ -94,28 +94,28 @@ impl<'a> Writer<'a> {
         let (from, to) = self.span;
         for (lane, (node, line)) in self.session.trace().lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
-            self.ground.take_softly(
+            self.occupancy.take_softly(
                 self.area((from + to) / 2.0, across + 1.0, (to - from) / 2.0, 4.0 * unit),
                 OVER_LANE,
             );
-            for index in events_between(&layout.weave, lane, self.span) {
+            for index in events_between(&layout.event_layout, lane, self.span) {
                 let event = &line.events[index as usize - 1];
                 let is_dim = event.kind.is_activation()
                     && layout.folds.is_aside(Target::Event(EventId { node, index }));
                 if is_dim || layout.folds.is_quiet(lane, index) || !self.is_known(event.key.instant()) {
                     continue;
                 }
-                if let Some(x) = layout.weave.event(lane, index) {
-                    self.ground.take_softly(self.area(x, across, 6.0 * unit, 6.0 * unit), OVER_MARK);
+                if let Some(x) = layout.event_layout.event(lane, index) {
+                    self.occupancy.take_softly(self.area(x, across, 6.0 * unit, 6.0 * unit), OVER_MARK);
                 }
             }
         }
         for cut in layout.cut_lines(self.session) {
-            self.ground.take_text(&cut.verdict);
+            self.occupancy.take_text(&cut.verdict);
         }
         for pulse in self.own_pulses() {
             if let Some(across) = layout.lanes.across_at(pulse.lane) {
-                self.ground.take(self.area(pulse.x, across + pulse.lift, 8.0 * unit, 7.0 * unit));
+                self.occupancy.take(self.area(pulse.x, across + pulse.lift, 8.0 * unit, 7.0 * unit));
             }
         }
         for bar in layout.bars.within(from, to).iter().filter(|bar| bar.to > from && !bar.is_aside) {
@@ -124,22 +124,27 @@ impl<'a> Writer<'a> {
             }
             let (a, b) = (bar.from.max(from), bars::reach(self.session, bar, self.text, to).min(to));
             let (near, far) = (bar.near, bar.far);
-            self.ground.take(self.area((a + b) / 2.0, (near + far) / 2.0, (b - a) / 2.0, (far - near) / 2.0));
+            self.occupancy.take(self.area(
+                (a + b) / 2.0,
+                (near + far) / 2.0,
+                (b - a) / 2.0,
+                (far - near) / 2.0,
+            ));
         }
         for (one, other) in layout.strips.iter().filter_map(|strip| strip.within((from, to))) {
             let (long, high) = ((other.along - one.along) / 2.0, (other.across - one.across) / 2.0);
-            self.ground.take(self.area(one.along + long, one.across + high, long, high));
+            self.occupancy.take(self.area(one.along + long, one.across + high, long, high));
         }
         // In a frame the words matter more than the zigzag of a break, and lie over it.
-        let breaks = if layout.window().is_some() { &[][..] } else { &layout.weave.axis.breaks };
+        let breaks = if layout.window().is_some() { &[][..] } else { &layout.event_layout.axis.breaks };
         for gap in breaks.iter().filter(|gap| gap.to > from && gap.from < to.min(self.horizon)) {
             let middle = (gap.from + gap.to) / 2.0;
             let half = (layout.lanes.to - layout.lanes.from) / 2.0;
-            self.ground.take_softly(self.area(middle, layout.lanes.from + half, 7.0, half), OVER_LANE);
+            self.occupancy.take_softly(self.area(middle, layout.lanes.from + half, 7.0, half), OVER_LANE);
         }
-        for chunk in layout.weave.chunks_within(self.span) {
-            for &place in &layout.weave.chunks[chunk].arrows {
-                let arrow = &layout.weave.arrows[place as usize];
+        for chunk in layout.event_layout.chunks_within(self.span) {
+            for &place in &layout.event_layout.chunks[chunk].arrows {
+                let arrow = &layout.event_layout.arrows[place as usize];
                 let is_seen = !arrow.folded && !layout.folds.is_aside(Target::Message(arrow.id));
                 if is_seen && arrow.x0 < to && arrow.x1 > from {
                     self.take_arrow(arrow, unit);
@@ -161,15 +166,15 @@ impl<'a> Writer<'a> {
             let side = at(arrow.x0 * 0.75 + arrow.x1 * 0.25, (shaft.from.across + peak.across * 3.0) / 4.0);
             let other = at(arrow.x0 * 0.25 + arrow.x1 * 0.75, side.across);
             let way = [shaft.from, side, peak, other, shaft.to].map(|place| self.flow().xy(place));
-            return way.windows(2).for_each(|pair| self.ground.cross(Line { from: pair[0], to: pair[1] }));
+            return way.windows(2).for_each(|pair| self.occupancy.cross(Line { from: pair[0], to: pair[1] }));
         }
-        self.ground.cross(Line { from: self.flow().xy(shaft.from), to: self.flow().xy(end) });
+        self.occupancy.cross(Line { from: self.flow().xy(shaft.from), to: self.flow().xy(end) });
         if arrow.held {
             // Its way from there on is drawn too.
-            self.ground.cross(Line { from: self.flow().xy(end), to: self.flow().xy(shaft.to) });
+            self.occupancy.cross(Line { from: self.flow().xy(end), to: self.flow().xy(shaft.to) });
         }
         let tip = if part < 1.0 { end } else { shaft.after(1.0 - 8.0 * unit / shaft.length().max(16.0)) };
-        self.ground.take_softly(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit), OVER_MARK);
+        self.occupancy.take_softly(self.area(tip.along, tip.across, 5.0 * unit, 5.0 * unit), OVER_MARK);
     }
 
     /// The farthest place of the bow in which a message goes to its own sender.
@@ -194,7 +199,7 @@ impl<'a> Writer<'a> {
             let from = trace.event(violation.event).map(|event| event.key.instant()).unwrap_or_default();
             if let Some(across) = self.layout.lanes.across_at(lane) {
                 let ring = 11.0 * self.text / 12.0;
-                self.ground.take(self.area(x, across, ring, ring));
+                self.occupancy.take(self.area(x, across, ring, ring));
             }
             // What breaks several invariants, or one of them again, is told once. The ring's tooltip has the rest.
             if told.iter().any(|told| told.event == violation.event || told.monitor == violation.monitor) {
@@ -230,7 +235,7 @@ impl<'a> Writer<'a> {
             return None;
         }
         let lane = self.session.trace().nodes().index(event.node)?;
-        let x = self.layout.weave.event(lane, event.index)?;
+        let x = self.layout.event_layout.event(lane, event.index)?;
         (x >= self.span.0 && x < self.span.1).then_some((lane, x))
     }
 
@@ -245,23 +250,23 @@ impl<'a> Writer<'a> {
         target: Option<Target>,
     ) {
         let Some(across) = self.layout.lanes.across_at(lane) else { return };
-        let words = Words::unplaced(text, self.text, class == "violation-text");
+        let words = PlacedText::unplaced(text, self.text, class == "violation-text");
         // Rather far away than across an arrow, and rather that than cut short.
         let attempts = blocks(self.flow(), x, across, &words);
         let event_at = self.flow().xy(at(x, across));
-        let is_near = |block: &&Vec<Words>| {
+        let is_near = |block: &&Vec<PlacedText>| {
             let area = Area::around(block);
             (area.x - event_at.0).abs() + area.half.0 <= self.text * 16.0
                 && block.iter().all(|line| !line.content.ends_with('…'))
         };
         let clear = match self.layout.window() {
-            Some(_) => self.ground.place_sentence(&words, event_at),
-            None => {
-                attempts.iter().find_map(|blocks| self.ground.place_block(blocks.iter().filter(is_near), 0))
-            }
+            Some(_) => self.occupancy.place_sentence(&words, event_at),
+            None => attempts
+                .iter()
+                .find_map(|blocks| self.occupancy.place_block(blocks.iter().filter(is_near), 0)),
         };
-        let placed =
-            clear.or_else(|| attempts.iter().find_map(|blocks| self.ground.place_block(blocks, usize::MAX)));
+        let placed = clear
+            .or_else(|| attempts.iter().find_map(|blocks| self.occupancy.place_block(blocks, usize::MAX)));
         let Some(placed) = placed else { return };
         let block = (Area::around(&placed), Rc::from(text));
         let leader = leader(event_at, &placed, self.text);
@@ -275,7 +280,7 @@ impl<'a> Writer<'a> {
                 block: Some(block.clone()),
                 leader: leader.filter(|_| place == 0),
                 from,
-                about: About::Event(lane, event),
+                about: CaptionTarget::Event(lane, event),
             });
         }
     }
@@ -286,9 +291,9 @@ impl<'a> Writer<'a> {
         for pulse in self.own_pulses() {
             let Some(across) = layout.lanes.across_at(pulse.lane) else { continue };
             let content = format!("×{}", grouped(pulse.stretch.rounds as usize));
-            let words = Words::unplaced(content, self.text, false);
+            let words = PlacedText::unplaced(content, self.text, false);
             let proposals = by_pulse(self.flow(), pulse.x, across + pulse.lift, &words);
-            let Some(words) = self.ground.place(proposals, CROSSINGS) else { continue };
+            let Some(words) = self.occupancy.place(proposals, CROSSINGS) else { continue };
             self.add(Caption {
                 key: format!("pulse-{}", pulse.stretch.first),
                 class: "pulse-count",
@@ -298,7 +303,7 @@ impl<'a> Writer<'a> {
                 leader: None,
                 block: None,
                 from: pulse.stretch.to,
-                about: About::Other,
+                about: CaptionTarget::Other,
             });
         }
     }
@@ -317,16 +322,17 @@ impl<'a> Writer<'a> {
                 continue;
             }
             let chunks = self.chunk..(self.span.1 / CHUNK).ceil() as usize;
-            let ticks = chunks.map(|chunk| ticks_of(line, &layout.weave, view, chunk));
+            let ticks = chunks.map(|chunk| ticks_of(line, &layout.event_layout, view, chunk));
             let ticks = ticks.flat_map(|(ticks, step)| ticks.into_iter().map(move |tick| (tick, step)));
             let mut last = f64::NEG_INFINITY;
             for (tick, step) in ticks.filter(|(tick, _)| tick.is_long) {
                 let content = seconds_text(tick.local, digits_of(step * 5.0));
-                let words = Words::unplaced(content, self.text, false);
+                let words = PlacedText::unplaced(content, self.text, false);
                 if tick.x - last < self.text * 12.0 {
                     continue;
                 }
-                let Some(words) = self.ground.place(by_tick(self.flow(), tick.x, across, &words), 0) else {
+                let Some(words) = self.occupancy.place(by_tick(self.flow(), tick.x, across, &words), 0)
+                else {
                     continue;
                 };
                 last = tick.x;
@@ -338,8 +344,8 @@ impl<'a> Writer<'a> {
                     words,
                     leader: None,
                     block: None,
-                    from: (layout.weave.axis.time_at(tick.x), 0),
-                    about: About::Other,
+                    from: (layout.event_layout.axis.time_at(tick.x), 0),
+                    about: CaptionTarget::Other,
                 });
             }
         }

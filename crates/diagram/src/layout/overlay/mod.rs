@@ -20,15 +20,15 @@ use crate::base::scene::Target;
 use crate::base::view::{Flow, Selected, Space, View};
 use crate::content::fold::fold;
 use crate::content::stale::stales;
-use crate::content::two::{Side, Two};
+use crate::content::two::{RunPair, Side};
 use crate::layout::bands::Band;
 use crate::layout::bars::{Bar, Bars};
 use crate::layout::cache::LayerCache;
+use crate::layout::event_layout::EventLayout;
 use crate::layout::measures::measures;
 use crate::layout::overlay::rails::Rails;
 use crate::layout::pulses::Pulse;
-use crate::layout::walk::Way;
-use crate::layout::weave::Weave;
+use crate::layout::walk::Direction;
 use crate::layout::{Layout, lanes_of, sane};
 
 /// Where everything in two runs stands, whatever the moment.
@@ -47,7 +47,7 @@ pub struct Overlay {
 
 impl Overlay {
     /// Gives everything in two runs its place. The zoom is that of the first.
-    pub fn new(two: Two<'_>, view: &View, space: Space) -> Overlay {
+    pub fn new(two: RunPair<'_>, view: &View, space: Space) -> Overlay {
         let traces = [two.first.trace(), two.second.trace()];
         let common = Common::of(two.first, two.second);
         let (view, space) = sane(view, space, traces[0].reached().max(traces[1].reached()));
@@ -58,21 +58,22 @@ impl Overlay {
         let measures = measures(two.first, &view, &space);
         let placed = axis::common(traces, &view, &space, (&lanes, &folds), &common, measures);
         let [one, other] = lanes;
-        let [mut weave, mut twin] = [(&one, 0), (&other, 1)].map(|(lanes, place)| {
+        let [mut event_layout, mut twin] = [(&one, 0), (&other, 1)].map(|(lanes, place)| {
             let placed = (placed.axes[place].clone(), placed.events[place].clone());
-            let mut weave = Weave::on_axis(traces[place], &view, (lanes, &folds[place]), placed, measures);
-            part_arrows(two, &common, place, view.text_px / 12.0, &mut weave);
-            weave
+            let mut event_layout =
+                EventLayout::on_axis(traces[place], &view, (lanes, &folds[place]), placed, measures);
+            part_arrows(two, &common, place, view.text_px / 12.0, &mut event_layout);
+            event_layout
         });
-        let (length, end) = (weave.length.max(twin.length), weave.end.max(twin.end));
-        for weave in [&mut weave, &mut twin] {
-            (weave.length, weave.end) = (length, end);
-            weave.cut_into_chunks();
+        let (length, end) = (event_layout.length.max(twin.length), event_layout.end.max(twin.end));
+        for event_layout in [&mut event_layout, &mut twin] {
+            (event_layout.length, event_layout.end) = (length, end);
+            event_layout.cut_into_chunks();
         }
         let [mine, theirs] = folds.map(Rc::new);
         let stale = [two.first, two.second].map(|session| Rc::new(stales(session)));
         let folding = (mine, stale[0].clone());
-        let mut first = Layout::assemble(two.first, (view.clone(), space), one, folding, weave);
+        let mut first = Layout::assemble(two.first, (view.clone(), space), one, folding, event_layout);
         let folding = (theirs, stale[1].clone());
         let mut second = Layout::assemble(two.second, (view.clone(), space), other, folding, twin);
         first.gutter = gutter(&first, &second);
@@ -105,7 +106,7 @@ impl Overlay {
     }
 
     /// Which run a message belongs to that is looked at in one of them.
-    pub fn side_of_message(&self, two: Two<'_>, side: Side, id: MsgId) -> Side {
+    pub fn side_of_message(&self, two: RunPair<'_>, side: Side, id: MsgId) -> Side {
         let is_common = self.common.has_message(two.first.trace(), two.second.trace(), id);
         if is_common { Side::Both } else { side }
     }
@@ -116,17 +117,17 @@ impl Overlay {
         let lane = layout.nodes.index(id.node)?;
         let side = self.side_of(side, id);
         let across = layout.lanes.across(id.node)? + self.lift(side);
-        Some(layout.view.flow.xy(at(layout.weave.event(lane, id.index)?, across)))
+        Some(layout.view.flow.xy(at(layout.event_layout.event(lane, id.index)?, across)))
     }
 
     /// What is nearest to a point of the body, at most `within` px away, and in which run: an event first, then a message.
-    pub fn nearest(&self, two: Two<'_>, x: f64, y: f64, within: f64) -> Option<(Side, Target)> {
+    pub fn nearest(&self, two: RunPair<'_>, x: f64, y: f64, within: f64) -> Option<(Side, Target)> {
         let events = [Side::First, Side::Second].into_iter().flat_map(|side| {
             let layout = self.layout(side);
             let place = layout.view.flow.place(x, y);
             let node = layout.lanes.nearest(place.across);
             let index = node.and_then(|node| layout.nodes.index(node));
-            let xs = index.map_or(&[][..], |lane| &layout.weave.events[lane]);
+            let xs = index.map_or(&[][..], |lane| &layout.event_layout.events[lane]);
             let from = xs.partition_point(|&x| x < place.along - within);
             let near = (from..xs.len()).take_while(move |&index| xs[index] <= place.along + within);
             near.filter_map(move |event| {
@@ -155,15 +156,15 @@ impl Overlay {
     /// lane has its two sides, where it has: from the one to the other is a way up or down.
     pub fn walk(
         &self,
-        two: Two<'_>,
+        two: RunPair<'_>,
         side: Side,
         from: Selected,
-        way: Way,
+        way: Direction,
         until: Key,
     ) -> Option<(Side, Selected)> {
         let side = if side == Side::Second { Side::Second } else { Side::First };
         let trace = two.of(side).trace();
-        if !matches!(way, Way::Up | Way::Down) {
+        if !matches!(way, Direction::Up | Direction::Down) {
             return Some((side, self.layout(side).walk(trace, from, way, until)?));
         }
         let (node, x) = self.layout(side).position(trace, from)?;
@@ -179,7 +180,7 @@ impl Overlay {
         let here =
             tracks.iter().position(|&track| track == (node, if is_common { Side::First } else { side }))?;
         let tracks: Vec<(NodeId, Side)> = match way {
-            Way::Up => tracks[..here].iter().rev().copied().collect(),
+            Direction::Up => tracks[..here].iter().rev().copied().collect(),
             _ => tracks[here + 1..].to_vec(),
         };
         tracks.into_iter().find_map(|(lane, side)| {
@@ -197,7 +198,7 @@ impl Overlay {
     }
 
     /// Describes a mark in a sentence. If only one run has the mark, the sentence names that run.
-    pub fn describe(&self, two: Two<'_>, side: Side, mark: Selected, until: Key) -> String {
+    pub fn describe(&self, two: RunPair<'_>, side: Side, mark: Selected, until: Key) -> String {
         let description = self.layout(side).describe(two.of(side), mark, until);
         let of = match mark {
             Selected::Event(id) => self.side_of(side, id),
@@ -211,7 +212,7 @@ impl Overlay {
     }
 
     /// Where a mark stands that is looked at in a run, as (x, y) in the body.
-    pub fn mark_at(&self, two: Two<'_>, side: Side, mark: Selected) -> Option<(f64, f64)> {
+    pub fn mark_at(&self, two: RunPair<'_>, side: Side, mark: Selected) -> Option<(f64, f64)> {
         match mark {
             Selected::Event(id) => self.event_at(side, id),
             Selected::Message(_) => self.layout(side).mark_at(two.of(side).trace(), mark),
@@ -248,11 +249,11 @@ fn union(one: Nodes, other: Nodes) -> Nodes {
 }
 
 /// Lets the ends of each message stand where its events do, and leaves out of the second run what the first has too.
-fn part_arrows(two: Two<'_>, common: &Common, place: usize, unit: f64, weave: &mut Weave) {
+fn part_arrows(two: RunPair<'_>, common: &Common, place: usize, unit: f64, event_layout: &mut EventLayout) {
     let side = [Side::First, Side::Second][place];
     let nodes = two.of(side).trace().nodes();
     let (first, second) = (two.first.trace(), two.second.trace());
-    for arrow in &mut weave.arrows {
+    for arrow in &mut event_layout.arrows {
         let end = |lane: usize, index: u32| {
             let own = index > 0 && !common.has(EventId { node: nodes.at(lane), index });
             lift(if own { side } else { Side::Both }, unit)

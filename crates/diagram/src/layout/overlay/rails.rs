@@ -31,7 +31,7 @@ impl Rails {
             let place = |index| {
                 let places = [first, second]
                     .into_iter()
-                    .filter_map(|layout| layout.weave.event(layout.nodes.index(node)?, index));
+                    .filter_map(|layout| layout.event_layout.event(layout.nodes.index(node)?, index));
                 places.min_by(f64::total_cmp)
             };
             let to = place(count + 1)?;

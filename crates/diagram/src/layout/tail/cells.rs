@@ -30,7 +30,7 @@ const MOST: usize = 48;
 
 /// A piece with its place: from the cell's left edge, and down from its middle.
 #[derive(Clone, Debug)]
-pub(crate) struct Placed {
+pub(crate) struct PlacedPiece {
     pub x: f64,
     pub y: f64,
     pub piece: Piece,
@@ -39,7 +39,7 @@ pub(crate) struct Placed {
 /// The cells of a column, and what stands above them all: indices, or the names of a table's columns.
 #[derive(Debug, Default)]
 pub(crate) struct Grid {
-    pub cells: Vec<Vec<Placed>>,
+    pub cells: Vec<Vec<PlacedPiece>>,
     pub above: Vec<(f64, String)>,
 }
 
@@ -165,15 +165,15 @@ fn slots(cells: &[&Cell], room: f64) -> Map<u64, (f64, f64)> {
     all.into_iter().map(slot).collect()
 }
 
-fn log(cell: &Cell, slots: &Map<u64, (f64, f64)>) -> Vec<Placed> {
+fn log(cell: &Cell, slots: &Map<u64, (f64, f64)>) -> Vec<PlacedPiece> {
     let Order::Log(indices, before) = &cell.order else { return Vec::new() };
     let entry = |(index, piece): (&u64, &Piece)| {
-        Some(Placed { x: slots.get(index)?.0, y: 0.0, piece: piece.clone() })
+        Some(PlacedPiece { x: slots.get(index)?.0, y: 0.0, piece: piece.clone() })
     };
-    let mut placed: Vec<Placed> = indices.iter().zip(&cell.pieces).filter_map(entry).collect();
+    let mut placed: Vec<PlacedPiece> = indices.iter().zip(&cell.pieces).filter_map(entry).collect();
     let hidden = before + (indices.len() - placed.len()) as u64;
     if hidden > 0 {
-        placed.insert(0, Placed { x: 0.0, y: 0.0, piece: Piece::aside(format!("+{hidden}")) });
+        placed.insert(0, PlacedPiece { x: 0.0, y: 0.0, piece: Piece::aside(format!("+{hidden}")) });
     }
     placed
 }
@@ -199,7 +199,7 @@ fn keep<T>(all: &mut Vec<T>, most: usize, has_changed: impl Fn(&T) -> bool) {
     }
 }
 
-fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<Placed> {
+fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<PlacedPiece> {
     let mut rows: Vec<&[Piece]> = cell.pieces.chunks((edges.len() - 1).max(1)).collect();
     let (all, lines, end) = (rows.len(), lines_in(height, LINE.1), edges[edges.len() - 1]);
     // The count stands after the last row, or in a line of its own.
@@ -209,7 +209,7 @@ fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<Placed> {
     let y = |line: f64| (line - last / 2.0) * LINE.1;
     let mut placed = Vec::new();
     for (line, row) in rows.iter().enumerate() {
-        placed.extend(row.iter().zip(edges).map(|(piece, &x)| Placed {
+        placed.extend(row.iter().zip(edges).map(|(piece, &x)| PlacedPiece {
             x,
             y: y(line as f64),
             piece: piece.clone(),
@@ -217,13 +217,13 @@ fn rows(cell: &Cell, edges: &[f64], (room, height): (f64, f64)) -> Vec<Placed> {
     }
     if all > rows.len() {
         let piece = Piece::aside(format!("+{}", all - rows.len()));
-        placed.push(Placed { x: if own_line { 0.0 } else { end - GAP }, y: y(last), piece });
+        placed.push(PlacedPiece { x: if own_line { 0.0 } else { end - GAP }, y: y(last), piece });
     }
     placed
 }
 
 /// Places pieces one after another, in lines. What does not fit is counted.
-pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<Placed> {
+pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<PlacedPiece> {
     let said = cell.pieces.iter().filter(|piece| wide(piece) > 0.0);
     let mut pieces: Vec<Piece> = said.flat_map(|piece| broken(piece, room)).collect();
     let (all, pitch) = (pieces.len(), pitch(&pieces));
@@ -237,7 +237,7 @@ pub(crate) fn flow(cell: &Cell, (room, height): (f64, f64)) -> Vec<Placed> {
             if x > 0.0 && x + wide(piece) > room + 0.01 {
                 (x, line) = (0.0, line + 1);
             }
-            placed.push(Placed { x, y: line as f64 * pitch, piece: piece.clone() });
+            placed.push(PlacedPiece { x, y: line as f64 * pitch, piece: piece.clone() });
             x += wide(piece) + GAP;
         }
         // A figure is read with its words beside it.

@@ -22,7 +22,7 @@ use crate::content::state::cells::{Cell, Order, call, cell};
 use crate::content::state::decisions::decisions;
 use crate::content::state::survey::{Subject, Survey};
 use crate::layout::Layout;
-use crate::layout::tail::cells::{LINE, Placed, height_of, length, needs, wanted};
+use crate::layout::tail::cells::{LINE, PlacedPiece, height_of, length, needs, wanted};
 
 /// A node's pictures after each of its events.
 type PicturesByEvent = Map<(NodeId, u32), Rc<Vec<Picture>>>;
@@ -74,7 +74,7 @@ pub(crate) struct Tail {
 pub(crate) struct Reason {
     /// Its left edge and its middle, in px of the body.
     pub at: (f64, f64),
-    pub placed: Vec<Placed>,
+    pub placed: Vec<PlacedPiece>,
     pub title: String,
 }
 

@@ -45,7 +45,7 @@ impl Layout {
             return Vec::new();
         }
         let in_sight = |&node: &NodeId| {
-            let xs = &self.weave.events[self.nodes.index(node)?];
+            let xs = &self.event_layout.events[self.nodes.index(node)?];
             let known = until.map_or(u32::MAX, |until| session.trace().node_count_until(node, until));
             let [first, last] = [window.0, window.1].map(|edge| xs.partition_point(|&x| x <= edge) as u32);
             // The first event after the window may end a span.
@@ -58,7 +58,7 @@ impl Layout {
         let mut all = Vec::new();
         for (node, events) in lanes {
             let lane = self.nodes.index(node).unwrap_or(0);
-            let known = until.map_or(self.weave.end, |until| self.frontier(lane, until));
+            let known = until.map_or(self.event_layout.end, |until| self.frontier(lane, until));
             let mut spans = self.spans_of(session, node, events);
             for place in 0..spans.len() {
                 let next = spans[place + 1..].iter().find(|next| next.level == spans[place].level);
@@ -66,7 +66,7 @@ impl Layout {
                 let span = &mut spans[place];
                 span.to = span
                     .end
-                    .and_then(|end| self.weave.event(lane, end))
+                    .and_then(|end| self.event_layout.event(lane, end))
                     .unwrap_or(known)
                     .max(span.from + 2.0);
                 self.label(session, span, (window.0, limit));
@@ -97,7 +97,7 @@ impl Layout {
                 let first =
                     earlier.take_while(|&index| self.lasting(session, node, index).contains(picture)).last();
                 let begin = EventId { node, index: first.unwrap_or(index) };
-                let from = self.weave.event(lane, begin.index).unwrap_or(0.0);
+                let from = self.event_layout.event(lane, begin.index).unwrap_or(0.0);
                 // Beside the lane, so that its events stay in sight.
                 let middle = across - self.view.text_px * (1.05 + 1.5 * level as f64);
                 let picture = picture.clone();

@@ -11,7 +11,7 @@ use lightcone_sim::session::Session;
 use lightcone_sim::trace::FateKind;
 
 use crate::base::palette::hue;
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Layer, Target};
 use crate::base::text::{shorten, wrap};
 use crate::base::view::{Flow, Frame, Labels, Selected, View};
@@ -21,7 +21,7 @@ use crate::content::table::title;
 use crate::layout::cluster::cuts;
 use crate::layout::cluster::cuts::{Cut, Form, cuts, meets};
 use crate::layout::cluster::places::Places;
-use crate::layout::labels::{Area, Ground, Line};
+use crate::layout::labels::{Area, Line, Occupancy};
 use crate::layout::lanes;
 use crate::layout::shaft::Shaft;
 use crate::shapes::arrows::head;
@@ -62,8 +62,8 @@ pub fn cluster(session: &dyn Session, view: &View, frame: &Frame, room: (f64, f6
             flight.part = flight.part.min(meets(&cuts, from, to));
         }
     }
-    let ground = Ground::new((2.0, 2.0, room.0 - 2.0, room.1 - 2.0));
-    let mut painter = Painter { session, view, frame, room, places, ground, layers: Vec::new() };
+    let occupancy = Occupancy::new((2.0, 2.0, room.0 - 2.0, room.1 - 2.0));
+    let mut painter = Painter { session, view, frame, room, places, occupancy, layers: Vec::new() };
     painter.layer("cuts", |painter, pen| painter.cuts(pen, &cuts));
     painter.layer("flights", |painter, pen| painter.flights(pen, &flights));
     painter.layer("nodes", |painter, pen| painter.nodes(pen));
@@ -79,7 +79,7 @@ pub(crate) struct Painter<'a> {
     frame: &'a Frame,
     room: (f64, f64),
     places: Places,
-    ground: Ground,
+    occupancy: Occupancy,
     layers: Vec<Layer>,
 }
 
@@ -258,7 +258,7 @@ impl Painter<'_> {
             flights.iter().filter_map(|flight| Some((flight, self.track(flight)?))).collect();
         for (_, track) in &tracks {
             let head = track.head(text);
-            self.ground.take(Area::upright(head.along, head.across, text * 0.65, text * 0.65));
+            self.occupancy.take(Area::upright(head.along, head.across, text * 0.65, text * 0.65));
             self.cross(track.shaft.from, track.here);
         }
         for [from, to] in cuts::pieces(cuts) {
@@ -279,7 +279,7 @@ impl Painter<'_> {
                 if content.routine != routine {
                     continue;
                 }
-                if let Some(words) = self.ground.place(beside(track, label, text), 2) {
+                if let Some(words) = self.occupancy.place(beside(track, label, text), 2) {
                     let client = flight.id.node.is_client() || flight.to.is_client();
                     let class = if client { "label client" } else { "label" };
                     pen.words(format!("{}l", flight.id), class, &words)
@@ -292,7 +292,7 @@ impl Painter<'_> {
 
     /// A line that words had better not stand on.
     fn cross(&mut self, from: Place, to: Place) {
-        self.ground.cross(Line { from: (from.along, from.across), to: (to.along, to.across) });
+        self.occupancy.cross(Line { from: (from.along, from.across), to: (to.along, to.across) });
     }
 
     fn names_of_cuts(&mut self, pen: &mut Pen, cuts: &[Cut]) {
@@ -305,8 +305,8 @@ impl Painter<'_> {
             .flat_map(|cut| wrap(&cut.name, text, room).into_iter().map(move |line| (cut, line)));
         for (place, (cut, content)) in lines.enumerate() {
             let y = text * (1.7 + 1.35 * place as f64);
-            let words = Words { x: text * 0.9, y, ..Words::unplaced(content, text, true) };
-            self.ground.take(Area::of(&words));
+            let words = PlacedText { x: text * 0.9, y, ..PlacedText::unplaced(content, text, true) };
+            self.occupancy.take(Area::of(&words));
             pen.words(format!("cut-{place}"), "cut-name", &words).target(Target::Entry(cut.entry));
         }
     }
@@ -318,8 +318,8 @@ impl Painter<'_> {
         let caption = title(self.session, last);
         let Some(caption) = shorten(&caption, text, self.room.0 - text * 2.0) else { return };
         let (x, y) = (self.room.0 / 2.0, self.room.1 - text * 0.9);
-        let words = Words { x, y, anchor: Anchor::Middle, ..Words::unplaced(caption, text, false) };
-        self.ground.take(Area::of(&words));
+        let words = PlacedText { x, y, anchor: Anchor::Middle, ..PlacedText::unplaced(caption, text, false) };
+        self.occupancy.take(Area::of(&words));
         pen.words("happened", "happened", &words).target(Target::Event(last));
     }
 
@@ -368,13 +368,13 @@ impl Track {
 }
 
 /// Places for what a message says: first to the sides of a steep way, above and below a flat one.
-fn beside(track: &Track, content: String, text: f64) -> Vec<Words> {
+fn beside(track: &Track, content: String, text: f64) -> Vec<PlacedText> {
     let Place { along: x, across: y } = track.head(text);
     let Shaft { from, to } = track.shaft;
     let is_steep = (to.across - from.across).abs() > (to.along - from.along).abs() * 0.8;
     let put = |right: f64, down: f64, anchor: Anchor| {
         let (x, y) = (x + text * right, y + text * (down + 0.36));
-        Words { x, y, anchor, ..Words::unplaced(content.clone(), text, false) }
+        PlacedText { x, y, anchor, ..PlacedText::unplaced(content.clone(), text, false) }
     };
     let sides = [put(1.0, 0.0, Anchor::Start), put(-1.0, 0.0, Anchor::End)];
     let ends = [put(0.0, -1.35, Anchor::Middle), put(0.0, 1.35, Anchor::Middle)];

@@ -6,7 +6,7 @@ use lightcone_sim::protocol::{Status, Weight};
 use lightcone_sim::session::Session;
 
 use crate::base::palette::hue;
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Shape, Target};
 use crate::base::text::{BOLD, bold_width, shorten, width};
 use crate::base::view::Selected;
@@ -29,7 +29,7 @@ struct Summary {
 
 /// What there is room for in a server.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Room {
+enum DetailLevel {
     /// Its name.
     Name,
     /// Its name, and its role and epoch in one line.
@@ -71,7 +71,7 @@ impl Painter<'_> {
     fn node(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary, last: Option<EventId>) {
         let half =
             if node.is_client() { self.places.client } else { (self.places.radius, self.places.radius) };
-        self.ground.take(Area::upright(place.along, place.across, half.0 + 2.0, half.1 + 2.0));
+        self.occupancy.take(Area::upright(place.along, place.across, half.0 + 2.0, half.1 + 2.0));
         let mut ring = |class: &str, more: f64| {
             self.outline(pen, (node, place), format!("{node}-{class}"), class.to_owned(), more)
                 .target(Target::Lane(node));
@@ -144,12 +144,13 @@ impl Painter<'_> {
             let whole = contents.iter().find(fits).map(|content| (*content).to_owned());
             let Some(content) = whole.or_else(|| shorten(contents.last()?, size, room)) else { return };
             let (x, y) = (place.along, place.across + down + size * 0.36);
-            let words = Words { x, y, anchor: Anchor::Middle, ..Words::unplaced(content, size, false) };
+            let words =
+                PlacedText { x, y, anchor: Anchor::Middle, ..PlacedText::unplaced(content, size, false) };
             let epoch = if class == "node-name" { None } else { epoch };
             pen.words(format!("{node}-{key}"), class, &words).hue(epoch).target(Target::Lane(node));
         };
         let size = self.room();
-        if node.is_client() || size == Room::Name {
+        if node.is_client() || size == DetailLevel::Name {
             return put(
                 "name",
                 "node-name",
@@ -158,12 +159,12 @@ impl Painter<'_> {
                 text * if node.is_client() { 1.1 } else { 1.25 },
             );
         }
-        let up = if size == Room::All { (-1.05, 1.4) } else { (-0.75, 1.25) };
+        let up = if size == DetailLevel::All { (-1.05, 1.4) } else { (-0.75, 1.25) };
         put("name", "node-name", &[&summary.name, &summary.name.replace(' ', "")], text * up.0, text * up.1);
         if let Some(status) = summary.status {
             let short = abbreviation(status.role);
             let epoch = status.epoch.map(|epoch| self.session.epoch_name(epoch)).unwrap_or_default();
-            if size == Room::All {
+            if size == DetailLevel::All {
                 put("role", "node-role", &[status.role, &short], text * 0.4, text);
                 put("epoch", "node-epoch", &[&epoch], text * 1.7, text * 1.05);
             } else {
@@ -191,11 +192,11 @@ impl Painter<'_> {
     }
 
     /// How much there is room for in a server.
-    fn room(&self) -> Room {
+    fn room(&self) -> DetailLevel {
         match self.places.radius / self.view.text_px {
-            size if size >= 2.7 => Room::All,
-            size if size >= 1.8 => Room::Role,
-            _ => Room::Name,
+            size if size >= 2.7 => DetailLevel::All,
+            size if size >= 1.8 => DetailLevel::Role,
+            _ => DetailLevel::Name,
         }
     }
 
@@ -203,7 +204,7 @@ impl Painter<'_> {
     fn below(&mut self, pen: &mut Pen, node: NodeId, place: Place, summary: &Summary) {
         let text = self.view.text_px;
         let half = if node.is_client() { self.places.client.1 } else { self.places.radius };
-        let role = summary.status.filter(|_| !node.is_client() && self.room() == Room::Name);
+        let role = summary.status.filter(|_| !node.is_client() && self.room() == DetailLevel::Name);
         let role = role.map(|status| self.session.role_words(status)).unwrap_or_default();
         let lines = [
             ("node-role", role.as_str()),
@@ -217,9 +218,13 @@ impl Painter<'_> {
             let bare = content.trim_start_matches("clock ");
             let content = if bold_width(content, text) > self.places.radius * 3.4 { bare } else { content };
             let content = shorten(content, text, text * 12.0).unwrap_or_default();
-            let words =
-                Words { x: place.along, y, anchor: Anchor::Middle, ..Words::unplaced(content, text, true) };
-            self.ground.take(Area::of(&words));
+            let words = PlacedText {
+                x: place.along,
+                y,
+                anchor: Anchor::Middle,
+                ..PlacedText::unplaced(content, text, true)
+            };
+            self.occupancy.take(Area::of(&words));
             let epoch = summary.status.and_then(|status| status.epoch).filter(|_| class == "node-role");
             pen.words(format!("{node}-below-{line}"), class, &words)
                 .hue(epoch.map(hue))

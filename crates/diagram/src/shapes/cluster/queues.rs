@@ -3,7 +3,7 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::numbers::Reading;
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, grouped};
 use crate::content::names::name_of;
@@ -37,9 +37,10 @@ impl Painter<'_> {
         let wide = PLACES as f64 * PLACE + WORKERS as f64 * WORKER + 0.3;
         for (node, place) in self.places.nodes.clone() {
             let Some(queue) = (!self.places.are_dots).then(|| self.queue(node)).flatten() else { continue };
-            let found = [2.4, 1.1].into_iter().find_map(|high| self.ground_for((node, place), (wide, high)));
+            let found =
+                [2.4, 1.1].into_iter().find_map(|high| self.occupancy_for((node, place), (wide, high)));
             let Some(area) = found else { continue };
-            self.ground.take(area);
+            self.occupancy.take(area);
             self.tie(pen, (node, place), area, "queue-tie");
             self.boxes(pen, node, area, queue);
             if area.half.1 > text {
@@ -47,7 +48,7 @@ impl Painter<'_> {
                 let fits = bold_width(&whole, text) <= wide * text;
                 let content = if fits { whole } else { format!("{} wait", grouped(queue.0)) };
                 let (x, y) = (area.x - area.half.0, area.y + text);
-                let words = Words { x, y, ..Words::unplaced(content, text, true) };
+                let words = PlacedText { x, y, ..PlacedText::unplaced(content, text, true) };
                 pen.words(format!("{node}-queue-text"), "state-text", &words).target(Target::Lane(node));
             }
         }

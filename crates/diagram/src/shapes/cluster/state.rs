@@ -12,7 +12,7 @@ use crate::base::view::View;
 use crate::content::state::cells::{Cell, call, cell};
 use crate::content::state::chosen;
 use crate::layout::labels::Area;
-use crate::layout::tail::cells::{GAP, LINE, Placed, arrange};
+use crate::layout::tail::cells::{GAP, LINE, PlacedPiece, arrange};
 use crate::shapes::cluster::Painter;
 use crate::shapes::pen::Pen;
 use crate::shapes::state::signs::{Signs, extent};
@@ -26,7 +26,7 @@ const FORMS: [(f64, bool, usize); 4] =
 struct Line<'a> {
     name: &'a str,
     title: &'a str,
-    placed: Vec<Placed>,
+    placed: Vec<PlacedPiece>,
     at: (f64, f64),
 }
 
@@ -62,10 +62,10 @@ impl Painter<'_> {
             }
             let found = FORMS.iter().filter(|_| !cells.is_empty()).find_map(|&form| {
                 let (lines, size) = block(&cells, form);
-                Some((lines, self.ground_for((node, place), size)?))
+                Some((lines, self.occupancy_for((node, place), size)?))
             });
             let Some((lines, area)) = found else { continue };
-            self.ground.take(area);
+            self.occupancy.take(area);
             self.tie(pen, (node, place), area, "tie");
             let mut signs = Signs::new((area.x - area.half.0, area.y - area.half.1), self.view.text_px);
             signs.begin(format!("{node}-state"));
@@ -99,7 +99,7 @@ impl Painter<'_> {
     }
 
     /// Free ground of this size at a node: outside the ring if it can be.
-    pub(super) fn ground_for(
+    pub(super) fn occupancy_for(
         &self,
         (node, place): (NodeId, Place),
         (wide, high): (f64, f64),
@@ -124,7 +124,7 @@ impl Painter<'_> {
             let x = (place.along + dx).min(self.room.0 - half.0 - 4.0).max(half.0 + 4.0);
             Area::upright(x, place.across + dy, half.0, half.1)
         };
-        around.into_iter().map(area).find(|area| self.ground.crossings(area).is_some())
+        around.into_iter().map(area).find(|area| self.occupancy.crossings(area).is_some())
     }
 }
 

@@ -9,14 +9,14 @@ use crate::base::place::{Place, at, px};
 use crate::base::scene::{Geometry, Layer, Scene, Shape, Target};
 use crate::base::text::grouped;
 use crate::base::view::{Flow, Frame, Selected};
-use crate::content::two::{Side, Two};
+use crate::content::two::{RunPair, Side};
 use crate::layout::bands::Band;
 use crate::layout::captions::captions_of_two;
+use crate::layout::event_layout::{Arrow, Chunk, events_in};
 use crate::layout::overlay::{Overlay, first_of, lift};
 use crate::layout::pulses::pulses_in;
 use crate::layout::shaft::Shaft;
-use crate::layout::weave::{Arrow, Chunk, events_in};
-use crate::shapes::annotations::{Depth, Present};
+use crate::shapes::annotations::{Depth, PresentLine};
 use crate::shapes::describe::name_of_scale;
 use crate::shapes::marks::{CROWDED, event_mark, pulse_mark};
 use crate::shapes::moment::Moment;
@@ -58,7 +58,7 @@ enum Part {
 
 impl Overlay {
     /// What is visible of both runs at a moment. `frame.selected` is what is selected in the run of this side.
-    pub fn scene(&self, two: Two<'_>, frame: &Frame, side: Side) -> Scene {
+    pub fn scene(&self, two: RunPair<'_>, frame: &Frame, side: Side) -> Scene {
         let moment = |session| Moment {
             focus: None,
             session,
@@ -67,7 +67,7 @@ impl Overlay {
             hides_future: self.first.view.hide_future,
             related: None,
         };
-        let window = frame.window.unwrap_or((0.0, self.first.weave.length));
+        let window = frame.window.unwrap_or((0.0, self.first.event_layout.length));
         let moments = [moment(two.first), moment(two.second)];
         let context = Context { overlay: self, two, moments: &moments, frame, window };
         let mut stack = Stack { overlay: self, now: frame.now, names: two.names, layers: Vec::new() };
@@ -78,7 +78,8 @@ impl Overlay {
         pen.flow = Flow::LeftToRight;
         heads::draw(&mut pen, two, [&self.first, &self.second], frame.now);
         let heads = vec![Layer { name: "heads", chunk: 0, shapes: Rc::new(pen.shapes) }];
-        let (width, height) = self.first.view.flow.xy(at(self.first.weave.length, self.first.lanes.size));
+        let (width, height) =
+            self.first.view.flow.xy(at(self.first.event_layout.length, self.first.lanes.size));
         Scene {
             width: width.ceil(),
             height: height.ceil(),
@@ -97,7 +98,7 @@ impl Overlay {
     }
 
     /// The picture in sentences.
-    fn desc(&self, two: Two<'_>, now: Key) -> String {
+    fn desc(&self, two: RunPair<'_>, now: Key) -> String {
         let [first, second] = two.names;
         let (one, other) = self.common.only_until(two.first.trace(), two.second.trace(), now);
         let both = two.first.trace().count_until(now).saturating_sub(one);
@@ -120,7 +121,7 @@ impl Overlay {
 /// The inputs for drawing one frame.
 struct Context<'a> {
     overlay: &'a Overlay,
-    two: Two<'a>,
+    two: RunPair<'a>,
     moments: &'a [Moment<'a>; 2],
     frame: &'a Frame,
     window: (f64, f64),
@@ -131,14 +132,16 @@ impl Context<'_> {
         let overlay = self.overlay;
         let (layout, moment) = (&*overlay.first, &self.moments[0]);
         let hides = moment.hides_future;
-        let known = if hides { layout.weave.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
+        let known =
+            if hides { layout.event_layout.axis.x_of(self.frame.now.instant()) } else { f64::INFINITY };
         let chunks = layout.chunks_in(self.window);
-        let presents = [Present::new(layout, moment), Present::new(&overlay.second, &self.moments[1])];
+        let presents =
+            [PresentLine::new(layout, moment), PresentLine::new(&overlay.second, &self.moments[1])];
         for chunk in chunks.clone() {
             stack.layer("axis", chunk, hides, &|pen| axis::numbers(pen, layout, (chunk, known)));
             stack.sides(Part::Bands, chunk, hides, &|pen, side| {
                 let (own, moment) = (self.own_bands(side), self.moment(side));
-                bands::draw(pen, moment, own, &overlay.layout(side).weave, chunk);
+                bands::draw(pen, moment, own, &overlay.layout(side).event_layout, chunk);
             });
             stack.sides(Part::Lanes, chunk, hides, &|pen, side| {
                 lanes::draw(pen, (overlay.layout(side), self.moment(side)), &overlay.rails, side, chunk);
@@ -177,7 +180,7 @@ impl Context<'_> {
         let overlay = self.overlay;
         let layout = &*overlay.first;
         let hides = self.moments[0].hides_future;
-        let now = layout.weave.axis.x_of(self.frame.now.instant());
+        let now = layout.event_layout.axis.x_of(self.frame.now.instant());
         let viewport = ops::Viewport { known, now, text: layout.view.text_px };
         stack.layer("breaks", chunk, hides, &|pen| axis::breaks(pen, layout, (chunk, known)));
         // Open or closed, a bar depends on the playhead.
@@ -205,7 +208,7 @@ impl Context<'_> {
     }
 
     fn chunks_of_arrows(&self) -> impl Iterator<Item = usize> + use<> {
-        let (one, other) = (&self.overlay.first.weave, &self.overlay.second.weave);
+        let (one, other) = (&self.overlay.first.event_layout, &self.overlay.second.event_layout);
         let mut chunks: Vec<usize> =
             one.chunks_within(self.window).chain(other.chunks_within(self.window)).collect();
         chunks.sort();
@@ -216,7 +219,7 @@ impl Context<'_> {
     fn is_split(&self, chunk: usize) -> bool {
         let now = self.frame.now.instant();
         [&self.overlay.first, &self.overlay.second].into_iter().any(|layout| {
-            let times = layout.weave.chunks.get(chunk).and_then(|chunk| chunk.times);
+            let times = layout.event_layout.chunks.get(chunk).and_then(|chunk| chunk.times);
             times.is_some_and(|(first, last)| first <= now && now <= last)
         })
     }
@@ -224,7 +227,7 @@ impl Context<'_> {
     /// The messages of one side that set out in a chunk.
     fn own_arrows(&self, side: Side, chunk: usize) -> Option<Chunk> {
         let layout = self.overlay.layout(side);
-        let all = layout.weave.chunks.get(chunk)?;
+        let all = layout.event_layout.chunks.get(chunk)?;
         let is_own = |arrow: &Arrow| match side {
             Side::Second => true,
             side => self.overlay.side_of_message(self.two, Side::First, arrow.id) == side,
@@ -233,9 +236,9 @@ impl Context<'_> {
             .arrows
             .iter()
             .copied()
-            .filter(|&place| is_own(&layout.weave.arrows[place as usize]))
+            .filter(|&place| is_own(&layout.event_layout.arrows[place as usize]))
             .collect();
-        let drawn = own.iter().filter(|&&place| !layout.weave.arrows[place as usize].folded).count();
+        let drawn = own.iter().filter(|&&place| !layout.event_layout.arrows[place as usize].folded).count();
         Some(Chunk { arrows: own, drawn, ..all.clone() })
     }
 
@@ -243,7 +246,7 @@ impl Context<'_> {
         let (layout, moment) = (self.overlay.layout(side), self.moment(side));
         if let Some(own) = self.own_arrows(side, chunk) {
             let unit = layout.view.text_px / 12.0;
-            arrows::chunk(pen, moment, &layout.lanes, &layout.weave, &own, unit);
+            arrows::chunk(pen, moment, &layout.lanes, &layout.event_layout, &own, unit);
         }
     }
 
@@ -251,9 +254,9 @@ impl Context<'_> {
         let (layout, moment) = (self.overlay.layout(side), self.moment(side));
         let unit = layout.view.text_px / 12.0;
         for own in chunks.iter().filter_map(|&chunk| self.own_arrows(side, chunk)) {
-            let arrows = own.arrows.iter().map(|&place| &layout.weave.arrows[place as usize]);
+            let arrows = own.arrows.iter().map(|&place| &layout.event_layout.arrows[place as usize]);
             for arrow in arrows.filter(|arrow| moment.is_under_way(arrow)) {
-                arrows::under_way(pen, moment, &layout.lanes, &layout.weave, arrow, unit);
+                arrows::under_way(pen, moment, &layout.lanes, &layout.event_layout, arrow, unit);
             }
         }
     }
@@ -261,17 +264,17 @@ impl Context<'_> {
     fn marks(&self, pen: &mut Pen, side: Side, chunk: usize) {
         let (layout, moment) = (self.overlay.layout(side), self.moment(side));
         let unit = layout.view.text_px / 12.0;
-        let is_dense = layout.weave.chunks.get(chunk).is_some_and(Chunk::is_dense);
+        let is_dense = layout.event_layout.chunks.get(chunk).is_some_and(Chunk::is_dense);
         for (lane, (node, line)) in moment.trace.lanes().enumerate() {
             let Some(across) = layout.lanes.across_at(lane) else { continue };
             let place = |x: f64| at(x, across + lift(side, unit));
-            let events = events_in(&layout.weave, lane, chunk);
+            let events = events_in(&layout.event_layout, lane, chunk);
             let crowded = events.end().saturating_sub(*events.start()) > CROWDED;
             let mut last = f64::NEG_INFINITY;
             for index in events {
                 let id = EventId { node, index };
                 let (Some(x), Some(event)) =
-                    (layout.weave.event(lane, index), line.events.get(index as usize - 1))
+                    (layout.event_layout.event(lane, index), line.events.get(index as usize - 1))
                 else {
                     continue;
                 };
@@ -286,7 +289,7 @@ impl Context<'_> {
             }
             for pulse in pulses_in(&layout.pulses, chunk).iter().filter(|pulse| pulse.lane == lane) {
                 let is_own = self.overlay.common.has(first_of(pulse)) == (side == Side::Both);
-                let known = layout.weave.axis.x_of(moment.now.instant());
+                let known = layout.event_layout.axis.x_of(moment.now.instant());
                 let is_known = !moment.hides_future || pulse.x <= known;
                 if is_own && !is_dense && moment.shows(pulse.stretch.from) && is_known {
                     pulse_mark(pen, moment, pulse, at(pulse.x, across + pulse.lift), unit);
@@ -296,7 +299,7 @@ impl Context<'_> {
     }
 
     /// Rings, flags and words of one side.
-    fn labels(&self, pen: &mut Pen, side: Side, presents: &[Present<'_>; 2], chunk: usize, depth: Depth) {
+    fn labels(&self, pen: &mut Pen, side: Side, presents: &[PresentLine<'_>; 2], chunk: usize, depth: Depth) {
         self.place_words(chunk);
         let present = &presents[usize::from(side == Side::Second)];
         if depth == Depth::Above && !present.touches(chunk) {
@@ -394,7 +397,7 @@ impl Context<'_> {
                 }
             }
             Some(Selected::Message(id)) => {
-                let arrow = layout.weave.arrow(moment.trace, id);
+                let arrow = layout.event_layout.arrow(moment.trace, id);
                 let shaft = arrow.and_then(|arrow| Some((arrow, Shaft::of(arrow, &layout.lanes)?)));
                 let Some((arrow, shaft)) = shaft.filter(|(arrow, _)| moment.shows(arrow.over)) else {
                     return;
@@ -402,7 +405,7 @@ impl Context<'_> {
                 let end = shaft.after(if arrow.held { 0.3 } else { arrow.part });
                 pen.line("selected", "selected-line", shaft.from, end).target(Target::Message(id));
                 if !moment.is_under_way(arrow) {
-                    let known = arrows::as_far_as_known(moment, &layout.weave, *arrow);
+                    let known = arrows::as_far_as_known(moment, &layout.event_layout, *arrow);
                     arrows::whole(pen, moment, &layout.lanes, &known, arrows::Style { more: "", unit });
                 }
             }

@@ -3,13 +3,13 @@
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{abbreviate, shorten, width};
 use crate::base::view::Flow;
 use crate::content::names::name_of;
 use crate::content::status::condition;
-use crate::content::two::{Side, Two};
+use crate::content::two::{RunPair, Side};
 use crate::layout::Layout;
 use crate::shapes::pen::Pen;
 
@@ -17,7 +17,7 @@ use crate::shapes::pen::Pen;
 pub(super) const SIGNS: [&str; 2] = ["▲ ", "▽ "];
 
 /// What a node is in a run now.
-fn state(two: Two<'_>, side: Side, node: NodeId, now: Key) -> String {
+fn state(two: RunPair<'_>, side: Side, node: NodeId, now: Key) -> String {
     let session = two.of(side);
     let trace = session.trace();
     if trace.lane(node).is_none() {
@@ -30,7 +30,7 @@ fn state(two: Two<'_>, side: Side, node: NodeId, now: Key) -> String {
 }
 
 /// Draws all heads.
-pub(super) fn draw(pen: &mut Pen, two: Two<'_>, layouts: [&Layout; 2], now: Key) {
+pub(super) fn draw(pen: &mut Pen, two: RunPair<'_>, layouts: [&Layout; 2], now: Key) {
     let layout = layouts[0];
     let more = layouts[1].lanes.shown().iter().filter(|&&node| layout.lanes.across(node).is_none());
     for &node in layout.lanes.shown().iter().chain(more) {
@@ -64,7 +64,7 @@ pub(super) fn draw(pen: &mut Pen, two: Two<'_>, layouts: [&Layout; 2], now: Key)
 }
 
 /// A line of a head, if there is room for it.
-fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &str) -> Option<Words> {
+fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &str) -> Option<PlacedText> {
     let text = layout.view.text_px;
     let size = if class.starts_with("head-name") { text * 1.25 } else { text };
     let (x, y, room, anchor) = match layout.view.flow {
@@ -86,5 +86,5 @@ fn words(layout: &Layout, across: f64, (place, class): (usize, &str), content: &
         .or_else(|| abbreviate(content, size, room))
         .or_else(|| shorten(content, size, room))?;
     let fits = layout.view.flow == Flow::TopToBottom || layout.lanes.gap > text * 1.2 * (place + 1) as f64;
-    fits.then_some(Words { x, y, anchor, rotate: 0.0, size, bold: false, content })
+    fits.then_some(PlacedText { x, y, anchor, rotate: 0.0, size, bold: false, content })
 }

@@ -21,7 +21,7 @@ pub(super) fn draw(
     chunk: usize,
 ) {
     let unit = layout.view.text_px / 12.0;
-    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(layout.weave.end));
+    let (from, to) = (chunk as f64 * CHUNK, ((chunk + 1) as f64 * CHUNK).min(layout.event_layout.end));
     for &node in layout.lanes.shown() {
         let (Some(lane), Some(middle)) = (layout.nodes.index(node), layout.lanes.across(node)) else {
             continue;
@@ -30,7 +30,7 @@ pub(super) fn draw(
         let Some(line) = moment.trace.lane(node) else { continue };
         let fork = rails.fork(node);
         let known = match moment.hides_future {
-            true => layout.weave.axis.x_on(lane, moment.now.instant()),
+            true => layout.event_layout.axis.x_on(lane, moment.now.instant()),
             false => f64::INFINITY,
         };
         let (own_from, own_to) = match (side, fork) {
@@ -46,10 +46,9 @@ pub(super) fn draw(
             |class: &str| if node.is_client() { format!("{class} client") } else { class.to_owned() };
         if let Some(fork) = fork.filter(|fork| side != Side::Both && fork.to >= from && fork.to < to) {
             // It keeps the look of what comes.
-            let status = line
-                .statuses
-                .iter()
-                .rposition(|&(index, _)| layout.weave.event(lane, index).is_some_and(|x| x <= fork.from));
+            let status = line.statuses.iter().rposition(|&(index, _)| {
+                layout.event_layout.event(lane, index).is_some_and(|x| x <= fork.from)
+            });
             if let Some(status) = status {
                 let class = class_of(look(line, status).0);
                 pen.line(format!("{node}-fork"), class, at(fork.from, middle), at(fork.to, across))
@@ -59,16 +58,20 @@ pub(super) fn draw(
         if a >= b {
             continue;
         }
-        for (place, span) in spans(line, &layout.weave, lane, (a, b)).into_iter().enumerate() {
+        for (place, span) in spans(line, &layout.event_layout, lane, (a, b)).into_iter().enumerate() {
             let (class, _) = look(line, span.status);
             pen.line(format!("{node}-{place}"), class_of(class), at(span.from, across), at(span.to, across))
                 .target(Target::Lane(node))
                 .title(status_text(moment.session, &node.to_string(), line, span.status));
         }
-        for still in layout.stills.iter().filter(|still| still.lane == lane && moment.shows(still.since)) {
-            let (a, b) = (still.from.max(a), still.to.min(b));
+        for lane_span in layout
+            .lane_spans
+            .iter()
+            .filter(|lane_span| lane_span.lane == lane && moment.shows(lane_span.since))
+        {
+            let (a, b) = (lane_span.from.max(a), lane_span.to.min(b));
             if a < b {
-                mark(pen, (node, still), (a, b), across, unit);
+                mark(pen, (node, lane_span), (a, b), across, unit);
             }
         }
     }

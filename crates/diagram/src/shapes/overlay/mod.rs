@@ -5,8 +5,11 @@ mod draw;
 mod heads;
 mod lanes;
 
-pub use crate::content::two::{Side, Two};
+pub use crate::content::two::{RunPair, Side};
 pub use crate::layout::overlay::Overlay;
+
+#[doc(hidden)]
+pub use self::RunPair as Two;
 
 /// What an overlay looks like beyond the rules of every diagram: a stylesheet for both themes.
 pub const CSS: &str = include_str!("overlay.css");

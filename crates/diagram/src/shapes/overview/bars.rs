@@ -5,7 +5,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Instant, Lane};
 
 use crate::base::palette::{host_hue, hue};
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::Anchor;
 use crate::base::text::{grouped, width};
 use crate::base::view::Flow;
@@ -195,7 +195,8 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
         return;
     }
     let text = layout.view.text_px;
-    let numbers = layout.numbers.within(&layout.weave.axis, viewport.window.0 - 1.0, viewport.window.1 + 1.0);
+    let numbers =
+        layout.numbers.within(&layout.event_layout.axis, viewport.window.0 - 1.0, viewport.window.1 + 1.0);
     for pair in numbers.windows(2) {
         let (from, to) = (pair[0].0, pair[1].0.min(viewport.known));
         if from >= to {
@@ -212,7 +213,7 @@ pub(super) fn sums(pen: &mut Pen, viewport: &Viewport<'_>) {
         if count == 0 || width(&content, text) > to - from - text {
             continue;
         }
-        let words = Words {
+        let words = PlacedText {
             x: (from + to) / 2.0,
             y: layout.axis_across() + text * 3.0,
             anchor: Anchor::Middle,
@@ -231,7 +232,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
     if layout.view.flow == Flow::TopToBottom {
         return;
     }
-    let words = Words {
+    let words = PlacedText {
         x: text * 0.9,
         y: text * 2.0,
         anchor: Anchor::Start,
@@ -242,7 +243,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
     };
     let words = match words.width() < layout.gutter - text * 0.5 {
         true => words,
-        false => Words { content: "events".to_owned(), ..words },
+        false => PlacedText { content: "events".to_owned(), ..words },
     };
     pen.words("what", "axis-number", &words)
         .title("Zoomed out: bars count events. Zoom in or double-click to see each event.");
@@ -256,7 +257,7 @@ pub(super) fn legend(pen: &mut Pen, layout: &Layout, scale: Scale) {
             at(x + text * 0.35, y + text * 0.1),
             0.0,
         );
-        let words = Words {
+        let words = PlacedText {
             x: x + text * 0.8,
             y,
             anchor: Anchor::Start,

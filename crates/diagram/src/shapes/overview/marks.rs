@@ -6,7 +6,7 @@ use lightcone_sim::sorted::Map;
 use lightcone_sim::trace::{EventKind, Lane};
 
 use crate::base::palette::{host_hue, hue};
-use crate::base::place::{Place, Words, at};
+use crate::base::place::{Place, PlacedText, at};
 use crate::base::scene::{Anchor, Target};
 use crate::base::text::{bold_width, grouped};
 use crate::base::view::{Flow, Selected};
@@ -57,7 +57,7 @@ fn changes(line: &Lane, viewport: &Viewport<'_>) -> Vec<(usize, f64, f64)> {
             .statuses
             .get(status)
             .and_then(|&(index, _)| line.events.get((index as usize).checked_sub(1)?));
-        event.map_or(viewport.layout.weave.end, |event| viewport.x(event.key.instant()))
+        event.map_or(viewport.layout.event_layout.end, |event| viewport.x(event.key.instant()))
     };
     // Before it starts for the first time a node is not there.
     let Some(start) = line.statuses.iter().position(|(_, status)| status.is_some()) else {
@@ -139,7 +139,8 @@ pub(super) fn leaders(pen: &mut Pen, viewport: &Viewport<'_>) {
                 Flow::LeftToRight => (from + 2.0, across + text * 1.25),
                 Flow::TopToBottom => (across + 6.0, from + text),
             };
-            let words = Words { x, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: true, content };
+            let words =
+                PlacedText { x, y, anchor: Anchor::Start, rotate: 0.0, size: text, bold: true, content };
             pen.words(format!("{node} {place}"), "role-word", &words).hue(status.epoch.map(hue));
         }
     }
@@ -203,7 +204,7 @@ pub(super) fn violations(pen: &mut Pen, viewport: &Viewport<'_>) {
             .title(violation.text.clone());
         let content = if count > 1 { format!("{}×", grouped(count)) } else { violation.monitor.to_owned() };
         let (x, y) = viewport.layout.view.flow.xy(at(x, across));
-        let words = Words {
+        let words = PlacedText {
             x: x + text,
             y: y - text * 0.6,
             anchor: Anchor::Start,

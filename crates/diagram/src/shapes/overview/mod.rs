@@ -43,7 +43,7 @@ pub struct Overview {
 impl Overview {
     /// The same as one scene, for a file.
     pub fn scene(self, layout: &Layout, session: &dyn Session) -> Scene {
-        let (width, height) = layout.view.flow.xy(at(layout.weave.length, layout.lanes.size));
+        let (width, height) = layout.view.flow.xy(at(layout.event_layout.length, layout.lanes.size));
         Scene {
             width: width.ceil(),
             height: height.ceil(),
@@ -68,14 +68,14 @@ pub fn overview(layout: &Layout, session: &dyn Session, frame: &Frame) -> Overvi
         hides_future: layout.view.hide_future,
         related: related.as_deref(),
     };
-    let window = frame.window.unwrap_or((0.0, layout.weave.length));
+    let window = frame.window.unwrap_or((0.0, layout.event_layout.length));
     let viewport = Viewport::new(layout, &moment, window);
     let counted = counted(&viewport);
     let layer = |name: &'static str, draw: &dyn Fn(&mut Pen)| layer_of(layout, name, draw);
     let marks = vec![
         layer("glow", &|pen| {
             if let Some(cone) = &frame.glow {
-                cones::glow(pen, moment.trace, &layout.lanes, &layout.weave, cone);
+                cones::glow(pen, moment.trace, &layout.lanes, &layout.event_layout, cone);
             }
         }),
         layer("marks", &|pen| marks::faults(pen, &viewport)),
@@ -106,7 +106,7 @@ fn edges(pen: &mut Pen, viewport: &Viewport<'_>) {
 
 fn bands_in(pen: &mut Pen, viewport: &Viewport<'_>) {
     for chunk in viewport.chunks() {
-        bands::draw(pen, viewport.moment, &viewport.layout.bands, &viewport.layout.weave, chunk);
+        bands::draw(pen, viewport.moment, &viewport.layout.bands, &viewport.layout.event_layout, chunk);
     }
 }
 

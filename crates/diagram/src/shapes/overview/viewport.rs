@@ -28,9 +28,9 @@ pub(crate) struct Viewport<'a> {
 impl<'a> Viewport<'a> {
     pub fn new(layout: &'a Layout, moment: &'a Moment<'a>, window: (f64, f64)) -> Viewport<'a> {
         let bar = BAR * layout.view.text_px / 12.0;
-        let end = layout.weave.end;
+        let end = layout.event_layout.end;
         let known = match moment.hides_future {
-            true => layout.weave.axis.x_of(moment.now.instant()).min(end),
+            true => layout.event_layout.axis.x_of(moment.now.instant()).min(end),
             false => end,
         };
         // Bars begin where the axis does, wherever the window is, so that scrolling changes none of them.
@@ -57,12 +57,12 @@ impl<'a> Viewport<'a> {
 
     /// The first instant that stands at a place.
     pub fn instant(&self, x: f64) -> Instant {
-        (self.layout.weave.axis.time_at(x), 0)
+        (self.layout.event_layout.axis.time_at(x), 0)
     }
 
     /// Where an instant stands.
     pub fn x(&self, at: Instant) -> f64 {
-        self.layout.weave.axis.x_of(at).min(self.layout.weave.end)
+        self.layout.event_layout.axis.x_of(at).min(self.layout.event_layout.end)
     }
 
     /// The last instant that is drawn.

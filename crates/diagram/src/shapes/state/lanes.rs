@@ -3,7 +3,7 @@
 use lightcone_sim::pictures::Form;
 
 use crate::base::palette::hue;
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::text::brief;
 use crate::base::view::Flow;
 use crate::content::names::name_of;
@@ -38,7 +38,7 @@ pub(crate) fn spans(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>, window:
             Flow::LeftToRight => (x, y + text * 0.36, 0.0),
             Flow::TopToBottom => (x - text * 0.36, y, 90.0),
         };
-        let words = Words { x, y, rotate, ..Words::unplaced(words, text, true) };
+        let words = PlacedText { x, y, rotate, ..PlacedText::unplaced(words, text, true) };
         pen.words(key + "-text", "state-text", &words).hue(hue);
     }
 }

@@ -1,8 +1,8 @@
-//! The layers that only scenes need. See [`Late`].
+//! The layers that only scenes need. See [`LazyFn`].
 
 use lightcone_sim::session::Session;
 
-use crate::base::late::Late;
+use crate::base::late::LazyFn;
 use crate::base::scene::Layer;
 use crate::base::view::Frame;
 use crate::layout::Layout;
@@ -18,7 +18,7 @@ pub(crate) struct Layers {
     pub tail: fn(&Layout, &dyn Session, &Frame) -> Option<Layer>,
 }
 
-static LAYERS: Late<Layers> = Late::new();
+static LAYERS: LazyFn<Layers> = LazyFn::new();
 
 fn linked() -> Layers {
     Layers { spans, reasons, tail: Layout::state_of }

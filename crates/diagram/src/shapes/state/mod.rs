@@ -27,7 +27,7 @@ use crate::shapes::state::signs::Signs;
 const LANES: f64 = 64.0;
 
 /// A row, its picture of each subject, and its call.
-type Filled = (Row, (Vec<Option<Cell>>, Option<Cell>));
+type RowCells = (Row, (Vec<Option<Cell>>, Option<Cell>));
 
 impl Layout {
     /// The pictures of state at a moment, for the lanes between two places across; `None` if the view has none. They stand
@@ -48,7 +48,7 @@ impl Layout {
         pen.line("edge", "tail-edge", at(self.gutter + 0.5, 0.0), at(self.gutter + 0.5, self.lanes.size));
         let sight = near - self.lanes.gap..=far + self.lanes.gap;
         let rows = tail.rows.iter().filter(|row| tail.name > 0.0 || sight.contains(&(row.y * text)));
-        let rows: Vec<Filled> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
+        let rows: Vec<RowCells> = rows.map(|row| (*row, tail.cells(session, row.node, now))).collect();
         let mut signs = Signs::new(self.view.flow.xy(at(self.gutter, 0.0)), text);
         (0..tail.columns.len()).for_each(|column| self.column_of_state(&mut signs, column, &rows));
         rows.iter().for_each(|row| self.name_and_call(&mut signs, session, row));
@@ -68,7 +68,7 @@ impl Layout {
         self.state(session, frame.now, (0.0, far))
     }
 
-    fn column_of_state(&self, signs: &mut Signs, column: usize, rows: &[Filled]) {
+    fn column_of_state(&self, signs: &mut Signs, column: usize, rows: &[RowCells]) {
         let tail = &self.tail;
         let ((x, room), name) = (tail.columns[column], tail.survey.subjects[column].name);
         let (rows, cells): (Vec<&Row>, Vec<&Cell>) =
@@ -94,7 +94,7 @@ impl Layout {
         }
     }
 
-    fn name_and_call(&self, signs: &mut Signs, session: &dyn Session, (row, (cells, call)): &Filled) {
+    fn name_and_call(&self, signs: &mut Signs, session: &dyn Session, (row, (cells, call)): &RowCells) {
         let tail = &self.tail;
         signs.begin(row.node.to_string());
         if tail.name > 0.0 {

@@ -2,12 +2,12 @@
 
 use lightcone_sim::pictures::{Item, Standing};
 
-use crate::base::place::{Words, at, px};
+use crate::base::place::{PlacedText, at, px};
 use crate::base::scene::{Anchor, Shape};
 use crate::base::view::Flow;
 use crate::content::state::cells::{ASIDE, Piece, Sign};
 use crate::layout::cluster::places::around;
-use crate::layout::tail::cells::{BOX, DOT, Placed, box_width, wide};
+use crate::layout::tail::cells::{BOX, DOT, PlacedPiece, box_width, wide};
 use crate::shapes::pen::Pen;
 
 /// Draws on the screen, in heights of the text from an origin.
@@ -68,13 +68,18 @@ impl Signs {
     /// A line of text whose middle is at `y`.
     pub fn text(&mut self, class: &str, (x, y): (f64, f64), anchor: Anchor, content: &str) -> &mut Shape {
         let (key, (x, y)) = (self.key(), self.xy(x, y + 0.36));
-        self.pen.words(key, class, &Words { x, y, anchor, ..Words::unplaced(content, self.text, false) })
+        self.pen.words(
+            key,
+            class,
+            &PlacedText { x, y, anchor, ..PlacedText::unplaced(content, self.text, false) },
+        )
     }
 
     /// Draws a cell whose left edge and middle are here. One shape over all of it has its title.
-    pub fn cell(&mut self, (x, y): (f64, f64), placed: &[Placed], title: &str) {
+    pub fn cell(&mut self, (x, y): (f64, f64), placed: &[PlacedPiece], title: &str) {
         let changed = || placed.iter().filter(|one| one.piece.changed);
-        let high = |one: &Placed| if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.35 };
+        let high =
+            |one: &PlacedPiece| if matches!(one.piece.sign, Sign::Text(..)) { 1.3 } else { BOX + 0.35 };
         for one in changed() {
             self.rect(
                 "state-changed",
@@ -166,7 +171,7 @@ impl Signs {
 }
 
 /// The width of a cell and half its height.
-pub(crate) fn extent(placed: &[Placed]) -> (f64, f64) {
+pub(crate) fn extent(placed: &[PlacedPiece]) -> (f64, f64) {
     let wide = placed.iter().map(|one| one.x + wide(&one.piece)).fold(0.0, f64::max);
     (wide, placed.iter().map(|one| one.y).fold(0.0, f64::max) + BOX / 2.0)
 }

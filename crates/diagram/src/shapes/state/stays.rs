@@ -1,21 +1,21 @@
 //! What a server did with a call in focus: a hollow, dashed bar while it waited, a solid one while the server worked, and a
 //! line while the server waited for others.
 
-use crate::base::place::{Words, at};
+use crate::base::place::{PlacedText, at};
 use crate::base::scene::Target;
 use crate::base::text::{bold_width, brief};
 use crate::base::view::Flow;
 use crate::content::focus::Stay;
 use crate::content::names::name_of;
 use crate::layout::Layout;
-use crate::layout::stays::Placed;
+use crate::layout::stays::PlacedStay;
 use crate::shapes::moment::Moment;
 use crate::shapes::pen::Pen;
 
 /// Draws the bars.
 pub(crate) fn bars(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let known = if moment.hides_future { layout.x_of(moment.now.instant()) } else { f64::INFINITY };
-    for Placed { stay, xs, middle, half, labels, .. } in layout.stays() {
+    for PlacedStay { stay, xs, middle, half, labels, .. } in layout.stays() {
         let text = layout.view.text_px;
         // Words behind the work stand where the line would begin.
         let on_line = labels.iter().find(|label| (xs[2]..xs[3]).contains(&label.start));
@@ -38,7 +38,7 @@ pub(crate) fn bars(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
 /// Draws their words, over the arrows. Text under the veil could not be read.
 pub(crate) fn words(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
     let text = layout.view.text_px;
-    for Placed { stay, middle, labels, .. } in layout.stays() {
+    for PlacedStay { stay, middle, labels, .. } in layout.stays() {
         for (place, label) in labels.into_iter().enumerate().filter(|(_, label)| label.known <= moment.now.at)
         {
             let (x, y) = pen.flow.xy(at(label.start, middle));
@@ -47,7 +47,7 @@ pub(crate) fn words(pen: &mut Pen, layout: &Layout, moment: &Moment<'_>) {
                 Flow::TopToBottom => (x - text * 0.36, y, 90.0),
             };
             let class = if label.is_on_work { "stay-text on-work" } else { "stay-text" };
-            let words = Words { x, y, rotate, ..Words::unplaced(label.text, text, true) };
+            let words = PlacedText { x, y, rotate, ..PlacedText::unplaced(label.text, text, true) };
             pen.words(format!("{}-{}-t{place}", stay.begin, stay.end.index), class, &words)
                 .target(Target::Op(stay.call));
         }

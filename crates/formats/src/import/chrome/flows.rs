@@ -13,7 +13,7 @@ pub(super) struct Point {
     /// Its slice, once that is known.
     pub slice: Option<u32>,
     pub role: Role,
-    pub tie: Tie,
+    pub tie: BindingPoint,
 }
 
 /// What a point does in its flow. After an end, a flow may have further ends, or its id may start another flow.
@@ -46,7 +46,7 @@ pub(super) struct Flows {
 
 /// To which slice a point is tied.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Tie {
+pub(super) enum BindingPoint {
     /// The one in which it is.
     Around,
     /// The one that begins next.
@@ -68,7 +68,7 @@ pub(super) fn connect(slices: &[Slice], points: &mut Vec<Point>, processes: &[St
                 lane: slice.lane,
                 slice: Some(place),
                 role: Role::of(*comes_in, *goes_out),
-                tie: Tie::Named,
+                tie: BindingPoint::Named,
             });
         }
     }
@@ -119,7 +119,7 @@ fn tie(slices: &[Slice], points: &mut [Point]) {
         };
         while open.pop_if(is_over).is_some() {}
         point.slice =
-            if point.tie == Tie::Next { next(slices, &proper, point) } else { open.last().copied() };
+            if point.tie == BindingPoint::Next { next(slices, &proper, point) } else { open.last().copied() };
         point.slice = point.slice.or_else(|| instant(slices, point));
     }
 }

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use lightcone_sim::pauses;
 use serde_json::Value;
 
-use super::{BadTrace, Event, Lanes, Outside, counted};
+use super::{BadTrace, Event, ExternalTrace, Lanes, counted};
 use crate::maelstrom::label;
 use crate::text::one_line;
 
@@ -27,7 +27,7 @@ const VERBS: [(&str, bool); 4] = [("Sent", true), ("Sending", true), ("Received"
 const PREFIX: usize = 80;
 
 /// A message as one node logged it.
-struct Logged {
+struct LoggedMessage {
     is_sent: bool,
     src: String,
     dest: String,
@@ -36,7 +36,7 @@ struct Logged {
     identity: String,
 }
 
-impl Logged {
+impl LoggedMessage {
     /// The node that wrote the line, and the other end.
     fn ends(&self) -> (&str, &str) {
         if self.is_sent { (&self.src, &self.dest) } else { (&self.dest, &self.src) }
@@ -50,7 +50,7 @@ pub(crate) fn has_message(text: &str) -> bool {
 }
 
 /// The message that the first line of `text` begins, and the text behind it.
-fn message(text: &str) -> Option<(Logged, &str)> {
+fn message(text: &str) -> Option<(LoggedMessage, &str)> {
     let starts = text.char_indices().take_while(|&(at, c)| at < PREFIX && c != '\n' && c != '{');
     let (mut rest, is_sent) = starts.into_iter().find_map(|(at, _)| {
         VERBS.iter().find_map(|&(verb, is_sent)| Some((text[at..].strip_prefix(verb)?, is_sent)))
@@ -72,12 +72,12 @@ fn message(text: &str) -> Option<(Logged, &str)> {
     let ids = ["msg_id", "in_reply_to"].map(|name| body[name].as_u64().unwrap_or(0));
     let content = if ids == [0, 0] { body.to_string() } else { format!("{} {ids:?}", body["type"]) };
     let identity = format!("{src} {dest} {content}");
-    Some((Logged { is_sent, src, dest, label: label(&body), identity }, rest))
+    Some((LoggedMessage { is_sent, src, dest, label: label(&body), identity }, rest))
 }
 
 /// A message, or a line that the program logged by itself.
 enum Line<'a> {
-    Message(Logged),
+    Message(LoggedMessage),
     Other(&'a str),
 }
 
@@ -144,7 +144,7 @@ impl<'a> Builder<'a> {
         self.events.len() as u32 - 1
     }
 
-    fn message(&mut self, logged: &'a Logged, line: u32) {
+    fn message(&mut self, logged: &'a LoggedMessage, line: u32) {
         let (node, other) = logged.ends();
         let sent = format!("{} to {}", logged.label, logged.dest);
         let received = format!("{} from {}", logged.label, logged.src);
@@ -182,7 +182,7 @@ impl<'a> Builder<'a> {
 }
 
 /// Reads the logs of one or more nodes.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let mut lines = lines(text, pause).await;
     find_forwarders(&mut lines);
     let ends = || {
@@ -199,7 +199,7 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
     for (node, other) in ends().filter(|(_, other)| !builder.nodes.contains(other)) {
         builder.partners.entry(other).or_default().insert(node);
     }
-    let Some((mut node, _)) = ends().next() else { return Ok(Outside::default()) };
+    let Some((mut node, _)) = ends().next() else { return Ok(ExternalTrace::default()) };
     // Lines since the last message, and lines that may end one log or begin the next.
     let (mut others, mut unsure) = (0, 0);
     for (place, (number, line)) in lines.iter().enumerate() {
@@ -221,6 +221,6 @@ pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, 
         let lines = counted(unsure, "line", "lines");
         notes.push(format!("{lines} between the messages of two nodes went to the first node's lane"));
     }
-    let trace = Outside::of_messages(builder.lanes, builder.events, builder.messages, pause).await?;
-    Ok(Outside { notes, ..trace })
+    let trace = ExternalTrace::of_messages(builder.lanes, builder.events, builder.messages, pause).await?;
+    Ok(ExternalTrace { notes, ..trace })
 }

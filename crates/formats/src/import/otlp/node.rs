@@ -10,7 +10,7 @@ use super::console::pairs;
 use crate::import::json::cut_off;
 use crate::import::lax::us_as_ns;
 use crate::import::spans::trace;
-use crate::import::{BadTrace, Outside, not_json};
+use crate::import::{BadTrace, ExternalTrace, not_json};
 
 /// How deep values may stand in one another.
 const MAX_DEPTH: u32 = 32;
@@ -21,7 +21,7 @@ pub(in crate::import) fn is_node(text: &str) -> bool {
 }
 
 /// Reads the spans, and passes over the program's other output.
-pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<Outside, BadTrace> {
+pub(super) async fn read(text: &str, pause: &impl AsyncFn()) -> Result<ExternalTrace, BadTrace> {
     let (mut spans, mut cuts) = (Spans::default(), Vec::new());
     // The line on which the open object began, and its text.
     let mut open: Option<(u32, String)> = None;

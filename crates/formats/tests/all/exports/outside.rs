@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use super::recorded::{ids, open};
 use super::trace;
 use flate2::read::MultiGzDecoder;
-use lightcone_formats::import::{self, Kind, Outside, Parser};
+use lightcone_formats::import::{self, ExternalTrace, Kind, Parser};
 use serde_json::Value;
 
 fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
@@ -34,7 +34,7 @@ fn clocks(text: &str) -> BTreeMap<u32, BTreeMap<String, u64>> {
 
 /// Holds happens-before to the clocks of the text, for every pair of events: `V(a)[a] ≤ V(b)[a]`; in the trace, and in the run
 /// as which it opens.
-fn as_clocks_say(trace: &Outside, clock: impl Fn(u32) -> BTreeMap<String, u64>, name: &str) {
+fn as_clocks_say(trace: &ExternalTrace, clock: impl Fn(u32) -> BTreeMap<String, u64>, name: &str) {
     let clocks: Vec<BTreeMap<String, u64>> = trace.events().iter().map(|event| clock(event.line)).collect();
     let run = open(trace);
     let ids = ids(trace);

@@ -1,7 +1,7 @@
 //! Traces from outside, opened as runs like any other.
 
 use lightcone_formats::export::{Format, export};
-use lightcone_formats::import::{self, Kind, Outside};
+use lightcone_formats::import::{self, ExternalTrace, Kind};
 use lightcone_formats::link::{Document, from_fragment, from_json, to_fragment, to_json};
 use lightcone_sim::ids::{EventId, NodeId};
 use lightcone_sim::order::Key;
@@ -12,7 +12,7 @@ use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{FateKind, Trace};
 
 /// The run of a trace, to its end.
-pub(super) fn open(trace: &Outside) -> Box<dyn Session> {
+pub(super) fn open(trace: &ExternalTrace) -> Box<dyn Session> {
     start(&import::scenario(trace, "a log").expect("a scenario"))
 }
 
@@ -24,7 +24,7 @@ fn start(scenario: &Scenario) -> Box<dyn Session> {
 }
 
 /// What the events of a trace are called in its run.
-pub(super) fn ids(trace: &Outside) -> Vec<EventId> {
+pub(super) fn ids(trace: &ExternalTrace) -> Vec<EventId> {
     let mut ids = vec![EventId { node: NodeId::server(0), index: 0 }; trace.events().len()];
     for lane in 0..trace.lanes().len() as u32 {
         for (&event, index) in trace.lane(lane).iter().zip(1..) {
@@ -35,7 +35,7 @@ pub(super) fn ids(trace: &Outside) -> Vec<EventId> {
 }
 
 /// What differs between a trace and its run, if anything does: the pasts of events, their words, and the order of time.
-pub(super) fn difference(trace: &Outside) -> Option<String> {
+pub(super) fn difference(trace: &ExternalTrace) -> Option<String> {
     let (run, ids) = (open(trace), ids(trace));
     if run.trace().order().len() != ids.len() {
         return Some(format!("{} events instead of {}", run.trace().order().len(), ids.len()));
@@ -64,7 +64,7 @@ fn backward(trace: &Trace) -> Option<String> {
         .or_else(|| arrow.map(|(id, _)| format!("{id} arrives before it is sent, or never")))
 }
 
-fn log(text: &str) -> Outside {
+fn log(text: &str) -> ExternalTrace {
     super::trace(Kind::ShiViz, text).expect("a log")
 }
 

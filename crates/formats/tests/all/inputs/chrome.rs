@@ -1,6 +1,6 @@
 //! Trace events as Chrome, Node, PyTorch and Bazel write them.
 
-use lightcone_formats::import::Outside;
+use lightcone_formats::import::ExternalTrace;
 use serde_json::{Value, json};
 
 use super::{arrows, details, lines, trace};
@@ -12,7 +12,7 @@ fn event(phase: &str, name: &str, process: u32, at: u32, more: Value) -> Value {
     event
 }
 
-fn open(events: &[Value]) -> Outside {
+fn open(events: &[Value]) -> ExternalTrace {
     trace(&json!({"traceEvents": events}).to_string())
 }
 

@@ -1,7 +1,7 @@
 //! Which spans are one, whose they are, and what exports keep of them.
 
 use lightcone_formats::export::{Format, export};
-use lightcone_formats::import::Outside;
+use lightcone_formats::import::ExternalTrace;
 use serde_json::{Value, json};
 
 use super::{arrows, details, extent, lines, opened, run, trace};
@@ -93,7 +93,7 @@ fn a_fragment_joins_its_span_and_a_repeated_span_counts_once() {
 }
 
 /// A client calls two servers under one id, and the first of them has a child.
-fn retry() -> Outside {
+fn retry() -> ExternalTrace {
     let server = json!({"kind": "SERVER", "shared": true, "duration": 20});
     let spans = json!([
         zipkin("1", "call", "c", 10, json!({"kind": "CLIENT", "duration": 90})),
@@ -135,13 +135,13 @@ fn the_console_exporter_of_node_is_read_between_other_output() {
     assert_eq!(details(&trace, "b"), (Some(900_500), true, "kind=server\nstatus=full\nsql=it's long".into()));
 }
 
-fn exported(trace: &Outside, format: Format) -> String {
+fn exported(trace: &ExternalTrace, format: Format) -> String {
     let run = run(trace);
     export(run.as_ref(), format, run.scenario().until)
 }
 
 /// The spans of an export in OTLP.
-fn spans_of(trace: &Outside) -> Vec<Value> {
+fn spans_of(trace: &ExternalTrace) -> Vec<Value> {
     let all: Value = serde_json::from_str(&exported(trace, Format::Otlp)).expect("JSON");
     let services = all["resourceSpans"].as_array().expect("services").iter();
     services

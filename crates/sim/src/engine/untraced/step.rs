@@ -7,8 +7,8 @@ use crate::engine::adapter::AnyEvent;
 use crate::engine::memory::Handler;
 use crate::engine::message_id;
 use crate::ids::{EntryId, EventId, MsgId, NodeId, OpId, OpSource, TimerId};
-use crate::measured::{Watch, Written};
-use crate::network::{Decided, Decider, Sending};
+use crate::measured::{OpOrigin, Watch};
+use crate::network::{Decider, SendResult, Sending};
 use crate::order::{ENVIRONMENT, Key, MESSAGE, OP, TIMER, WAKE};
 use crate::protocol::Effect;
 use crate::protocol::any::Text;
@@ -168,19 +168,19 @@ impl Untraced {
     }
 
     /// What a call asks, the server to ask first, and where it is written.
-    fn operation(&self, id: OpId) -> Option<(Arc<dyn Text>, Option<NodeId>, Written<'_>)> {
+    fn operation(&self, id: OpId) -> Option<(Arc<dyn Text>, Option<NodeId>, OpOrigin<'_>)> {
         let (parse, workload) = (self.machine.factory.parse_op, &self.scenario.workload);
         match id.source {
             OpSource::Entry(entry) => {
                 let asked = self.plan.ops.get(&entry)?;
-                Some((parse(&asked.text).ok()?, asked.node, Written::Script(&asked.text)))
+                Some((parse(&asked.text).ok()?, asked.node, OpOrigin::Script(&asked.text)))
             }
             OpSource::Workload(number) => {
                 let place = workload.which(self.chance, id.client, number)?;
                 let filled =
                     || crate::workload::fill(&workload.ops[place].op, self.chance, id.client, number);
                 let op = self.constant_ops[place].clone().or_else(|| parse(&filled()).ok())?;
-                Some((op, None, Written::Workload(place)))
+                Some((op, None, OpOrigin::Workload(place)))
             }
         }
     }
@@ -274,7 +274,7 @@ impl Untraced {
         *count += 1;
         let sending = Sending { id, to, link_count: *count, sent: key.instant(), left, event: live.events };
         let (chance, links, plan, servers) = (self.chance, &self.links, &self.plan, self.set.servers);
-        let mut decided = Decided::default();
+        let mut decided = SendResult::default();
         let record =
             Decider { chance, links, plan, servers, rewrite: &mut Honest }.decide(sending, &mut decided);
         let mut launch = |id: MsgId, record: &MessageRecord| {

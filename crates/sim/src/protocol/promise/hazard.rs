@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::Promises;
-use crate::faults::What;
+use crate::faults::RandomFaultKind;
 use crate::ids::NodeId;
 use crate::scenario::{Action, How, Latency, Network, Scenario, Timing};
 use crate::time::Ns;
@@ -179,7 +179,8 @@ impl Promises {
         for fault in &scenario.faults {
             found = found.with(of_random_fault(fault.what));
             found.add_if(
-                matches!(fault.what, What::Crash | What::Amnesia) && fault.max.is_some(),
+                matches!(fault.what, RandomFaultKind::Crash | RandomFaultKind::Amnesia)
+                    && fault.max.is_some(),
                 Hazard::Restart,
             );
         }
@@ -240,15 +241,15 @@ fn longest(latency: &Latency) -> Option<Ns> {
 }
 
 /// Random faults befall all servers.
-fn of_random_fault(what: What) -> &'static [Hazard] {
+fn of_random_fault(what: RandomFaultKind) -> &'static [Hazard] {
     match what {
-        What::Crash => &[Hazard::Crash, Hazard::ManyCrashes],
-        What::Amnesia => &[Hazard::Crash, Hazard::ManyCrashes, Hazard::Amnesia],
-        What::Pause | What::Slow => &[Hazard::Pause],
-        What::Suspend => &[Hazard::Pause, Hazard::Drift],
-        What::Cut => &[Hazard::Partition],
-        What::Clock => &[Hazard::Jump],
-        What::Byzantine => &[Hazard::Lie, Hazard::ManyLiars],
+        RandomFaultKind::Crash => &[Hazard::Crash, Hazard::ManyCrashes],
+        RandomFaultKind::Amnesia => &[Hazard::Crash, Hazard::ManyCrashes, Hazard::Amnesia],
+        RandomFaultKind::Pause | RandomFaultKind::Slow => &[Hazard::Pause],
+        RandomFaultKind::Suspend => &[Hazard::Pause, Hazard::Drift],
+        RandomFaultKind::Cut => &[Hazard::Partition],
+        RandomFaultKind::Clock => &[Hazard::Jump],
+        RandomFaultKind::Byzantine => &[Hazard::Lie, Hazard::ManyLiars],
     }
 }
 

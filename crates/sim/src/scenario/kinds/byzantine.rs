@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{Byzantine, Kind, Offer, Target, Words, ending};
 use crate::ids::NodeId;
 use crate::plan::Plan;
-use crate::rewrite::Lying;
+use crate::rewrite::ByzantineSpan;
 use crate::scenario::{Action, Entry, How};
 use crate::trace::NEVER;
 use crate::validate::{BadScenario, bad};
@@ -56,7 +56,7 @@ impl Kind for Byzantine<'_> {
     }
 
     fn plan(&self, plan: &mut Plan, entry: &Entry) {
-        let lying = Lying {
+        let lying = ByzantineSpan {
             from: (entry.at, entry.rank),
             until: self.until.map_or(NEVER, |until| (until, 0)),
             entry: entry.id,

@@ -1,7 +1,7 @@
 //! Operations that a person asks a client for.
 
 use super::{Kind, Op, Target, Words};
-use crate::plan::{AskedOp, Plan};
+use crate::plan::{Plan, ScriptedOp};
 use crate::scenario::Entry;
 
 declare! {
@@ -25,7 +25,7 @@ impl Kind for Op<'_> {
         let (client, node, text) = (*self.client, *self.node, self.op.clone());
         if plan.nodes.index(client).is_some() && client.is_client() {
             let at = (entry.at, entry.rank);
-            plan.ops.insert(entry.id, AskedOp { at, client, node, text });
+            plan.ops.insert(entry.id, ScriptedOp { at, client, node, text });
         }
     }
 

@@ -17,15 +17,15 @@ pub(super) struct LogMatching {
     /// Each server's log as last seen: a copy that shares its entries with the server's own.
     logs: PerServer<Log>,
     /// By index, entry 1 first: what was seen there before anything else.
-    first: Stack<First>,
+    first: Stack<FirstEntry>,
     /// What was first seen of other terms.
-    later: Map<(Index, Term), First>,
+    later: Map<(Index, Term), FirstEntry>,
     /// Pairs of servers whose logs were told to differ.
     told: Set<(NodeId, NodeId)>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct First {
+struct FirstEntry {
     term: Term,
     digest: Digest,
     node: NodeId,
@@ -34,7 +34,7 @@ struct First {
 
 impl LogMatching {
     /// What was first seen at this index in this term: this, if nothing was.
-    fn first(&mut self, index: Index, seen: First) -> First {
+    fn first(&mut self, index: Index, seen: FirstEntry) -> FirstEntry {
         match self.first.get(index.prev().0 as usize) {
             Some(&first) if first.term == seen.term => first,
             Some(_) => *self.later.get_or_insert((index, seen.term), seen),
@@ -71,7 +71,7 @@ impl Monitor<Raft> for LogMatching {
         for index in same.max(log.discarded()).0 + 1..=log.last_index().0 {
             let index = Index(index);
             let (Some(term), Some(digest)) = (log.term_at(index), log.digest_at(index)) else { return };
-            let first = self.first(index, First { term, digest, node, event: seen.event });
+            let first = self.first(index, FirstEntry { term, digest, node, event: seen.event });
             let pair = (first.node.min(node), first.node.max(node));
             if first.digest != digest && self.told.insert(pair) {
                 let other = first.node;

@@ -30,7 +30,7 @@ use super::stage::*;
 use super::tables::in_etcd_words;
 
 /// What each server does, in order: `leader 2`, `votes for 1`.
-type Deeds = BTreeMap<NodeId, Vec<String>>;
+type ActionsByServer = BTreeMap<NodeId, Vec<String>>;
 
 /// Our servers, of which nobody does anything by itself.
 struct Cluster {
@@ -165,8 +165,8 @@ impl Cluster {
     }
 
     /// What servers have done since this was last asked.
-    fn deeds(&mut self) -> Deeds {
-        let mut deeds = Deeds::new();
+    fn deeds(&mut self) -> ActionsByServer {
+        let mut deeds = ActionsByServer::new();
         let order = self.run.trace().order();
         for &id in order[self.told..].iter().filter(|id| !id.node.is_client()) {
             deeds.entry(id.node).or_default().extend(self.deeds_at(id));
@@ -306,7 +306,7 @@ fn follow_up_to(name: &str, end: &str, change: impl FnOnce(&mut Params)) -> Opti
     let mut follower =
         Follower { cluster: Cluster::new(&commands, change), offset, compared: 0, later: Vec::new() };
     let mut is_told = true;
-    let (mut done, mut said) = (Deeds::new(), Deeds::new());
+    let (mut done, mut said) = (ActionsByServer::new(), ActionsByServer::new());
     let mut configs: BTreeMap<NodeId, Vec<String>> = BTreeMap::new();
     follower.cluster.deeds();
     for command in commands {

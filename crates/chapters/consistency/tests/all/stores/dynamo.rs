@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lightcone_check::{History, Outcome};
+use lightcone_check::{History, OpStatus};
 use lightcone_consistency::dynamo::Dynamo;
 use lightcone_consistency::dynamo::coordinator::ring;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -39,7 +39,7 @@ fn stale(history: &History) -> (usize, usize) {
     let number =
         |value: &serde_json::Value| value.as_str().map_or(0, |text| text.parse::<u64>().expect("a number"));
     let is_ok =
-        |f: &'static str| history.operations.iter().filter(move |op| op.f == f && op.outcome == Outcome::Ok);
+        |f: &'static str| history.operations.iter().filter(move |op| op.f == f && op.outcome == OpStatus::Ok);
     let behind = is_ok("read").filter(|read| {
         let before = is_ok("write").filter(|write| write.is_before(read));
         before.map(|write| number(&write.asked)).max().unwrap_or(0) > number(&read.told)

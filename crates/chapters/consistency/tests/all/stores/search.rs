@@ -1,6 +1,6 @@
 //! Harvest and yield: one of the two is given up when a shard is late.
 
-use lightcone_check::Outcome;
+use lightcone_check::OpStatus;
 use lightcone_consistency::search::Search;
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::scenario::Scenario;
@@ -19,7 +19,7 @@ fn without_the_whole_there_is_part_of_an_answer_or_none() {
     let full = play::<Search>(example::<Search>("A shard is cut off: no answer at all"));
     assert_eq!(full.broken(), ["full yield"]);
     assert!(full.answers().into_iter().flatten().any(|answer| answer == "refused: 3/4"));
-    let failed = history(&full).operations.iter().filter(|op| op.outcome == Outcome::Fail).count();
+    let failed = history(&full).operations.iter().filter(|op| op.outcome == OpStatus::Fail).count();
     assert!(failed > 5, "{failed}");
 }
 

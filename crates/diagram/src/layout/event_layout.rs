@@ -68,7 +68,7 @@ impl Arrow {
 /// A stretch of the time axis, with the messages that set out in it.
 #[derive(Clone, Debug)]
 pub(crate) struct Chunk {
-    /// Indices into [`Weave::arrows`].
+    /// Indices into [`EventLayout::arrows`].
     pub arrows: Vec<u32>,
     /// How many of them are drawn though nothing is under way or selected.
     pub drawn: usize,
@@ -93,7 +93,7 @@ const TWINS: f64 = 5.0;
 
 /// Everything with its place.
 #[derive(Debug)]
-pub(crate) struct Weave {
+pub(crate) struct EventLayout {
     pub axis: Axis,
     /// By lane and event: how far along it is.
     pub events: Vec<Vec<f64>>,
@@ -115,21 +115,24 @@ pub(crate) struct Weave {
     marks: Option<Rc<Marks>>,
 }
 
-impl Weave {
+impl EventLayout {
     /// Gives everything in a run its place. Reuses results computed for the same run at another zoom.
     pub fn new(
-        known: Option<&Weave>,
+        known: Option<&EventLayout>,
         session: &dyn Session,
         view: &View,
         space: &Space,
         lanes: &Lanes,
         folds: &Rc<Folds>,
-    ) -> Weave {
+    ) -> EventLayout {
         let trace = session.trace();
         let measures = measures(session, view, space);
         let marks = Marks::of(known.and_then(|known| known.marks.as_ref()), trace, view, lanes, folds);
         let placed = axis(trace, view, space, &marks, measures);
-        Weave { marks: Some(marks), ..Weave::on_axis(trace, view, (lanes, folds), placed, measures) }
+        EventLayout {
+            marks: Some(marks),
+            ..EventLayout::on_axis(trace, view, (lanes, folds), placed, measures)
+        }
     }
 
     /// Gives all but what is drawn of events its place along an axis (those have theirs; others: NaN).
@@ -139,9 +142,9 @@ impl Weave {
         (lanes, folds): (&Lanes, &Folds),
         (axis, mut events): (Axis, Vec<Vec<f64>>),
         (gaps, column): (Gaps, f64),
-    ) -> Weave {
+    ) -> EventLayout {
         place_quiet(trace, &axis, &mut events);
-        let mut weave = Weave {
+        let mut event_layout = EventLayout {
             axis,
             events,
             arrows: Vec::new(),
@@ -155,26 +158,26 @@ impl Weave {
             window: None,
             marks: None,
         };
-        weave.add_arrows(trace, view, lanes, folds, gaps);
+        event_layout.add_arrows(trace, view, lanes, folds, gaps);
         let lost =
             |arrow: &&Arrow| matches!(arrow.fate, FateKind::Dropped | FateKind::Cut | FateKind::ToCrashed);
-        weave.lost = weave
+        event_layout.lost = event_layout
             .arrows
             .iter()
             .filter(lost)
             .map(|arrow| arrow.wait.map_or(arrow.over, |wait| wait.1))
             .collect();
-        weave.lost.sort();
-        weave.measure(trace);
-        weave.cut_into_chunks();
-        weave
+        event_layout.lost.sort();
+        event_layout.measure(trace);
+        event_layout.cut_into_chunks();
+        event_layout
     }
 
     /// True time, in which nothing has a place of its own.
-    pub fn bare(trace: &Trace, px_per_s: f64) -> Weave {
+    pub fn bare(trace: &Trace, px_per_s: f64) -> EventLayout {
         let axis = Axis::straight(LEAD, px_per_s);
         let end = axis.x_of((trace.reached(), u32::MAX));
-        let mut weave = Weave {
+        let mut event_layout = EventLayout {
             axis,
             events: vec![Vec::new(); trace.nodes().len()],
             arrows: Vec::new(),
@@ -188,8 +191,8 @@ impl Weave {
             window: None,
             marks: None,
         };
-        weave.cut_into_chunks();
-        weave
+        event_layout.cut_into_chunks();
+        event_layout
     }
 
     /// How far along an event is.
@@ -350,13 +353,21 @@ impl Weave {
 }
 
 /// The events of a lane in a chunk, by index.
-pub(crate) fn events_in(weave: &Weave, lane: usize, chunk: usize) -> std::ops::RangeInclusive<u32> {
-    events_between(weave, lane, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
+pub(crate) fn events_in(
+    event_layout: &EventLayout,
+    lane: usize,
+    chunk: usize,
+) -> std::ops::RangeInclusive<u32> {
+    events_between(event_layout, lane, (chunk as f64 * CHUNK, (chunk + 1) as f64 * CHUNK))
 }
 
 /// The same between two places.
-pub(crate) fn events_between(weave: &Weave, lane: usize, span: (f64, f64)) -> std::ops::RangeInclusive<u32> {
-    let xs = &weave.events[lane];
+pub(crate) fn events_between(
+    event_layout: &EventLayout,
+    lane: usize,
+    span: (f64, f64),
+) -> std::ops::RangeInclusive<u32> {
+    let xs = &event_layout.events[lane];
     let from = xs.partition_point(|&x| x < span.0);
     let to = xs.partition_point(|&x| x < span.1);
     from as u32 + 1..=to as u32

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::fifo::Fifo;
 use super::search::{Call, chains};
-use super::sequential::Leaves;
+use super::sequential::StateAfter;
 use super::table::Steps;
 use crate::judge::Budget;
 
@@ -45,7 +45,7 @@ pub(super) struct Link {
 }
 
 /// What follows from what was read.
-pub(super) enum Must {
+pub(super) enum Constraints {
     /// Nothing that the search would not see at once.
     Nothing,
     /// Something would come before itself: the circle, and all calls that it follows from.
@@ -93,14 +93,14 @@ fn makers(
         let with_answer = call.with_answer.filter(|_| required[at as usize]);
         let Some(done) = with_answer.or(call.without_answer) else { continue };
         let clear = match steps.fact(done).leaves {
-            Leaves::Same => true,
-            Leaves::This(state) => makers.insert((call.object, state), Some(at)).is_none(),
-            Leaves::Maybe(state) => {
+            StateAfter::Same => true,
+            StateAfter::This(state) => makers.insert((call.object, state), Some(at)).is_none(),
+            StateAfter::Maybe(state) => {
                 with_answer.is_none() && makers.insert((call.object, state), Some(at)).is_none()
             }
-            Leaves::In(thing) => makers.insert((call.object, thing), Some(at)).is_none(),
-            Leaves::Out(_) => true,
-            Leaves::Any | Leaves::More => false,
+            StateAfter::In(thing) => makers.insert((call.object, thing), Some(at)).is_none(),
+            StateAfter::Out(_) => true,
+            StateAfter::Any | StateAfter::More => false,
         };
         is_clear[call.object as usize] &= clear;
     }
@@ -109,23 +109,23 @@ fn makers(
 }
 
 /// Concludes what must come before what.
-pub(super) fn must(
+pub(super) fn constraints(
     steps: &dyn Steps,
     calls: &[Call],
     begin: &[u32],
     required: &[bool],
     budget: &mut Budget,
-) -> Must {
+) -> Constraints {
     let makers = makers(steps, calls, begin, required);
     if makers.is_empty() {
-        return Must::Nothing;
+        return Constraints::Nothing;
     }
     let mut chains = chains(calls, required);
     let width = chains.len();
     let read_from = |at: u32| {
         let call = &calls[at as usize];
         let fact = steps.fact(call.with_answer.filter(|_| required[at as usize])?);
-        let read_from = if let Leaves::Out(thing) = fact.leaves { thing } else { fact.needs };
+        let read_from = if let StateAfter::Out(thing) = fact.leaves { thing } else { fact.needs };
         makers.get(&(call.object, read_from?)).copied()
     };
     // What was read was done, even if nobody heard of that: each such call is a chain of its own.
@@ -135,7 +135,7 @@ pub(super) fn must(
     let is_spare = |&at: &u32| !required[at as usize] || calls[at as usize].with_answer.is_none();
     chains.extend(spares.into_iter().filter(is_spare).map(|at| vec![at]));
     if chains.iter().map(Vec::len).sum::<usize>() * chains.len() > MOST {
-        return Must::Nothing;
+        return Constraints::Nothing;
     }
     let mut deduction = Deduction::new(calls, &chains, width);
     let mut node_of = vec![usize::MAX; calls.len()];
@@ -152,7 +152,7 @@ pub(super) fn must(
         }
         let with_answer = call.with_answer.filter(|_| required[at as usize]);
         let leaves = with_answer.or(call.without_answer).map(|done| steps.fact(done).leaves);
-        if let Some(Leaves::This(state) | Leaves::Maybe(state)) = leaves
+        if let Some(StateAfter::This(state) | StateAfter::Maybe(state)) = leaves
             && makers.get(&(call.object, state)) == Some(&Some(at))
         {
             let chain = deduction.nodes[number].chain;
@@ -172,7 +172,7 @@ pub(super) fn must(
         let is_spare = call.with_answer.is_none() || !required[at];
         let leaves =
             call.without_answer.filter(|_| is_spare).map(|without_answer| steps.fact(without_answer).leaves);
-        (leaves == Some(Leaves::Out(None))).then_some(call.object)
+        (leaves == Some(StateAfter::Out(None))).then_some(call.object)
     };
     calls.iter().enumerate().filter_map(is_open).for_each(|object| deduction.fifo.leave_open(object));
     deduction.conclude(calls, width, budget)
@@ -219,12 +219,12 @@ impl Deduction {
     }
 
     /// Draws conclusions until there are no more. `width` chains are those of required calls.
-    fn conclude(mut self, calls: &[Call], width: usize, budget: &mut Budget) -> Must {
+    fn conclude(mut self, calls: &[Call], width: usize, budget: &mut Budget) -> Constraints {
         for round in 1..=ROUNDS {
             let links: usize = self.nodes.iter().map(|node| 1 + node.links.len()).sum();
             let cost = 1 + (links * self.width / STEP) as u64;
             if budget.steps < cost {
-                return Must::Nothing;
+                return Constraints::Nothing;
             }
             budget.steps -= cost;
             if let Err(circle) = self.sort() {
@@ -241,7 +241,7 @@ impl Deduction {
                     };
                     Link { from: call(from), to: call(to), why }
                 };
-                return Must::Circle(circle.iter().map(link).collect(), all);
+                return Constraints::Circle(circle.iter().map(link).collect(), all);
             }
             let mut links = self.next_links(calls);
             links.extend(self.fifo.links(&self.nodes, |one, other| self.is_before(one, other)));
@@ -261,7 +261,7 @@ impl Deduction {
                 first[to + node.chain] = node.place - 1;
             }
         }
-        Must::Order(first)
+        Constraints::Order(first)
     }
 
     /// Works out what comes before each node, or finds a circle.

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use super::event::{Event, Kind};
 use super::faults::Faults;
 use super::{BadFile, Fault, File, Format, MAX_VALUES, atoms, completions, finals, shown, tuples};
-use crate::history::{History, Operation, Outcome};
+use crate::history::{History, OpStatus, Operation};
 
 /// A client so far.
 struct Client {
@@ -22,7 +22,7 @@ struct Client {
 
 /// A history that is being read.
 #[derive(Default)]
-pub(super) struct Gather {
+pub(super) struct HistoryBuilder {
     history: History,
     lines: Vec<u32>,
     clients: BTreeMap<EcoString, Client>,
@@ -42,9 +42,9 @@ pub(super) struct Gather {
     pub(super) is_bare_log: bool,
 }
 
-impl Gather {
-    pub(super) fn new(format: Format) -> Gather {
-        Gather { is_edn: format != Format::Jsonl, ..Gather::default() }
+impl HistoryBuilder {
+    pub(super) fn new(format: Format) -> HistoryBuilder {
+        HistoryBuilder { is_edn: format != Format::Jsonl, ..HistoryBuilder::default() }
     }
 
     pub(super) fn has_events(&self) -> bool {
@@ -101,24 +101,24 @@ impl Gather {
             key: event.key,
             asked: event.value,
             told: Value::Null,
-            outcome: Outcome::Unknown,
+            outcome: OpStatus::Unknown,
             began: self.history.times.len() as u32,
             ended: None,
         });
     }
 
     /// An operation ends: the one that its client began, or one of which the file has nothing else.
-    fn ends(&mut self, event: Event, outcome: Outcome, line: u32, place: u64) -> Result<(), BadFile> {
+    fn ends(&mut self, event: Event, outcome: OpStatus, line: u32, place: u64) -> Result<(), BadFile> {
         let at = self.history.times.len() as u32;
         let answer = match outcome {
-            Outcome::Ok => event.value.clone(),
+            OpStatus::Ok => event.value.clone(),
             // Why it failed. Jepsen writes that in the place of what was read.
-            Outcome::Fail => match &event.error {
+            OpStatus::Fail => match &event.error {
                 Some(error) => Value::String(error.clone()),
                 None if event.f.as_deref().is_none_or(|f| f == "read") => event.value.clone(),
                 None => Value::Null,
             },
-            Outcome::Unknown => Value::Null,
+            OpStatus::Unknown => Value::Null,
         };
         let operation = match self.end(&event, outcome) {
             Ok(operation) => operation,
@@ -135,7 +135,7 @@ impl Gather {
             }
         };
         operation.outcome = outcome;
-        operation.ended = (outcome != Outcome::Unknown).then_some(at);
+        operation.ended = (outcome != OpStatus::Unknown).then_some(at);
         operation.told = answer;
         Ok(())
     }
@@ -166,7 +166,7 @@ impl Gather {
     }
 
     /// The operation that a client ends, which must be the one that it began.
-    fn end(&mut self, event: &Event, outcome: Outcome) -> Result<&mut Operation, String> {
+    fn end(&mut self, event: &Event, outcome: OpStatus) -> Result<&mut Operation, String> {
         let f = event.f.as_deref();
         let ends = || match f {
             Some(f) => format!("process {} ends {}", event.process, what(f, event.key.as_deref())),
@@ -184,7 +184,7 @@ impl Gather {
             return Err(format!("{}, and what it began on line {} is {began}", ends(), self.lines[open]));
         }
         self.finals.extend(event.is_final.then_some(open));
-        client.is_lost = outcome == Outcome::Unknown;
+        client.is_lost = outcome == OpStatus::Unknown;
         if !client.is_lost {
             client.open = None;
         }

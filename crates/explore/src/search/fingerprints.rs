@@ -6,7 +6,7 @@
 /// So a search ends at the first that is greater, and a table that is too full can grow in place. (Linear probing sort: Gonnet
 /// and Munro, *The Analysis of Linear Probing Sort by the Use of a New Mathematical Transform*, 1984.)
 #[derive(Debug)]
-pub(super) struct Prints {
+pub(super) struct FingerprintSet {
     /// 0 where there is none.
     slots: Vec<u64>,
     /// How many homes there are.
@@ -22,13 +22,13 @@ const LEAST: usize = 64;
 /// Room behind the last place: for those that found none at theirs.
 const BEHIND: usize = 64;
 
-impl Default for Prints {
-    fn default() -> Prints {
-        Prints { slots: vec![0; LEAST + BEHIND], places: LEAST, count: 0, has_zero: false }
+impl Default for FingerprintSet {
+    fn default() -> FingerprintSet {
+        FingerprintSet { slots: vec![0; LEAST + BEHIND], places: LEAST, count: 0, has_zero: false }
     }
 }
 
-impl Prints {
+impl FingerprintSet {
     /// The home of a fingerprint. (Its first 32 bits are enough, and quick to multiply in WebAssembly.)
     fn home(&self, print: u64) -> usize {
         (((print >> 32) * self.places.min(u32::MAX as usize) as u64) >> 32) as usize
@@ -113,12 +113,12 @@ impl Prints {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::Prints;
+    use super::FingerprintSet;
     use crate::intern::scattered;
 
     #[test]
     fn they_are_a_set() {
-        let (mut prints, mut set) = (Prints::default(), BTreeSet::new());
+        let (mut prints, mut set) = (FingerprintSet::default(), BTreeSet::new());
         for number in 0..20_000_u64 {
             // Some come again, some crowd at either end, and there are 0 and the greatest.
             let print = match number % 5 {

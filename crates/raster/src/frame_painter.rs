@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use resvg::tiny_skia::{IntRect, Pixmap, Transform};
 use resvg::usvg::{Group, Node};
 
-use crate::paint::{Bad, Painter};
+use crate::paint::{PaintError, Painter};
 
 /// Shapes are smoothed at their edges: so many px around them are painted as well.
 const EDGE_PX: i32 = 2;
@@ -37,7 +37,7 @@ impl Part {
 }
 
 /// Finds out what changes from each frame to the next, and paints it.
-pub(crate) struct Reel<'painter> {
+pub(crate) struct FramePainter<'painter> {
     painter: &'painter Painter,
     density: f32,
     /// Width and height of all frames, in pixels.
@@ -48,14 +48,14 @@ pub(crate) struct Reel<'painter> {
     places: Places,
 }
 
-impl<'painter> Reel<'painter> {
+impl<'painter> FramePainter<'painter> {
     /// Begins with a frame that has been painted in this size.
     pub fn new(painter: &'painter Painter, svg: &str, density: f32, size: (u32, u32)) -> Self {
-        Reel { painter, density, size, svg: svg.to_owned(), places: Places::new() }
+        FramePainter { painter, density, size, svg: svg.to_owned(), places: Places::new() }
     }
 
     /// Paints what the next frame changes.
-    pub fn next(&mut self, svg: &str) -> Result<Vec<Part>, Bad> {
+    pub fn next(&mut self, svg: &str) -> Result<Vec<Part>, PaintError> {
         if svg == self.svg {
             return Ok(Vec::new());
         }
@@ -327,12 +327,12 @@ mod tests {
         let (over, under) = (["red", "blue"], ["blue", "red"]);
         let first = picture(0, over);
         let mut frame = painter.pixels(&first, 2.0).unwrap();
-        let mut reel = Reel::new(&painter, &first, 2.0, (frame.width(), frame.height()));
+        let mut frame_painter = FramePainter::new(&painter, &first, 2.0, (frame.width(), frame.height()));
         for (now, order) in
             [(10, over), (10, over), (31, over), (40, under), (44, under), (120, over), (7, under)]
         {
             let svg = picture(now, order);
-            let parts = reel.next(&svg).unwrap();
+            let parts = frame_painter.next(&svg).unwrap();
             assert!(
                 parts.iter().all(|part| part.painted.width() < frame.width()),
                 "at {now} all is drawn again"

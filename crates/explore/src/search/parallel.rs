@@ -24,11 +24,11 @@ const LEAST: u64 = 64;
 
 /// What a thread has found in its part of a level.
 #[derive(Default)]
-struct Looked {
+struct Expansion {
     states: Vec<State>,
     /// Successors that had not been met when the thread looked, of all states one behind the other.
     news: Lists,
-    about: Vec<New>,
+    about: Vec<NewState>,
 }
 
 /// One state that was looked at.
@@ -45,20 +45,20 @@ struct State {
 }
 
 /// A state that had not been met.
-struct New {
+struct NewState {
     choice: u16,
     print: u64,
     broken: Option<Broken>,
 }
 
 impl Exploration {
-    pub(super) fn is_together(&self) -> bool {
+    pub(super) fn is_parallel(&self) -> bool {
         let strategy = self.strategy;
         strategy.threads > 1 && strategy.order == Order::Breadth && !strategy.symmetry && !strategy.por
     }
 
     /// Goes on from at most so many states.
-    pub(super) fn run_together(
+    pub(super) fn run_parallel(
         &mut self,
         space: &mut StateSpace,
         mut states: u64,
@@ -88,7 +88,7 @@ impl Exploration {
     }
 
     /// Looks at so many states of this level.
-    fn look(&self, space: &StateSpace, count: usize, threads: usize) -> Vec<Looked> {
+    fn look(&self, space: &StateSpace, count: usize, threads: usize) -> Vec<Expansion> {
         let Exploration { visited, now, .. } = self;
         let (from, to) = (self.done, self.done + count);
         let part = count.div_ceil(threads);
@@ -101,7 +101,7 @@ impl Exploration {
     }
 
     /// Takes up what a thread has found, until something is broken or a limit is reached.
-    fn take_up(&mut self, space: &mut StateSpace, looked: &Looked) -> Result<(), TooBig> {
+    fn take_up(&mut self, space: &mut StateSpace, looked: &Expansion) -> Result<(), TooBig> {
         let mut first = 0;
         for state in &looked.states {
             if self.progress != Progress::More {
@@ -119,7 +119,7 @@ impl Exploration {
             self.generated += state.successors as u64;
             let mut broken = state.broken.clone();
             for place in news {
-                let New { choice, print, broken: here } = &looked.about[place];
+                let NewState { choice, print, broken: here } = &looked.about[place];
                 if !self.visited.is_new(*print) {
                     continue;
                 }
@@ -148,8 +148,8 @@ impl Exploration {
 }
 
 /// Looks at the states of a level from one place to another.
-fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: usize) -> Looked {
-    let (mut looked, mut batch, mut room) = (Looked::default(), Batch::default(), Vec::new());
+fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: usize) -> Expansion {
+    let (mut looked, mut batch, mut room) = (Expansion::default(), Batch::default(), Vec::new());
     let mut unpacked = Vec::new();
     for place in from..to {
         now.read(place, &mut unpacked);
@@ -173,7 +173,7 @@ fn look_at(space: &StateSpace, visited: &Visited, now: &Level, from: usize, to: 
                 space.write_out(&batch, choice, &mut room);
                 looked.news.push(room.iter().copied());
                 let broken = space.broken(&room);
-                looked.about.push(New { choice: choice as u16, print, broken });
+                looked.about.push(NewState { choice: choice as u16, print, broken });
             }
         }
         looked.states.push(State {

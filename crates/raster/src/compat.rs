@@ -1,0 +1,3 @@
+//! Names of earlier releases, kept for programs that use them. Lightcone's own code does not.
+
+pub use crate::PaintError as Bad;
