@@ -27,7 +27,11 @@ impl Orders<'_> {
         let leaving = observed.leaving();
         let sorted = match observed.sorted(&leaving, &self.ranks) {
             Ok(sorted) => sorted,
-            Err(core) => return SearchResult::Circle(self.circle(&leaving, &core)),
+            Err(core) => {
+                // `leaving` indexes the arcs of `observed`, and `circle` looks them up in `self.graph`.
+                self.graph = observed;
+                return SearchResult::Circle(self.circle(&leaving, &core));
+            }
         };
         let overlooked = match self.level {
             Level::Causal => match self.missed_in_causal_past(&observed, &leaving, &sorted) {

@@ -256,3 +256,17 @@ fn everybody_writes_one_register() {
     );
     assert_eq!(evidence.cycle.len(), 2);
 }
+
+#[test]
+fn a_cycle_of_reads_is_found_beside_unrelated_writes() {
+    let history = at_once(&[
+        "A: append a 1",
+        "B: r a [1], append a 2",
+        "C: append x 1, r y [1]",
+        "D: append y 1, r x [1]",
+    ]);
+    for model in [Model::MonotonicAtomicView, Model::ReadAtomic, Model::TxnCausal] {
+        let evidence = violated(Data::ListAppend, &history, model);
+        assert_eq!((evidence.anomaly, &evidence.operations[..]), (Some("G1c"), &[2, 3][..]), "{model}");
+    }
+}
