@@ -57,7 +57,8 @@ impl Orders<'_> {
                 _ => {}
             }
         }
-        if let Some(circle) = self.shortest(&observed, &leaving, late) {
+        late.sort_by_key(|arc| self.back_in_time(arc));
+        if let Some(circle) = shortest(&observed, &leaving, &late, WORK) {
             return SearchResult::Circle(circle);
         }
         let leaving = self.graph.leaving();
@@ -65,23 +66,6 @@ impl Orders<'_> {
             Ok(sorted) => SearchResult::Order(self.commits(&sorted)),
             Err(core) => SearchResult::Circle(self.circle(&leaving, &core)),
         }
-    }
-
-    /// The shortest circle that one of these dependencies closes.
-    fn shortest(&self, graph: &Graph, leaving: &OutArcs, mut late: Vec<Arc>) -> Option<Vec<Arc>> {
-        late.sort_by_key(|arc| self.back_in_time(arc));
-        let mut paths = Paths::new(graph, leaving, WORK);
-        let mut best: Option<(u32, Vec<Arc>)> = None;
-        for arc in late {
-            let limit = best.as_ref().map_or(u32::MAX, |(length, _)| *length);
-            if limit == 1 || (best.is_some() && paths.is_exhausted()) {
-                break;
-            }
-            if let Some((length, way)) = paths.shortest(arc.to, arc.from, limit) {
-                best = Some((length, [arc].into_iter().chain(way).collect()));
-            }
-        }
-        best.map(|(_, circle)| circle)
     }
 
     /// What is overlooked by transactions that see whom they read something of, and what their own client did before.
@@ -143,6 +127,27 @@ impl Orders<'_> {
     }
 }
 
+/// The shortest circle that one of these dependencies closes.
+fn shortest(graph: &Graph, leaving: &OutArcs, late: &[Arc], work: u64) -> Option<Vec<Arc>> {
+    let mut paths = Paths::new(graph, leaving, work);
+    let mut best: Option<(u32, Vec<Arc>)> = None;
+    for &arc in late {
+        let limit = best.as_ref().map_or(u32::MAX, |(length, _)| *length);
+        if limit == 1 || paths.is_exhausted() {
+            break;
+        }
+        if let Some((length, way)) = paths.shortest(arc.to, arc.from, limit) {
+            best = Some((length, [arc].into_iter().chain(way).collect()));
+        }
+    }
+    best.map(|(_, circle)| circle).or_else(|| {
+        // Each of these arcs proves a violation, so one search must finish even if the work has run out.
+        let arc = *late.first()?;
+        let (_, way) = Paths::new(graph, leaving, u64::MAX).shortest(arc.to, arc.from, u32::MAX)?;
+        Some([arc].into_iter().chain(way).collect())
+    })
+}
+
 /// Whether reads show that a transaction wrote a later version than this one.
 fn is_later(versions: &Versions, version: Version, writer: u32) -> bool {
     let Version::After(count) = version else { return false };
@@ -166,4 +171,17 @@ fn latest(facts: &Facts<'_>, own: &[(u32, u32, u32)], reader: u32) -> Option<u32
     let end = own.partition_point(|&(process, began, _)| (process, began) < (now.process, now.began));
     let earlier = own[..end].iter().rev().take_while(|(process, ..)| *process == now.process);
     earlier.map(|&(.., writer)| writer).find(|&writer| operations[writer as usize].is_before(now))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cycle_is_found_even_if_the_work_runs_out() {
+        let arc = |from, to| Arc { from, to, why: Reason::Time(Relation::Session) };
+        let graph = Graph { nodes: 3, real: 3, arcs: vec![arc(0, 1), arc(1, 2)] };
+        let cycle = shortest(&graph, &graph.leaving(), &[arc(2, 0)], 1);
+        assert_eq!(cycle, Some(vec![arc(2, 0), arc(0, 1), arc(1, 2)]));
+    }
 }
