@@ -179,7 +179,11 @@ fn final_sums(history: &History, initial: i128) -> Result<Verdict, BadHistory> {
         .operations
         .iter()
         .enumerate()
-        .filter(|(_, read)| is_final(read) && read.outcome == OpStatus::Ok);
+        .filter(|(_, read)| is_final(read) && read.outcome == OpStatus::Ok)
+        .collect::<Vec<_>>();
+    if finals.is_empty() {
+        return Ok(Verdict::Unknown("no final read succeeded".to_owned()));
+    }
     for (at, read) in finals {
         let result = number(Some(read), &read.told)?;
         let is_sure = |add: &Operation| add.outcome == OpStatus::Ok && add.is_before(read);

@@ -407,3 +407,12 @@ fn files_like_those_that_were_refused_or_misread_are_judged() {
         );
     }
 }
+
+#[test]
+fn a_counter_is_unknown_if_no_final_read_succeeded() {
+    let source = open(
+        "{:process 0 :type :invoke :f :add :value 2} {:process 0 :type :ok :f :add :value 2}
+         {:process 0 :type :invoke :f :read :final? true} {:process 0 :type :fail :f :read :final? true}",
+    );
+    assert_eq!(holds(&source.file.history, Data::Counter, Model::Valid), None);
+}
