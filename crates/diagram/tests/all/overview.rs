@@ -206,3 +206,11 @@ fn the_strip_shows_the_run_as_far_as_it_is_known() {
     assert!(farthest(whole) > 590.0, "{}", farthest(whole));
     assert!(farthest(Ns::ms(500)) < 205.0, "{}", farthest(Ns::ms(500)));
 }
+
+#[test]
+fn the_tooltip_of_a_crash_gives_its_time_with_a_unit() {
+    let session = run(troubled(1));
+    let (_, seen) = laid_out(&*session, &far(), &Frame::at(Key::end_of(Ns::ms(1_500))));
+    let titles: Vec<String> = shapes(&seen.marks, "marks").filter_map(|shape| shape.title.clone()).collect();
+    assert!(titles.contains(&format!("D: crash, at {}", Ns::ms(300))), "{titles:?}");
+}

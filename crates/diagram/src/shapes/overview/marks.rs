@@ -170,7 +170,7 @@ pub(super) fn faults(pen: &mut Pen, viewport: &Viewport<'_>) {
             drawn.target(Target::Event(fault.id)).title(format!(
                 "{node}: {}, at {}",
                 fault.kind.name(),
-                fault.at.0.0
+                viewport.moment.trace.when(fault.at.0)
             ));
             last = x;
         }
