@@ -181,10 +181,10 @@ impl Graph {
                 break;
             }
             meter.spend(pasts.words + 8)?;
-            let mut on_change = Vec::new();
-            self.propagate(node, pasts, true, |to| on_change.push(to));
-            is_new |= on_change.iter().any(|&to| Some(to) <= looked);
-            pasts.news.extend(on_change);
+            let mut changed = Vec::new();
+            self.propagate(node, pasts, true, |to| changed.push(to));
+            is_new |= changed.iter().any(|&to| Some(to) <= looked);
+            pasts.news.extend(changed);
         }
         Ok(is_new)
     }
@@ -245,10 +245,10 @@ impl Graph {
         while let Some(node) = next.pop_front() {
             for step in self.leaving(node).filter(|&step| step < known) {
                 meter.spend(4)?;
-                let on_change = self.steps[step as usize].to;
-                if by[on_change as usize] == NONE {
-                    by[on_change as usize] = step;
-                    next.push_back(on_change);
+                let successor = self.steps[step as usize].to;
+                if by[successor as usize] == NONE {
+                    by[successor as usize] = step;
+                    next.push_back(successor);
                 }
             }
             if by[to as usize] != NONE {
@@ -269,7 +269,7 @@ impl Graph {
     /// The operations that make some steps what they are: without any other, the steps would be there as well.
     pub fn reasons(&self, steps: &[Step], meter: &mut Meter) -> Result<BTreeSet<u32>, Exhausted> {
         let mut operations = BTreeSet::new();
-        let mut on_change = BTreeSet::new();
+        let mut explained = BTreeSet::new();
         let mut left = steps.to_vec();
         while let Some(Step { from, to, why }) = left.pop() {
             // What a client did between two things that it did is no reason.
@@ -280,7 +280,7 @@ impl Graph {
                 Reason::WroteAfter { read } => {
                     operations.insert(read);
                 }
-                Reason::Seen { read, known } if on_change.insert((from, read)) => {
+                Reason::Seen { read, known } if explained.insert((from, read)) => {
                     operations.insert(read);
                     left.extend(self.path(from, self.sight(read), known, meter)?.into_iter().flatten());
                 }
