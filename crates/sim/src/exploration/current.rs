@@ -150,6 +150,9 @@ impl Engine {
                 }
             }
         }
+        if let Some(node) = nodes.iter().find(|&node| away(node) && u32::from(node.number()) >= u32::BITS) {
+            return Err(format!("{node} is cut off at this moment, and only the first 32 servers may be"));
+        }
         Ok(nodes.iter().filter(|&node| away(node)).fold(0, |side, node| side | 1 << node.number()))
     }
 }

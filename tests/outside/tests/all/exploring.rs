@@ -8,9 +8,10 @@ use lightcone_outside::explored::{SAME_ORDER, TRUTH};
 use lightcone_outside::gossip::Gossip;
 use lightcone_outside::notebook::{APPEND_ONLY, DURABILITY, Notebook, Op, Params};
 use lightcone_sim::explored::{Explored, LINEARIZABLE};
-use lightcone_sim::ids::Nodes;
+use lightcone_sim::ids::{NodeId, Nodes};
 use lightcone_sim::protocol::Protocol;
 use lightcone_sim::run::Run;
+use lightcone_sim::scenario::Action;
 use lightcone_sim::time::Ns;
 
 fn searched<P: Explored>(mut search: Search<P>) -> Search<P> {
@@ -176,4 +177,14 @@ fn schedules_go_on_from_a_moment_of_a_run() {
     let report = searched(Search::new(space, Limits { depth: 5, ..Limits::default() })).report();
     println!("{:?}", report.found.as_ref().map(|found| &found.text));
     assert_eq!(report.found.unwrap().text, "A shows saved 0.");
+}
+
+#[test]
+fn a_start_with_the_33rd_server_cut_off_is_refused() {
+    let mut scenario = Notebook::scenario(Some(33));
+    let others = (0..32).map(NodeId::server).chain((0..2).map(NodeId::client)).collect();
+    let groups = vec![others, vec![NodeId::server(32)]];
+    scenario.push(Ns::ms(1), Action::Partition { groups, until: None, one_way: false });
+    let error = Start::<Notebook>::of(&scenario, Ns::ms(2)).err().unwrap();
+    assert!(error.contains("only the first 32 servers"), "{error}");
 }
