@@ -102,6 +102,9 @@ struct NoLostDeposit {
     answered: TreeMap<(NodeId, u32), EventId>,
     /// What each server has applied.
     applied: Map<NodeId, usize>,
+    cursor: AppliedCursor,
+    /// Server, client and number of every deposit that has been on a disk.
+    stored: TreeSet<(NodeId, NodeId, u32)>,
     lost: TreeSet<(NodeId, u32)>,
 }
 
@@ -112,6 +115,10 @@ impl Monitor<Deposits> for NoLostDeposit {
 
     fn observe(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let node = seen.event.node;
+        let (_, applied) = self.cursor.at(node, seen.stable);
+        for &Applied { from, number, .. } in applied {
+            self.stored.insert((node, from, number));
+        }
         match seen.state {
             None => drop(self.unanswered.remove(&node)),
             Some(State::Sender(unanswered)) => {
@@ -137,7 +144,8 @@ impl NoLostDeposit {
     fn look_for(&mut self, seen: Seen<'_, Deposits>, report: &mut Report<'_>) {
         let server = seen.event.node;
         for (&(client, number), &told) in &self.answered {
-            if !seen.stable.has(client, number) && self.lost.insert((client, number)) {
+            let was_stored = self.stored.contains(&(server, client, number));
+            if was_stored && !seen.stable.has(client, number) && self.lost.insert((client, number)) {
                 let text = format!(
                     "{client} was told that its deposit {number} is in the account, and {server} has lost it."
                 );

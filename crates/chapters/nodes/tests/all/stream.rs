@@ -190,3 +190,17 @@ fn bad_parameters_are_refused_with_a_sentence() {
     );
     assert!(refused("numbers", "yes".into()).contains("numbers"));
 }
+
+#[test]
+fn a_server_loses_only_the_deposits_that_it_stored() {
+    let mut scenario = Scenario { nodes: 2, ..calm() };
+    scenario.workload.count = Some(1);
+    let node = NodeId::server(1);
+    scenario.push(Ns::ms(300), Action::Op { client: CLIENT, op: "deposit 5".to_owned(), node: Some(node) });
+    scenario.push(Ns::ms(1_000), Action::Amnesia { node });
+    scenario.push(Ns::ms(1_100), Action::Recover { node });
+    let story = play::<Stream>(scenario);
+    let violations = story.session().trace().violations();
+    assert_eq!(violations.len(), 1, "{violations:?}");
+    assert!(violations[0].text.contains("deposit 2"), "{violations:?}");
+}
