@@ -54,8 +54,12 @@ export async function open(
   if (routed) await context.route("**/no-such-file", (route) => route.continue());
   if (!inFirefox) await context.addInitScript(pinOrderOfChoices);
   const problems = [];
-  context.on("page", (page) => watch(page, problems));
+  const frameFailures = [];
+  context.on("page", (page) => watch(page, problems, frameFailures));
   t.after(async () => {
+    for (const { frame, problem } of frameFailures) {
+      if (!frame.isDetached() && !frame.page().isClosed()) problems.push(problem);
+    }
     await context.close();
     const unexpected = problems.filter((problem) => !expect.some((pattern) => pattern.test(problem)));
     if (unexpected.length > 0) throw new Error(`went wrong in the page:\n  ${unexpected.join("\n  ")}`);
@@ -78,7 +82,7 @@ function pinOrderOfChoices() {
   }
 }
 
-function watch(page, problems) {
+function watch(page, problems, frameFailures) {
   page.on("pageerror", (error) => {
     // Firefox 140 reports this of frames of other origins, and names no place. The frames work all the same.
     if (inFirefox && /^Error: Permission denied to access property "length"\s+undefined$/.test(error.stack)) return;
@@ -93,7 +97,12 @@ function watch(page, problems) {
   page.on("requestfailed", (request) => {
     // A page that goes away drops what it was still fetching.
     const why = request.failure()?.errorText ?? "";
-    if (why !== "net::ERR_ABORTED" && why !== "NS_BINDING_ABORTED") problems.push(`not fetched: ${request.url()} (${why})`);
+    if (why === "net::ERR_ABORTED" || why === "NS_BINDING_ABORTED") return;
+    const problem = `not fetched: ${request.url()} (${why})`;
+    // Firefox also gives this error when a frame is removed while it loads, as when reveal.js moves a slide. The removal may be
+    // reported later, so the error counts only if the frame is still there when the test ends.
+    if (why === "NS_ERROR_FAILURE" && request.frame() !== page.mainFrame()) frameFailures.push({ frame: request.frame(), problem });
+    else problems.push(problem);
   });
 }
 
