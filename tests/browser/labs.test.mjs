@@ -36,8 +36,8 @@ test("home lists the labs of the course a chapter at a time, and finds each by w
     await chapters.getByText(name, { exact: true }).click();
     await page.getByRole("heading", { level: 2, name, exact: true }).waitFor();
     listed.push(...(await cards.locator("h3 a").evaluateAll((links) => links.map((link) => link.hash.slice(1)))));
-    // Each has a picture of its own run.
-    await pictures(page, await cards.count());
+    // One picture a chapter is enough: the page's build draws every cover, and embed.test.mjs opens every lab.
+    await pictures(page, 1);
   }
   assert.deepEqual(listed.toSorted(), COURSE.toSorted());
   // The first one moves.

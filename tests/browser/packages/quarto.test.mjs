@@ -2,15 +2,15 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import test, { after } from "node:test";
+import test from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { live } from "../elsewhere.mjs";
 import { ready } from "../hands.mjs";
 import { open } from "../harness.mjs";
-import { empty, packed, program } from "./installing.mjs";
+import { empty, packed } from "./installing.mjs";
 
 /** How Quarto is called: a program and its first words. */
 const called = process.env.LIGHTCONE_QUARTO?.split("\n");
@@ -35,19 +35,12 @@ function share(ppm, colour) {
   return (3 * count) / pixels.length;
 }
 
-const shared = empty({ after });
-
-/** The page's folder. It is written once, because an unoptimised program draws the labs' figures for half a minute. */
-function pageFolder() {
-  if (!existsSync(join(shared, "page"))) execFileSync(program(shared), ["page", "page"], { cwd: shared });
-  return join(shared, "page");
-}
-
 /** A folder with the extension, and with the page beside the documents. */
 function begun(t) {
   const folder = empty(t);
   quarto(folder, "add", "--no-prompt", packed(/^lightcone-quarto-.*\.tar\.gz$/));
-  cpSync(pageFolder(), join(folder, "lightcone"), { recursive: true });
+  mkdirSync(join(folder, "lightcone"));
+  execFileSync("tar", ["-xzf", packed(/^lightcone-page-/), "--strip-components=1"], { cwd: join(folder, "lightcone") });
   return folder;
 }
 

@@ -31,29 +31,19 @@ impl Drop for Folder {
     }
 }
 
+/// The page's build draws all labs, and tests/browser/figures.test.mjs checks those files.
 #[test]
-fn each_step_of_each_lab_has_a_figure() {
+fn figures_can_be_painted_and_hide_answers() {
     let folder = Folder::new("figures");
-    assert_eq!(printed(&["lab", "figures", folder.path()]), "");
-    let mut count = 0;
-    for lab in lightcone_labs::course() {
+    let figures = lightcone_labs::course().iter().flat_map(|lab| {
         let names = (1..=lab.steps.len()).map(|number| number.to_string()).chain(["cover".to_owned()]);
-        for name in names {
-            let name = format!("{}/{name}.svg", lab.id);
-            let svg = folder.read(&name);
-            assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"), "{name}");
-            assert!(svg.contains("width=\"960\"") && svg.contains("prefers-color-scheme: dark"), "{name}");
-            assert!(!svg.contains("<script") && !svg.contains("href"), "{name}");
-            assert_eq!(svg.contains("<view id=\"caption\""), !name.ends_with("cover.svg"), "{name}");
-            assert!(svg.len() < 140_000, "{name} has {} bytes", svg.len());
-            assert!(!svg.contains("var(--"), "{name} would be black outside a browser");
-            // Painting all of them would take a minute.
-            if count % 40 == 0 {
-                assert_drawn(&name, &svg, LIGHT);
-            }
-            count += 1;
-        }
+        names.map(move |name| (lab.id.as_str(), format!("{}/{name}.svg", lab.id)))
+    });
+    for (id, name) in figures.step_by(40) {
+        assert_eq!(printed(&["lab", "figures", folder.path(), id]), "");
+        assert_drawn(&name, &folder.read(&name), LIGHT);
     }
+    printed(&["lab", "figures", folder.path(), "raft/election", "clocks/lamport"]);
     let asked = folder.read("raft/election/1.svg");
     assert!(asked.contains("follower") && !asked.contains("candidate"), "what a step asks is not told");
     let steps =
@@ -118,7 +108,7 @@ fn a_card_tells_other_sites_what_a_link_to_a_lab_leads_to() {
 }
 
 #[test]
-fn each_lab_has_a_cover_of_the_size_that_sites_show() {
+fn heavy_each_lab_has_a_cover_of_the_size_that_sites_show() {
     let folder = Folder::new("covers");
     printed(&["lab", "covers", folder.path()]);
     for lab in lightcone_labs::course() {
