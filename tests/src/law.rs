@@ -2,11 +2,12 @@
 
 use lightcone_sim::cone::Cone;
 use lightcone_sim::ids::{EventId, NodeId};
+use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 use lightcone_sim::trace::{FateKind, Instant, Trace};
 
-use crate::run::json;
+use crate::run::{json, whole};
 
 /// Either [`broken`] or [`broken_in_records`].
 pub type Law = fn(&dyn Session, &dyn Session, &Cone) -> Option<String>;
@@ -19,6 +20,38 @@ pub fn assert_kept(law: Law, old: &dyn Session, new: &dyn Session) -> Share {
         panic!("the light-cone law is broken: {difference}\n{cone:?}\n{}\n{}", json(before), json(after));
     }
     share(old, new, &cone)
+}
+
+/// Resumes `old` with the edited scenario of `new`, and asserts that the result equals `new`. Returns the resumed run, or `None` if
+/// the edit leaves nothing to reuse.
+pub fn assert_resumes(
+    entry: &ProtocolEntry,
+    old: &dyn Session,
+    new: &dyn Session,
+) -> Option<Box<dyn Session>> {
+    let edited = new.scenario();
+    let resumed = whole((entry.resume)(old, edited).expect("edits are valid")?);
+    let (a, b, end) = (new.trace(), resumed.trace(), Key::end_of(edited.until));
+    for (is_equal, part) in [
+        (a.order() == b.order(), "order of events"),
+        (new.hash(end) == resumed.hash(end), "hash"),
+        (a.messages().eq(b.messages()), "messages"),
+        (a.violations() == b.violations(), "violations"),
+        (
+            edited.script.iter().all(|entry| a.has_acted(entry.id) == b.has_acted(entry.id)),
+            "entries that acted",
+        ),
+        (new.pending(end) == resumed.pending(end), "pending events"),
+        (a.nodes().iter().all(|node| new.node(node, end) == resumed.node(node, end)), "final states"),
+    ] {
+        assert!(
+            is_equal,
+            "the resumed run differs in its {part}\n{}\n{}",
+            json(old.scenario()),
+            json(edited)
+        );
+    }
+    Some(resumed)
 }
 
 /// The first record outside the cone that differs, in a sentence; `None` where the law holds.

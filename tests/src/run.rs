@@ -1,5 +1,8 @@
 //! Runs from start to end, at once and in steps.
 
+use std::ops::Range;
+use std::{env, thread};
+
 use lightcone_protocols::{all, find};
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
@@ -11,8 +14,26 @@ const MOST_EVENTS: u64 = 1_000_000;
 /// So many random scenarios in all, each as a protocol and a seed. The protocols take turns: the engine is the same for all of
 /// them, so a test of it takes no longer when there are more.
 pub fn in_turn(scenarios: u64) -> impl Iterator<Item = (&'static ProtocolEntry, u64)> {
+    (0..scenarios).map(protocol_and_seed)
+}
+
+/// The scenario of [`in_turn`] with this number.
+pub fn protocol_and_seed(number: u64) -> (&'static ProtocolEntry, u64) {
     let protocols = all().len() as u64;
-    (0..scenarios).map(move |number| (&all()[(number % protocols) as usize], number / protocols))
+    (&all()[(number % protocols) as usize], number / protocols)
+}
+
+/// The seeds below `count`, for a test that judges each seed alone. `LIGHTCONE_SEEDS` chooses the `first` fifth or the `rest`.
+pub fn seeds(count: u64) -> Range<u64> {
+    let is_marked = thread::current().name().is_some_and(|test| test.contains("::seeded_"));
+    assert!(is_marked, "begin the test's name with `seeded_`, or CI will not run its remaining seeds");
+    let first = count.div_ceil(5);
+    match env::var("LIGHTCONE_SEEDS").as_deref() {
+        Err(_) => 0..count,
+        Ok("first") => 0..first,
+        Ok("rest") => first..count,
+        Ok(other) => panic!("LIGHTCONE_SEEDS must be `first` or `rest`, not `{other}`"),
+    }
 }
 
 /// A run at its beginning.

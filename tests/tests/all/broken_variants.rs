@@ -59,7 +59,7 @@ fn caught(protocol: &str, servers: std::ops::RangeInclusive<u64>, params: &[(&st
 }
 
 #[test]
-fn a_vote_that_is_not_on_disk_breaks_election_safety() {
+fn heavy_a_vote_that_is_not_on_disk_breaks_election_safety() {
     // Time-outs close together: more than one candidate in a term.
     let params = [("variant", "vote-not-persisted"), ("election_timeout_max", "160000000")];
     caught("raft", 3..=5, &params, "election safety");
@@ -86,7 +86,7 @@ fn execution_before_commitment_breaks_state_machine_safety() {
 }
 
 #[test]
-fn a_promise_that_is_not_on_disk_breaks_agreement() {
+fn heavy_a_promise_that_is_not_on_disk_breaks_agreement() {
     caught("paxos", 3..=5, &[("variant", "promise-not-persisted")], "agreement");
 }
 

@@ -12,40 +12,16 @@ use lightcone_sim::scenario::{Action, How, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind};
-use lightcone_tests::law::{Share, assert_kept, law_of};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::byzantine;
 use lightcone_tests::random::{Random, kind};
-use lightcone_tests::run::{in_turn, json, run, whole};
+use lightcone_tests::run::{in_turn, json, run};
 use rand::SeedableRng;
 use rand_xoshiro::SplitMix64;
 
 /// How many scenarios of all protocols, and how often each is edited.
 const SCENARIOS: u64 = 800;
 const EDITS: u64 = 3;
-
-/// What distinguishes two runs that should be the same.
-fn difference(one: &dyn Session, other: &dyn Session) -> Option<&'static str> {
-    let end = Key::end_of(one.scenario().until);
-    let acted = |session: &dyn Session| -> Vec<_> {
-        session.scenario().script.iter().map(|entry| session.trace().has_acted(entry.id)).collect()
-    };
-    let said = |session: &dyn Session| -> Vec<_> {
-        session.trace().messages().map(|(id, record)| (id, *record, session.message(id))).collect()
-    };
-    let nodes = |session: &dyn Session| -> Vec<_> {
-        session.trace().nodes().iter().map(|node| session.node(node, end)).collect()
-    };
-    [
-        (one.hash(end) != other.hash(end), "the hash"),
-        (said(one) != said(other), "what was said, and what became of it"),
-        (acted(one) != acted(other), "which entries acted"),
-        (one.trace().violations() != other.trace().violations(), "violations"),
-        (nodes(one) != nodes(other), "states at the end"),
-    ]
-    .into_iter()
-    .find(|&(differs, _)| differs)
-    .map(|(_, what)| what)
-}
 
 #[derive(Default)]
 struct Census {
@@ -76,14 +52,10 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
         let new = run(&edited);
         let share = assert_kept(law_of(entry), &*old, &*new);
         *census.cones.entry(share).or_default() += 1;
-        if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
+        if let Some(again) = assert_resumes(entry, &*old, &*new) {
             census.reused += 1;
-            if let Some(what) = difference(&*new, &*whole(again)) {
-                panic!(
-                    "{}: after an edit {what} differs from the run from the beginning\n{}",
-                    entry.name,
-                    json(&edited)
-                );
+            for (id, _) in new.trace().messages() {
+                assert_eq!(new.message(id), again.message(id), "{id} in {}", json(&edited));
             }
         }
         (scenario, old) = (edited, new);
@@ -91,7 +63,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 }
 
 #[test]
-fn lies_and_random_faults_keep_the_law_and_runs_go_on_after_an_edit() {
+fn heavy_lies_and_random_faults_keep_the_law_and_runs_go_on_after_an_edit() {
     let mut census = Census::default();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut census));
     println!("acted: {:?}\ncones: {:?}\nby chance: {:?}", census.acted, census.cones, census.by_chance);

@@ -5,10 +5,10 @@ use lightcone_protocols::all;
 use lightcone_sim::causality::logical::LogicalClocks;
 use lightcone_sim::ids::{EventId, MsgId, NodeId};
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::trace::{Cause, Trace};
 use lightcone_tests::random::Random;
-use lightcone_tests::run::in_turn;
+use lightcone_tests::run::{in_turn, protocol_and_seed, run, seeds};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -19,16 +19,11 @@ const MOST: usize = 220;
 
 /// A random run with random faults: crashes, pauses, cuts, copies, clocks that are set.
 fn random_run(entry: &ProtocolEntry, seed: u64) -> Box<dyn Session> {
-    let compute = |scenario: &lightcone_sim::scenario::Scenario| {
-        let mut run = (entry.start)(scenario.clone()).expect("random scenarios are valid");
-        assert_eq!(run.run_until(scenario.until, 1_000_000), Progress::Done);
-        run
-    };
     let mut random = Random::new(seed);
     let mut scenario = random.scenario(entry, 2..=6);
-    let calm = compute(&scenario);
+    let calm = run(&scenario);
     random.add_faults(&mut scenario, &*calm, entry.ops);
-    compute(&scenario)
+    run(&scenario)
 }
 
 /// The graph, closed: for each event, by its place in the order, the places of all in its past.
@@ -72,7 +67,7 @@ fn edges(trace: &Trace, event: EventId) -> Vec<EventId> {
 }
 
 fn every_run(check: impl Fn(&dyn Session, u64)) {
-    for (entry, seed) in in_turn(RUNS) {
+    for (entry, seed) in seeds(RUNS).map(protocol_and_seed) {
         check(&*random_run(entry, seed), seed);
     }
 }
@@ -120,7 +115,7 @@ fn one_event_happens_before_another_exactly_if_it_can_be_reached() {
 }
 
 #[test]
-fn a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
+fn seeded_a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
     every_run(|run, seed| {
         let graph = Graph::of(run.trace());
         for (place, event) in graph.events() {
@@ -140,7 +135,7 @@ fn a_future_begins_on_each_line_with_the_first_that_can_be_reached() {
 
 /// SPEC: entry-wise the greater of the node's own and the cause's, and one more of its own.
 #[test]
-fn a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
+fn seeded_a_vector_clock_is_what_it_would_be_as_a_row_of_numbers() {
     every_run(|run, seed| {
         let trace = run.trace();
         let mut rows: std::collections::BTreeMap<EventId, Vec<u32>> = Default::default();
@@ -247,7 +242,7 @@ fn what_is_not_in_a_run_has_no_past_and_no_future() {
 }
 
 #[test]
-fn every_clock_that_can_be_shown_tells_the_same_order() {
+fn seeded_every_clock_that_can_be_shown_tells_the_same_order() {
     every_run(|run, seed| {
         let trace = run.trace();
         let mut ghosts = LogicalClocks::new();

@@ -6,16 +6,15 @@ use std::collections::BTreeMap;
 use lightcone_protocols::find;
 use lightcone_sim::faults::{Fault, RandomFaultKind};
 use lightcone_sim::ids::NodeId;
-use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Latency, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{Cause, EventKind, EventRecord};
-use lightcone_tests::law::{Share, assert_kept, law_of};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::chance::add_settings;
 use lightcone_tests::random::Random;
-use lightcone_tests::run::{in_turn, json, run, whole};
+use lightcone_tests::run::{in_turn, run};
 
 /// How many scenarios of all protocols, and how many edits of each.
 const SCENARIOS: u64 = 400;
@@ -57,7 +56,6 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     random.add_faults(&mut scenario, &*calm, entry.ops);
     let mut old = run(&scenario);
     census.see(&*old);
-    let end = Key::end_of(scenario.until);
     for turn in 0..EDITS {
         let edited = match turn {
             1 => random.model_edit(&scenario, &*old),
@@ -67,13 +65,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
         let new = run(&edited);
         let share = assert_kept(law_of(entry), &*old, &*new);
         *census.shares.entry(share).or_default() += 1;
-        if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
-            census.reused += 1;
-            let again = whole(again);
-            let told = || format!("{}, {seed}\n{}\n{}", entry.name, json(&scenario), json(&edited));
-            assert_eq!(new.hash(end), again.hash(end), "{}", told());
-            assert_eq!(new.trace().order(), again.trace().order(), "{}", told());
-        }
+        census.reused += u64::from(assert_resumes(entry, &*old, &*new).is_some());
         (scenario, old) = (edited, new);
     }
 }
@@ -90,7 +82,7 @@ fn woken(scenario: &Scenario, seed: u64) -> Scenario {
 }
 
 #[test]
-fn slowness_and_suspended_machines_keep_the_law_and_runs_go_on_after_an_edit() {
+fn heavy_slowness_and_suspended_machines_keep_the_law_and_runs_go_on_after_an_edit() {
     let mut census = Census::default();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut census));
     println!("by chance: {:?}, suspended {}", census.by_chance, census.suspended);

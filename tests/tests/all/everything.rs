@@ -4,7 +4,7 @@
 
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
-use lightcone_tests::law::{Share, assert_kept, law_of};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, in_turn, whole};
@@ -38,15 +38,13 @@ fn one(entry: &ProtocolEntry, seed: u64, shares: &mut Vec<Share>) {
         let new = whole(begin(entry, &edited));
         let share = assert_kept(law_of(entry), &*old, &*new);
         shares.push(share);
-        if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
-            assert_eq!(new.hash(end), whole(again).hash(end), "{}, {seed}: taken up", entry.name);
-        }
+        assert_resumes(entry, &*old, &*new);
         (scenario, old) = (edited, new);
     }
 }
 
 #[test]
-fn with_every_model_at_once_runs_are_determined_and_edits_stay_in_their_cone() {
+fn heavy_with_every_model_at_once_runs_are_determined_and_edits_stay_in_their_cone() {
     let mut shares = Vec::new();
     in_turn(SCENARIOS).for_each(|(entry, seed)| one(entry, seed, &mut shares));
     let count = |wanted| shares.iter().filter(|share| **share == wanted).count();

@@ -9,7 +9,7 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Scenario, WeightedOp};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_tests::law::{Share, assert_kept, law_of};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
 use lightcone_tests::run::{begin, in_steps, whole};
 
@@ -35,7 +35,7 @@ fn scenario(random: &mut Random, entry: &ProtocolEntry, seed: u64) -> Scenario {
 }
 
 #[test]
-fn reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
+fn heavy_reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
     let entry = find("raft").expect("the protocol is registered");
     let (mut shares, mut with_reads) = (Vec::new(), 0);
     for seed in 0..SCENARIOS {
@@ -53,9 +53,7 @@ fn reads_by_lease_are_determined_and_edits_stay_in_their_cone() {
             let new = whole(begin(entry, &edited));
             let share = assert_kept(law_of(entry), &*old, &*new);
             shares.push(share);
-            if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
-                assert_eq!(new.hash(end), whole(again).hash(end), "{seed}: taken up");
-            }
+            assert_resumes(entry, &*old, &*new);
             (scenario, old) = (edited, new);
         }
     }

@@ -6,8 +6,8 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::{Action, Scenario, WeightedOp, WorkloadMode};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
-use lightcone_tests::law::{assert_kept, law_of};
-use lightcone_tests::run::{run, whole};
+use lightcone_tests::law::{assert_kept, assert_resumes, law_of};
+use lightcone_tests::run::run;
 
 /// One Raft server, whose two clients call this 400 times a second.
 fn scenario(op: &str) -> Scenario {
@@ -95,10 +95,11 @@ fn a_change_of_the_load_stays_in_its_cone_and_takes_over_the_run_before_it() {
             let new = run(&edited);
             assert_ne!(old.hash(end), new.hash(end));
             assert_kept(law_of(entry), &*old, &*new);
-            for (from, to, whole_run) in [(&old, &edited, &new), (&new, &calm, &old)] {
-                let again = (entry.resume)(&**from, to).unwrap().expect("something is taken over");
-                assert_eq!(whole(again).hash(end), whole_run.hash(end), "{mode:?}, {step}");
-            }
+            assert!(
+                assert_resumes(entry, &*old, &*new).is_some()
+                    && assert_resumes(entry, &*new, &*old).is_some(),
+                "{mode:?}, {step}"
+            );
         }
     }
 }

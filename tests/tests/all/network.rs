@@ -2,16 +2,15 @@
 //! takes over what it cannot have changed is the run from the beginning.
 
 use lightcone_protocols::find;
-use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::{EventKind, FateKind};
-use lightcone_tests::law::{Share, assert_kept, broken};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, broken};
 use lightcone_tests::models::network;
 use lightcone_tests::random::Random;
-use lightcone_tests::run::{json, run};
+use lightcone_tests::run::run;
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::SplitMix64;
 
@@ -103,23 +102,11 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
         census.add(&*old);
         let edit = edited(&scenario, &*old, &mut random, &mut rng, entry.ops);
         let new = run(&edit);
-        let tell =
-            |what: &str| panic!("{}, seed {seed}: {what}\n{}\n{}", entry.name, json(&scenario), json(&edit));
         let share = assert_kept(broken, &*old, &*new);
         let is_partial = share == Share::Partial;
         census.partial += u64::from(is_partial);
         census.partly_slowed += u64::from(is_partial && is_slowness(&scenario, &edit));
-        if let Some(mut again) = (entry.resume)(&*old, &edit).expect("the edit is valid") {
-            census.reused += 1;
-            again.run_until(edit.until, 200_000);
-            let end = Key::end_of(edit.until);
-            if new.hash(end) != again.hash(end) || !new.trace().messages().eq(again.trace().messages()) {
-                tell("what took over is another run");
-            }
-            if new.pending(end) != again.pending(end) {
-                tell("other things are pending");
-            }
-        }
+        census.reused += u64::from(assert_resumes(entry, &*old, &*new).is_some());
         (scenario, old) = (edit, new);
     }
 }

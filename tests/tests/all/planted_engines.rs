@@ -1,5 +1,7 @@
 //! The test of the light-cone law is worth something: engines with the flaws of other simulators are caught by it.
 
+use std::ops::Range;
+
 use lightcone_protocols::consensus::raft::Raft;
 use lightcone_sim::cone::Cone;
 use lightcone_sim::planted::Flaw;
@@ -7,6 +9,7 @@ use lightcone_sim::run::Run;
 use lightcone_sim::scenario::Scenario;
 use lightcone_tests::law::broken;
 use lightcone_tests::random::Random;
+use lightcone_tests::run::seeds;
 
 /// How many edits an engine is given to show its flaw.
 const TRIES: u64 = 1_500;
@@ -22,7 +25,7 @@ fn run(scenario: &Scenario, flaw: Option<Flaw>) -> Run<Raft> {
 }
 
 /// The first of the tries in which the law is seen to be broken.
-fn caught(flaw: Option<Flaw>) -> Option<u64> {
+fn caught(flaw: Option<Flaw>, mut tries: Range<u64>) -> Option<u64> {
     let entry = lightcone_protocols::find("raft").expect("raft is registered");
     let is_broken = |seed: u64| {
         let mut random = Random::new(seed);
@@ -36,18 +39,18 @@ fn caught(flaw: Option<Flaw>) -> Option<u64> {
             Cone::of_edit((&scenario, old.trace()), (&edited, new.trace())).expect("an edit of the script");
         broken(&old, &new, &cone).is_some()
     };
-    (0..TRIES).find(|&seed| is_broken(seed))
+    tries.find(|&seed| is_broken(seed))
 }
 
 #[test]
-fn the_sound_engine_is_never_caught() {
-    assert_eq!(caught(None), None);
+fn seeded_the_sound_engine_is_never_caught() {
+    assert_eq!(caught(None, seeds(TRIES)), None);
 }
 
 #[test]
 fn every_planted_flaw_is_caught() {
     for flaw in Flaw::ALL {
-        let caught = caught(Some(flaw));
+        let caught = caught(Some(flaw), 0..TRIES);
         println!("{flaw:?}: caught by edit {caught:?} of {TRIES}");
         assert!(caught.is_some(), "{flaw:?} was not caught");
     }

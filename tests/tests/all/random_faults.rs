@@ -125,14 +125,14 @@ fn judge(census: &Census) {
 }
 
 #[test]
-fn raft_stays_right_and_edits_stay_in_their_cone() {
+fn heavy_raft_stays_right_and_edits_stay_in_their_cone() {
     let census = survey("raft", 3..=5);
     judge(&census);
     assert!(census.led * 2 >= census.runs, "half or more must elect a leader");
 }
 
 #[test]
-fn paxos_stays_right_and_edits_stay_in_their_cone() {
+fn heavy_paxos_stays_right_and_edits_stay_in_their_cone() {
     judge(&survey("paxos", 3..=5));
 }
 

@@ -11,25 +11,19 @@ use lightcone_sim::planted::ReuseBug;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::run::Run;
 use lightcone_sim::scenario::{Action, KINDS, Scenario};
-use lightcone_sim::session::{Progress, Session};
+use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
 use lightcone_sim::trace::Lane;
 use lightcone_tests::models::{chance, offered};
 use lightcone_tests::random::{Random, kind};
-use lightcone_tests::run::in_turn;
+use lightcone_tests::run::{begin, in_turn, json, whole};
 
 /// How many scenarios for each protocol of which a variant breaks something, and how many of all protocols. Each is edited three
 /// times.
 const SCENARIOS: (u64, u64) = (100, 900);
 
-fn computed(mut run: Box<dyn Session>) -> Box<dyn Session> {
-    let until = run.scenario().until;
-    assert_eq!(run.run_until(until, 1_000_000), Progress::Done);
-    run
-}
-
 fn from_beginning(entry: &ProtocolEntry, scenario: &Scenario) -> Box<dyn Session> {
-    computed((entry.start)(scenario.clone()).expect("random scenarios are valid"))
+    whole(begin(entry, scenario))
 }
 
 /// A sentence for the first thing in which two runs of one scenario differ; `None` if they are the same.
@@ -174,12 +168,12 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
         if turn == 0 {
             offered::add_entries(seed, &mut edited);
         }
-        let whole = from_beginning(entry, &edited);
+        let fresh = from_beginning(entry, &edited);
         taken.edits += 1;
-        taken.of += whole.trace().order().len() as u64;
+        taken.of += fresh.trace().order().len() as u64;
         let resumed = (entry.resume)(&*run, &edited).expect("random edits are valid");
         let Some(again) = resumed else {
-            (scenario, run) = (edited, whole);
+            (scenario, run) = (edited, fresh);
             continue;
         };
         taken.reused += 1;
@@ -187,21 +181,20 @@ fn one(entry: &ProtocolEntry, seed: u64, taken: &mut Taken) {
         for entry in edited.script.iter().filter(|entry| !scenario.script.contains(entry)) {
             taken.kinds.insert(kind(&entry.action));
         }
-        let again = computed(again);
+        let again = whole(again);
         taken.violated += u64::from(!again.trace().violations().is_empty());
-        let json = |scenario: &Scenario| serde_json::to_string(scenario).expect("a scenario is JSON");
-        if let Some(difference) = difference(&*whole, &*again, &mut chance) {
+        if let Some(difference) = difference(&*fresh, &*again, &mut chance) {
             panic!("seed {seed}: {difference}\n{}\n{}", json(&scenario), json(&edited));
         }
         let cone = |new: &dyn Session| Cone::of_edit((&scenario, run.trace()), (&edited, new.trace()));
-        assert_eq!(cone(&*whole), cone(&*again));
+        assert_eq!(cone(&*fresh), cone(&*again));
         // The next edit takes over from what was itself taken over.
         (scenario, run) = (edited, again);
     }
 }
 
 #[test]
-fn what_is_taken_over_is_what_would_be_computed() {
+fn heavy_what_is_taken_over_is_what_would_be_computed() {
     let with_variants = ["raft", "paxos", "2pc"].map(|name| find(name).expect("it is registered"));
     let theirs = with_variants.into_iter().flat_map(|entry| (0..SCENARIOS.0).map(move |seed| (entry, seed)));
     let scenarios: Vec<_> = theirs.chain(in_turn(SCENARIOS.1)).collect();
@@ -244,7 +237,7 @@ fn caught(bug: ReuseBug, edits: u64) -> Option<u64> {
         run.run_until(scenario.until, 1_000_000);
         let edited = random.edit(&scenario, &run, entry.ops);
         let Some(again) = run.resumed_wrongly(&edited, bug) else { return false };
-        let again = computed(Box::new(again));
+        let again = whole(Box::new(again));
         difference(&*from_beginning(entry, &edited), &*again, &mut seed.clone()).is_some()
     };
     (0..edits).find(is_caught)

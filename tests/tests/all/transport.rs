@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 
 use lightcone_protocols::{all, find};
 use lightcone_sim::cone::Cone;
-use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use lightcone_tests::law::{Share, assert_kept, law_of};
+use lightcone_tests::law::{Share, assert_kept, assert_resumes, law_of};
 use lightcone_tests::random::Random;
-use lightcone_tests::run::{json, run, whole};
+use lightcone_tests::run::run;
 
 /// A random scenario over connections, which are drawn from the seed as well.
 fn random(entry: &ProtocolEntry, seed: u64) -> (Random, Scenario) {
@@ -50,14 +49,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
     };
     let new = run(&edited);
     let share = assert_kept(law_of(entry), &*old, &*new);
-    if let Some(again) = (entry.resume)(&*old, &edited).expect("edits are valid") {
-        let again = whole(again);
-        let end = Key::end_of(edited.until);
-        assert_eq!(again.hash(end), new.hash(end), "{} {seed}: {}", entry.name, json(&edited));
-        assert_eq!(again.trace().order(), new.trace().order());
-        assert_eq!(again.trace().violations(), new.trace().violations());
-        census.reused += 1;
-    }
+    census.reused += u64::from(assert_resumes(entry, &*old, &*new).is_some());
     let words = old.trace().messages().filter_map(|(id, _)| old.message(id));
     census.segments +=
         words.filter(|told| ["SYN", "SYN-ACK", "ACK", "RST"].contains(&told.kind)).count() as u64;
@@ -66,7 +58,7 @@ fn one(entry: &ProtocolEntry, seed: u64, census: &mut Census) {
 }
 
 #[test]
-fn edits_stay_in_their_cone_and_what_is_taken_over_is_what_would_be_computed() {
+fn heavy_edits_stay_in_their_cone_and_what_is_taken_over_is_what_would_be_computed() {
     for entry in all().iter().filter(|entry| entry.connected.is_some()) {
         let mut census = Census::default();
         (0..150).for_each(|seed| one(entry, seed, &mut census));

@@ -179,7 +179,7 @@ fn agrees(is_differentiated: bool, seed: u64) {
 }
 
 #[test]
-fn verdicts_are_those_of_the_definitions_where_each_value_is_written_once() {
+fn heavy_verdicts_are_those_of_the_definitions_where_each_value_is_written_once() {
     agrees(true, 1);
 }
 

@@ -52,7 +52,7 @@ fn each_fault_of_a_shrunk_run_is_needed() {
 }
 
 #[test]
-fn the_result_does_not_depend_on_threads_and_blocks_can_run_apart() {
+fn heavy_the_result_does_not_depend_on_threads_and_blocks_can_run_apart() {
     let words = ["paxos", "--set", "variant=promise-not-persisted", "--runs", "20000"];
     let (code, alone) = hunt(&[&words[..], &["--threads", "1"]].concat());
     assert_eq!(code, 1);

@@ -348,7 +348,7 @@ fn damaged_files() {
 }
 
 #[test]
-fn well_formed_files_that_make_little_sense() {
+fn heavy_well_formed_files_that_make_little_sense() {
     let files: Vec<Value> = documents()
         .iter()
         .flat_map(|document| [to_json(document), serde_json::to_string(&document.scenario).expect("JSON")])
@@ -365,7 +365,7 @@ fn well_formed_files_that_make_little_sense() {
 }
 
 #[test]
-fn well_packed_links_that_make_little_sense() {
+fn heavy_well_packed_links_that_make_little_sense() {
     let files: Vec<Value> =
         documents().iter().map(|document| serde_json::from_str(&to_json(document)).expect("JSON")).collect();
     let mut mutator = Mutator::new(4);
@@ -416,7 +416,7 @@ fn starts(scenario: &Scenario) -> Result<(), String> {
 }
 
 #[test]
-fn logs_of_other_systems() {
+fn heavy_logs_of_other_systems() {
     let session = run(&crate::common::default("2pc").expect("2PC"));
     let formats = [Format::ShiViz, Format::Otlp, Format::Chrome, Format::Jsonl];
     let mut logs: Vec<String> =

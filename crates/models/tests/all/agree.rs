@@ -70,7 +70,7 @@ fn lines(id: &str, begin: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_vote_can_split_and_six_steps_are_enough() {
+fn heavy_a_vote_can_split_and_six_steps_are_enough() {
     let query = ask("majority-vote", &[], None);
     let found = query.search.report().found.unwrap();
     assert_eq!((found.property, found.path.len()), ("still decidable", 6));
@@ -111,7 +111,7 @@ fn row(n: u64, f: u64, m: u64) -> (Report, String) {
 }
 
 #[test]
-fn two_quorums_of_n_less_f_agree_where_n_is_more_than_2f_and_m_and_nowhere_else() {
+fn heavy_two_quorums_of_n_less_f_agree_where_n_is_more_than_2f_and_m_and_nowhere_else() {
     let mut told = lines("agree/bounds", "N = ");
     for n in 1..=4 {
         for f in 0..n {

@@ -130,7 +130,7 @@ fn played<P: Registered>(query: &Query) -> Vec<&'static str> {
 }
 
 #[test]
-fn what_a_reduced_search_finds_is_a_run_that_breaks() {
+fn heavy_what_a_reduced_search_finds_is_a_run_that_breaks() {
     let systems: [(usize, Play); 6] = [
         (0, played::<TCommit>),
         (2, played::<PaxosTla>),

@@ -25,12 +25,12 @@ fn every_protocol_keeps_its_promises() {
 
 /// It has more options than any other.
 #[test]
-fn raft_keeps_its_promises() {
+fn heavy_raft_keeps_its_promises() {
     keeps_its_promises(find("raft").unwrap(), hunt("raft", ""), 2_000);
 }
 
 #[test]
-fn beyond_its_promises_no_protocol_panics() {
+fn heavy_beyond_its_promises_no_protocol_panics() {
     for entry in all() {
         let mut block = hunt(entry.name, "").beyond(true).block(0);
         while block.tally().runs < seeds(50) {
@@ -106,7 +106,7 @@ const MISSING_RULES: &[(&str, &str, Guarantee)] = &[
 ];
 
 #[test]
-fn each_rule_is_needed() {
+fn heavy_each_rule_is_needed() {
     for &(protocol, variant, guarantee) in MISSING_RULES {
         let found = breaking(hunt(protocol, variant), guarantee);
         assert!(found.is_some(), "{protocol} {variant} keeps “{guarantee}”");

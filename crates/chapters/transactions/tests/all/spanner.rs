@@ -73,7 +73,7 @@ fn mean_with(participants: u16) -> f64 {
 
 /// Table 4: two groups take longer than one, since they have to agree. Each one more adds less and less.
 #[test]
-fn many_participants_take_little_longer_than_two() {
+fn heavy_many_participants_take_little_longer_than_two() {
     // Corbett et al., *Spanner* (OSDI 2012): the mean latency of two-phase commit is 17.0 ms with one participant.
     let one = mean_with(1);
     for (participants, published_ms) in [(2, 24.5), (5, 31.5), (10, 30.0)] {

@@ -75,7 +75,7 @@ fn without_comparing_logs_before_voting_leaders_lack_what_is_committed() {
 }
 
 #[test]
-fn counting_entries_of_older_terms_as_committed_makes_leaders_incomplete() {
+fn heavy_counting_entries_of_older_terms_as_committed_makes_leaders_incomplete() {
     breaks_with(Variant::CommitOlderTerm, "leader completeness", &[("noop", json!(false))]);
 }
 
@@ -118,7 +118,7 @@ fn a_snapshot_without_sessions_lets_some_servers_execute_a_request_again() {
 
 /// Dissertation, §4.1 and §4.2.2, and Ongaro's message of 2015.
 #[test]
-fn without_one_of_their_rules_changes_of_members_lose_what_is_committed() {
+fn heavy_without_one_of_their_rules_changes_of_members_lose_what_is_committed() {
     breaks_with(Variant::SeveralChangesAtOnce, "quorums meet", &[("members", json!(3))]);
     // A hunt takes thousands of runs for this one.
     let variant = Variant::RemovedLeaderCounts;
