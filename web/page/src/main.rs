@@ -1,5 +1,7 @@
 //! Starts the page: the sandbox, the same inside another page, the window with a lecturer's notes, or the labs.
 
+mod golden;
+
 use lightcone_protocols::chunk;
 use lightcone_web::app::App;
 use lightcone_web::embed;

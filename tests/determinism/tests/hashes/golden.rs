@@ -1,16 +1,13 @@
-//! Every run matches the golden file, on this machine and in a browser.
+//! Every run matches the golden file.
 
 use std::io::Write;
 
-#[cfg(not(target_arch = "wasm32"))]
-use lightcone_determinism::cases;
-use lightcone_determinism::{GOLDEN, computed, differences, unrecorded, written};
-use wasm_bindgen_test::wasm_bindgen_test;
+use lightcone_determinism::{GOLDEN, cases, computed, differences, unrecorded, written};
+use lightcone_tests::run::json;
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
 fn every_run_comes_to_what_the_golden_file_says() {
     let lines = computed().expect("every scenario is valid and ends");
-    // Only natively: a browser has no such variables, and no file to write.
     if std::env::var_os("RENEW_GOLDEN").is_some() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/golden.txt");
         std::fs::write(file, written(&lines)).expect("the package's folder takes files");
@@ -42,10 +39,17 @@ fn every_run_comes_to_what_the_golden_file_says() {
     }
 }
 
-/// Only natively: a browser computes what the golden file says, and that is enough there.
-#[cfg(not(target_arch = "wasm32"))]
+/// Writes the input of tests/browser/golden.test.mjs. Each scenario is a string, because JavaScript would round its numbers.
 #[test]
-fn a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
+fn the_scenarios_are_written_for_the_page() {
+    let cases = cases().expect("every scenario is valid");
+    let scenarios: Vec<_> = cases.iter().map(|case| (&case.name, json(&case.scenario))).collect();
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/golden-scenarios.json");
+    std::fs::write(file, serde_json::to_string(&scenarios).unwrap()).unwrap();
+}
+
+#[test]
+fn heavy_a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
     let golden: Vec<&str> = GOLDEN.lines().collect();
     for case in cases().expect("every scenario is valid") {
         let outcome = |stride| case.outcome(&*case.run(stride).expect("it ends")).expect("it has a hash");
@@ -57,7 +61,7 @@ fn a_scenario_gives_the_same_run_twice_in_one_go_or_in_many() {
     }
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
 fn a_protocol_without_golden_lines_is_told_apart() {
     let is_told = |without: &str| {
         let lines = GOLDEN.lines().filter(|line| !line.starts_with(without));
@@ -68,7 +72,7 @@ fn a_protocol_without_golden_lines_is_told_apart() {
     assert!(!is_told("gossip, random"));
 }
 
-#[wasm_bindgen_test(unsupported = test)]
+#[test]
 fn a_line_that_differs_is_new_or_is_gone_is_told() {
     let lines = [("one", "1"), ("two", "2"), ("three", "3")].map(|(name, is)| (name.into(), is.into()));
     let golden = written(&lines);

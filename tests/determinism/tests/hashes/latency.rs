@@ -6,12 +6,13 @@
 
 use std::hash::Hasher;
 
-use lightcone_determinism::cases;
+use lightcone_protocols::find;
 use lightcone_sim::chance::Chance;
 use lightcone_sim::hash::PortableHasher;
 use lightcone_sim::ids::NodeId;
 use lightcone_sim::scenario::Latency;
 use lightcone_sim::time::Ns;
+use lightcone_tests::run::run;
 use statrs::distribution::{ContinuousCDF, Exp, LogNormal, Pareto, Uniform};
 use statrs::statistics::Distribution;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -141,14 +142,13 @@ fn a_distribution_that_is_slightly_off_is_seen() {
 /// What is drawn here is what a run draws.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_run_draws_the_same() {
-    let cases = cases().expect("every scenario is valid");
-    let case = cases.iter().find(|case| case.name == "ping, as it opens").expect("ping is there");
-    let run = case.run(1_000_000).expect("it ends");
+    let scenario = (find("ping").expect("ping is registered").scenario)(None);
+    let run = run(&scenario);
     let (a, c) = (NodeId::server(0), NodeId::server(2));
-    let network = &case.scenario.network;
+    let network = &scenario.network;
     let far = network.links.iter().find(|link| (link.from, link.to) == (a, c)).expect("the far link");
     let latency = far.latency.as_ref().expect("it is far");
-    let chance = Chance::new(case.scenario.seed);
+    let chance = Chance::new(scenario.seed);
     let lane = run.trace().lane(a).expect("A is there");
     let pings: Vec<_> = lane.messages.iter().filter(|message| message.to == c).collect();
     assert!(pings.len() > 50);

@@ -1,0 +1,42 @@
+// The page computes the runs of tests/determinism/golden.txt. A native test in that package writes their scenarios.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+
+import { built, root } from "./browser.mjs";
+import { firstScreen } from "./hands.mjs";
+import { open } from "./harness.mjs";
+
+/** Runs per call into the page. A call costs more than most runs. */
+const BATCH = 20;
+
+/**
+ * Runs in the page.
+ * @param {string[][]} runs the name and the scenario of each run
+ * @returns {Promise<string[][]>} the name and the hash of each run
+ */
+async function hashes(runs) {
+  const { default: program } = await import(document.getElementById("page-script").href);
+  const results = [];
+  for (const [name, scenario] of runs) {
+    const hash = await program.run_hash(scenario);
+    results.push([name, hash ? Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("") : "cannot start"]);
+  }
+  return results;
+}
+
+test("every golden run has its hash in the page", async (t) => {
+  const lines = readFileSync(join(root, "tests/determinism/golden.txt"), "utf8").matchAll(/^(.*): scenario .*, run (\w+)$/gm);
+  const golden = Array.from(lines, ([, name, hash]) => [name, hash]);
+  assert.ok(golden.length > 1_000, `only ${golden.length} golden runs`);
+  const scenarios = new Map(JSON.parse(readFileSync(join(built, "tmp/golden-scenarios.json"), "utf8")));
+  assert.deepEqual(golden.filter(([name]) => !scenarios.has(name)), [], "golden runs without a scenario");
+  const { page } = await open(t, { url: "#raft?t=0s" });
+  await firstScreen(page);
+  for (let first = 0; first < golden.length; first += BATCH) {
+    const batch = golden.slice(first, first + BATCH);
+    assert.deepEqual(await page.evaluate(hashes, batch.map(([name]) => [name, scenarios.get(name)])), batch);
+  }
+});
