@@ -127,7 +127,11 @@ fn quality(options: &ArgMatches) -> Option<Quality> {
 fn stages(options: &ArgMatches) -> Vec<Stage> {
     let named = options.get_many("stages").unwrap_or_default().copied();
     let named: Vec<Stage> = named.chain(options.get_flag("firefox").then_some(Stage::WholeFirefox)).collect();
-    let wanted = |stage: &Stage| if named.is_empty() { stage.is_usual() } else { named.contains(stage) };
+    let all = options.get_flag("all");
+    if named.is_empty() && !all {
+        return Stage::USUAL.to_vec();
+    }
+    let wanted = |stage: &Stage| named.contains(stage) || (all && !stage.repeats_others());
     Stage::ALL.into_iter().filter(wanted).collect()
 }
 
@@ -173,21 +177,22 @@ fn command() -> Command {
 }
 
 fn test_command() -> Command {
-    let usual: Vec<String> =
-        Stage::ALL.iter().filter(|stage| stage.is_usual()).map(Stage::to_string).collect();
-    let usual = usual.join(", ");
-    let stages = Arg::new("stages").value_name("STAGE").action(ArgAction::Append).help(&usual);
+    let names: Vec<String> =
+        Stage::ALL.iter().filter(|stage| **stage != Stage::WholeFirefox).map(Stage::to_string).collect();
+    let names = names.join(", ");
+    let stages = Arg::new("stages").value_name("STAGE").action(ArgAction::Append).help(&names);
     let quick = "Checks what changed since the last commit: its format, clippy on it and its users, and its own tests";
-    Command::new("test").about("Runs every check, or only the stages named").args([
+    Command::new("test").about("Runs the stages named, or else sample, draft and stories").args([
         stages.value_parser(move |name: &str| {
-            Stage::named(name).ok_or_else(|| format!("the stages are {usual}"))
+            Stage::named(name).ok_or_else(|| format!("the stages are {names}"))
         }),
         flag(
             "firefox",
             "Runs all browser tests in Firefox; the stage firefox runs only the golden runs and main stories",
         ),
+        flag("all", "Runs every check").conflicts_with("stages"),
         flag("lean", "Saves disk space by removing build output that no later stage needs"),
-        flag("quick", quick).conflicts_with_all(["stages", "firefox", "lean"]),
+        flag("quick", quick).conflicts_with_all(["stages", "all", "firefox", "lean"]),
     ])
 }
 
@@ -263,7 +268,10 @@ mod tests {
         let stages = vec![Stage::Fmt, Stage::Page, Stage::Browser];
         assert_eq!(words("test browser page fmt").unwrap(), Task::Test { stages, lean: false });
         let Task::Test { stages, lean: true } = words("test --lean").unwrap() else { panic!("a test") };
-        assert_eq!(stages, Stage::ALL[..10]);
+        assert_eq!(stages, Stage::USUAL);
+        let all =
+            "test sample draft stories fmt eslint types clippy seeds wasm page packages browser firefox";
+        assert_eq!(words("test --all").unwrap(), words(all).unwrap());
         assert_eq!(words("test --quick").unwrap(), Task::TestQuickly);
         let stages = vec![Stage::WholeFirefox];
         assert_eq!(words("test --firefox").unwrap(), Task::Test { stages, lean: false });

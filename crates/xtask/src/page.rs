@@ -82,9 +82,9 @@ fn write_pages(project: &Project, quality: Quality) -> Result<(), Failure> {
 }
 
 /// Starts to compile the page in silence, for a build that comes later. That build shows what goes wrong.
-pub fn compile_ahead(project: &Project) -> Option<Child> {
+pub fn compile_ahead(project: &Project, quality: Quality) -> Option<Child> {
     tools::wasm_target().ok()?;
-    Quality::Release.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
+    quality.compiler(project).stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
 }
 
 /// Compiles the page and, beside it, the bundler and perhaps the artist: the last steps of the page leave a core idle.

@@ -58,11 +58,11 @@ struct Package {
 
 /// This project's packages by name.
 #[derive(Debug)]
-pub struct Packages(BTreeMap<String, Package>);
+struct Packages(BTreeMap<String, Package>);
 
 impl Packages {
     /// Asks cargo for them.
-    pub fn find(project: &Project) -> Result<Packages, Failure> {
+    fn find(project: &Project) -> Result<Packages, Failure> {
         let mut metadata = command::cargo();
         metadata.args(["metadata", "--locked", "--no-deps", "--format-version", "1"]);
         let answer = command::output(metadata.current_dir(project.root())).unwrap_or_default();
@@ -75,12 +75,6 @@ impl Packages {
             });
         }
         Ok(packages)
-    }
-
-    /// A package and those of this project that it uses, directly or not, for more than its tests.
-    pub fn used_by(&self, name: &str) -> BTreeSet<&str> {
-        let Some((name, package)) = self.0.get_key_value(name) else { return BTreeSet::new() };
-        package.uses.iter().flat_map(|used| self.used_by(used)).chain([name.as_str()]).collect()
     }
 
     fn of(root: &Path, metadata: &Value) -> Packages {
@@ -200,6 +194,5 @@ mod tests {
         let changes = packages.changes(&[PathBuf::from("crates/chapters/consensus/src/raft/mod.rs")]);
         assert_eq!(Vec::from_iter(&changes.modules["consensus"]), ["raft"]);
         assert_eq!(Vec::from_iter(&changes.dependents), ["cli", "labs", "protocols"]);
-        assert_eq!(Vec::from_iter(packages.used_by("labs")), ["consensus", "labs", "protocols", "sim"]);
     }
 }

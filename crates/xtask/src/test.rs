@@ -1,6 +1,7 @@
 //! Every check, stage by stage. A later stage runs even where an earlier one failed, so that one run shows all there is.
 
 mod browsers;
+mod native;
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -10,22 +11,30 @@ use std::process::{Command, ExitCode, Stdio};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use self::browsers::{browser_stage, firefox_stage, packages, packages_stage, tests_for_wasm, wasm_stage};
+use self::browsers::{
+    browser_stage, firefox_stage, packages, packages_stage, stories_stage, tests_for_wasm, wasm_stage,
+};
+use self::native::{native_stage, native_tests, sample_stage, seeds_stage, write_golden_cases};
 use crate::command;
 use crate::disk;
 use crate::failure::Failure;
 use crate::hosts::Artist;
-use crate::page;
-use crate::program::BUNDLER;
+use crate::page::{self, Quality};
 use crate::project::Project;
 use crate::quick::Changes;
-use crate::system::{self, BrowserTools, Program};
+use crate::system::{self, BrowserTools};
 use crate::tally::{Counter, Tally};
 use crate::tools;
 
 /// One kind of check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
+    /// The native tests with the first seeds, and without the heavy ones.
+    Sample,
+    /// Builds a draft of the page.
+    Draft,
+    /// The golden runs and the main stories on the draft, in Chromium.
+    Stories,
     /// Is the code formatted?
     Fmt,
     /// ESLint's findings in the JavaScript.
@@ -36,6 +45,8 @@ pub enum Stage {
     Clippy,
     /// The tests of all crates on this machine, doc tests included.
     Native,
+    /// The seeds and the heavy tests that `Sample` leaves out.
+    Seeds,
     /// The tests compiled to WebAssembly, in Chromium.
     Wasm,
     /// Does the page build?
@@ -44,7 +55,7 @@ pub enum Stage {
     Packages,
     /// The built page, used in Chromium.
     Browser,
-    /// The golden runs compiled to WebAssembly and the main stories in Firefox, where it is to be had.
+    /// The golden runs and the main stories in Firefox, where it is to be had.
     Firefox,
     /// The same with all stories that Chromium has: it takes long, so it is run only where it is asked for.
     WholeFirefox,
@@ -61,14 +72,31 @@ const NO_PAGE: [&str; 6] =
 /// nothing more of the browser.
 const MAIN_STORIES: [&str; 3] = ["keys", "raft", "slides"];
 
+/// The browser tests that run on the draft. They need no figures and no chunks.
+const DRAFT_STORIES: [&str; 2] = ["raft", "stories"];
+
+/// The browser test that computes the golden runs in the page.
+const GOLDEN: &str = "golden";
+
+/// Printed after [`Stage::USUAL`].
+const LEFT_OUT: &str = "Left out: lints, most seeds, heavy tests, unit tests in WebAssembly, the optimised page, most browser tests, \
+    packages and Firefox. `cargo xtask test --all` runs them, too.";
+
 impl Stage {
-    /// All stages, in the order in which they run: the quickest answers first.
-    pub const ALL: [Stage; 11] = [
+    /// The stages that run when none is named.
+    pub const USUAL: [Stage; 3] = [Stage::Sample, Stage::Draft, Stage::Stories];
+
+    /// All stages, in the order in which they run.
+    pub const ALL: [Stage; 15] = [
+        Stage::Sample,
+        Stage::Draft,
+        Stage::Stories,
         Stage::Fmt,
         Stage::Eslint,
         Stage::Types,
         Stage::Clippy,
         Stage::Native,
+        Stage::Seeds,
         Stage::Wasm,
         Stage::Page,
         Stage::Packages,
@@ -82,18 +110,22 @@ impl Stage {
         Stage::ALL.into_iter().find(|stage| stage.name() == name)
     }
 
-    /// Whether it runs where no stage is named.
-    pub fn is_usual(self) -> bool {
-        self != Stage::WholeFirefox
+    /// Whether the stage repeats the tests of others, so that `--all` leaves it out.
+    pub fn repeats_others(self) -> bool {
+        matches!(self, Stage::Native | Stage::WholeFirefox)
     }
 
     fn name(self) -> &'static str {
         match self {
+            Stage::Sample => "sample",
+            Stage::Draft => "draft",
+            Stage::Stories => "stories",
             Stage::Fmt => "fmt",
             Stage::Eslint => "eslint",
             Stage::Types => "types",
             Stage::Clippy => "clippy",
             Stage::Native => "native",
+            Stage::Seeds => "seeds",
             Stage::Wasm => "wasm",
             Stage::Page => "page",
             Stage::Packages => "packages",
@@ -103,33 +135,54 @@ impl Stage {
         }
     }
 
-    /// Whether it uses the built page.
-    fn needs_page(self) -> bool {
-        matches!(self, Stage::Packages | Stage::Browser | Stage::Firefox | Stage::WholeFirefox)
+    /// The stage that builds the page which this stage uses.
+    fn page_builder(self) -> Option<Stage> {
+        match self {
+            Stage::Stories => Some(Stage::Draft),
+            Stage::Packages | Stage::Browser | Stage::Firefox | Stage::WholeFirefox => Some(Stage::Page),
+            _ => None,
+        }
     }
 
     /// What came of it, or why it is not run.
-    fn check(self, project: &Project, artist: Artist) -> Result<Outcome, Failure> {
+    fn check(self, project: &Project, earlier: &Report) -> Result<Outcome, Failure> {
+        let has_run =
+            |wanted| earlier.iter().any(|(stage, outcome, _)| *stage == wanted && outcome.is_some());
+        let is_tested = has_run(Stage::Sample) || has_run(Stage::Native);
+        let artist =
+            if is_tested && Artist::tested(project).is_file() { Artist::Tested } else { Artist::Quick };
+        let golden_cases = || if is_tested { Outcome::default() } else { write_golden_cases(project) };
+        // The draft must not replace an optimised page in dist/.
+        let draft = project.with_dist(project.target().join("draft-page"));
         Ok(match self {
+            Stage::Sample => sample_stage(project),
+            Stage::Draft => Outcome::of_step(
+                page::compile(&draft, Quality::Draft, None).and_then(|()| page::write_draft(&draft)),
+            ),
+            Stage::Stories => golden_cases().and(stories_stage(&draft)),
             Stage::Fmt => fmt_stage(project),
             Stage::Eslint => eslint_stage(project, &[PathBuf::from(".")]),
             Stage::Types => types_stage(project),
             Stage::Clippy => clippy_stage(project),
             Stage::Native => native_stage(project),
+            Stage::Seeds => seeds_stage(project),
             Stage::Wasm => wasm_stage(project),
             Stage::Page => Outcome::of_step(page::build(project, artist)),
             Stage::Packages => match packages(project) {
                 Ok(repository) => packages_stage(project, &repository),
                 Err(failure) => Outcome::of_step(Err(failure)),
             },
-            Stage::Browser => browser_stage(project, BrowserTools::get(project), |_| true),
+            Stage::Browser => browser_stage(project, BrowserTools::get(project), |name| {
+                name != GOLDEN && !(has_run(Stage::Stories) && DRAFT_STORIES.contains(&name))
+            }),
             // Not every machine has Firefox or can install it, and its absence says nothing about the page.
             Stage::Firefox => {
-                let main = |name: &str| MAIN_STORIES.contains(&name);
-                firefox_stage(project, BrowserTools::with_firefox(project)?, main)
+                let tools = BrowserTools::with_firefox(project)?;
+                let main = |name: &str| name == GOLDEN || MAIN_STORIES.contains(&name);
+                golden_cases().and(firefox_stage(project, tools, main))
             }
             Stage::WholeFirefox => match BrowserTools::with_firefox(project) {
-                Ok(tools) => firefox_stage(project, tools, |_| true),
+                Ok(tools) => golden_cases().and(firefox_stage(project, tools, |_| true)),
                 Err(missing) => Outcome::of_step(Err(missing)),
             },
         })
@@ -229,25 +282,24 @@ fn quick_tests(project: &Project, package: &str, modules: &BTreeSet<String>) -> 
 /// little room a lean run removes what was compiled for a stage as soon as hardly any later one uses it.
 pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
     let mut report = Report::new();
-    let mut compiler = compile_ahead(project, stages);
+    let mut compiler = None;
     for &stage in stages {
         println!("\n=== {stage} ===");
-        let page_failed = report.iter().any(|(stage, outcome, _)| {
-            *stage == Stage::Page && !outcome.as_ref().is_some_and(Outcome::passed)
+        let page_failed = report.iter().any(|(earlier, outcome, _)| {
+            Some(*earlier) == stage.page_builder() && !outcome.as_ref().is_some_and(Outcome::passed)
         });
-        if stage.needs_page() && page_failed {
+        if page_failed {
             // What lies in dist/ is an older page: its tests would tell nothing about this one.
             println!("not run: the page was not built");
             report.push((stage, None, Duration::ZERO));
             continue;
         }
         let start = Instant::now();
-        if let Some(compiler) = compiler.take_if(|_| stage == Stage::Page) {
+        compiler = compiler.or_else(|| compile_ahead(project, stage, stages));
+        if let Some(compiler) = compiler.take_if(|_| matches!(stage, Stage::Draft | Stage::Page)) {
             let _ = compiler.join();
         }
-        let is_tested = report.iter().any(|(stage, ..)| *stage == Stage::Native);
-        let is_there = is_tested && Artist::tested(project).is_file();
-        let outcome = match stage.check(project, if is_there { Artist::Tested } else { Artist::Quick }) {
+        let outcome = match stage.check(project, &report) {
             Ok(outcome) => outcome,
             Err(why) => {
                 println!("not run: {why}");
@@ -266,17 +318,23 @@ pub fn run(project: &Project, stages: &[Stage], lean: bool) -> ExitCode {
         }
         report.push((stage, Some(outcome), start.elapsed()));
     }
+    if stages == Stage::USUAL {
+        println!("\n{LEFT_OUT}");
+    }
     summarise(&report)
 }
 
 /// Compiles the page and then the tests for WebAssembly, in silence, while earlier stages run. Those often leave a core idle:
 /// crates wait for each other, and a test program waits for its longest test. Errors show in the stage that they belong to.
-fn compile_ahead(project: &Project, stages: &[Stage]) -> Option<JoinHandle<()>> {
-    if !(stages.contains(&Stage::Native) && stages.contains(&Stage::Page)) {
-        return None;
-    }
-    let mut page = page::compile_ahead(project)?;
-    let tests = stages.contains(&Stage::Wasm).then(|| tests_for_wasm(project).ok()).flatten();
+fn compile_ahead(project: &Project, current: Stage, stages: &[Stage]) -> Option<JoinHandle<()>> {
+    let quality = match current {
+        Stage::Sample if stages.contains(&Stage::Draft) => Quality::Draft,
+        Stage::Clippy | Stage::Native | Stage::Seeds if stages.contains(&Stage::Page) => Quality::Release,
+        _ => return None,
+    };
+    let mut page = page::compile_ahead(project, quality)?;
+    let with_tests = quality == Quality::Release && stages.contains(&Stage::Wasm);
+    let tests = with_tests.then(|| tests_for_wasm(project).ok()).flatten();
     Some(thread::spawn(move || {
         let _ = page.wait();
         if let Some(mut tests) = tests {
@@ -289,8 +347,9 @@ fn compile_ahead(project: &Project, stages: &[Stage]) -> Option<JoinHandle<()>> 
 fn tidy(project: &Project, stage: Stage) {
     let native = project.target().join("debug");
     match stage {
+        Stage::Draft => disk::remove([project.target().join(tools::WASM).join("draft")]),
         // The page's figures are drawn natively.
-        Stage::Native => disk::remove_programs(&native.join("deps")),
+        Stage::Native | Stage::Seeds => disk::remove_programs(&native.join("deps")),
         Stage::Page => {
             disk::remove(["deps", "build", "examples", "incremental"].map(|part| native.join(part)))
         }
@@ -365,25 +424,6 @@ fn clippy(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
         clippy.args(scope).args(["--", "-D", "warnings"]);
         command::run(clippy.current_dir(project.root()))
     }))
-}
-
-fn native_stage(project: &Project) -> Outcome {
-    // The tests of pictures use librsvg where it is installed, and insist on it in CI.
-    if let Err(missing) = system::get([Program::RsvgConvert]) {
-        println!("{missing}");
-    }
-    // By themselves, this and the bundler are tested with the very libraries that they were compiled with, and not with a
-    // second lot.
-    let tools = native_tests(project, &["--locked", "-p", "xtask"]).and(native_tests(project, &BUNDLER));
-    let rest = ["--locked", "--workspace", "--exclude", "xtask", "--exclude", "lightcone-bundle"];
-    tools.and(native_tests(project, &[&rest[..], &NO_PAGE].concat()))
-}
-
-/// The tests of these packages on this machine.
-fn native_tests(project: &Project, scope: &[impl AsRef<OsStr>]) -> Outcome {
-    let mut tests = command::cargo();
-    tests.args(["test", "--no-fail-fast"]).args(scope);
-    counted(tests.current_dir(project.root()))
 }
 
 fn counted(tests: &mut Command) -> Outcome {

@@ -6,10 +6,9 @@ use std::process::Command;
 
 use lightcone_site::{Prefix, Server, Site};
 
-use super::{DETERMINISM, Outcome, counted};
+use super::{DETERMINISM, DRAFT_STORIES, GOLDEN, Outcome, counted};
 use crate::failure::Failure;
 use crate::project::Project;
-use crate::quick::Packages;
 use crate::system::{self, BrowserTools, Program};
 use crate::{command, installed, package, quarto, tools};
 
@@ -19,7 +18,7 @@ const UNDER: &str = "/some/where/";
 /// The variable that tells cargo what runs tests compiled to WebAssembly.
 const WASM_RUNNER: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER";
 
-/// The test program that holds every run to its golden hash.
+/// The test program that hashes random latencies.
 const HASHES: &str = "hashes";
 
 pub(super) fn wasm_stage(project: &Project) -> Outcome {
@@ -37,18 +36,17 @@ fn wasm_tests(project: &Project) -> Result<Command, Failure> {
     // Tests that do not say where they run go where the page does.
     tests.env("WASM_BINDGEN_USE_BROWSER", "1");
     // On a busy machine a browser takes its time to start.
-    tests.env("WASM_BINDGEN_TEST_TIMEOUT", "300").env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
+    tests.env("WASM_BINDGEN_TEST_TIMEOUT", "900").env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", "60");
+    tests.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", project.browser_tests().join("webdriver.json"));
     Ok(tests)
 }
 
-/// The tests that run as WebAssembly. Most run for less time than it takes to optimise them, so only the code of the golden runs
-/// is optimised.
+/// The tests that run as WebAssembly. Most run for less time than it takes to optimise them, so only the code that draws
+/// millions of latencies is optimised.
 pub(super) fn tests_for_wasm(project: &Project) -> Result<Command, Failure> {
     let mut tests = command::cargo();
     tests.args(["test", "--locked", "--no-fail-fast", "--profile", "quick", "--target", tools::WASM]);
-    let packages = Packages::find(project)?;
-    let ours = packages.used_by(DETERMINISM).into_iter().map(|package| (package, 1));
-    for (package, level) in ours.chain([("libm", 3), ("sha2", 3)]) {
+    for (package, level) in [(DETERMINISM, 1), ("lightcone-sim", 1), ("libm", 3), ("sha2", 3)] {
         // Fewer codegen units allow more inlining.
         for setting in [format!("opt-level={level}"), "codegen-units=2".to_owned()] {
             tests.arg("--config").arg(format!("profile.quick.package.{package}.{setting}"));
@@ -117,6 +115,14 @@ const AT_ONCE: &str = "--test-concurrency=2";
 
 /// Arguments for node. A page that hangs must not hold everything up for ever.
 const TESTING: [&str; 4] = ["--test", "--test-reporter=spec", "--test-timeout=1200000", AT_ONCE];
+
+pub(super) fn stories_stage(draft: &Project) -> Outcome {
+    if draft.built_page().is_err() {
+        let remedy = "run `cargo xtask test draft` first".to_owned();
+        return Outcome::of_step(Err(Failure::Missing { thing: "the draft".to_owned(), remedy }));
+    }
+    browser_stage(draft, BrowserTools::get(draft), |name| name == GOLDEN || DRAFT_STORIES.contains(&name))
+}
 
 pub(super) fn browser_stage(
     project: &Project,

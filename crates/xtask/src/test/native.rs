@@ -1,0 +1,60 @@
+//! The native tests: whole, or in two parts that use the same test programs.
+
+use std::process::Command;
+
+use super::{NO_PAGE, Outcome, counted};
+use crate::command;
+use crate::program::BUNDLER;
+use crate::project::Project;
+use crate::system::{self, Program};
+
+/// Matches the tests that take long and cannot be split, such as those that count over all their seeds.
+const HEAVY: &str = "::heavy_";
+/// Matches the tests that split their seeds with `lightcone_tests::run::seeds`.
+const SEEDED: &str = "::seeded_";
+/// The variable that chooses a part of those seeds.
+const SEEDS: &str = "LIGHTCONE_SEEDS";
+
+pub(super) fn native_stage(project: &Project) -> Outcome {
+    tool_tests(project).and(counted(workspace_tests(project).env_remove(SEEDS)))
+}
+
+pub(super) fn sample_stage(project: &Project) -> Outcome {
+    tool_tests(project)
+        .and(counted(workspace_tests(project).env(SEEDS, "first").args(["--", "--skip", HEAVY])))
+}
+
+pub(super) fn seeds_stage(project: &Project) -> Outcome {
+    counted(workspace_tests(project).env(SEEDS, "rest").args(["--tests", "--", HEAVY, SEEDED]))
+}
+
+/// Runs the native test that writes the scenarios for tests/browser/golden.test.mjs.
+pub(super) fn write_golden_cases(project: &Project) -> Outcome {
+    counted(workspace_tests(project).args(["--test", "hashes", "--", "golden::the_scenarios_are_written"]))
+}
+
+/// The tests of these packages on this machine.
+pub(super) fn native_tests(project: &Project, scope: &[&str]) -> Outcome {
+    counted(&mut cargo_test(project, scope))
+}
+
+/// Tests xtask and the bundler apart from the workspace, so that cargo reuses the libraries that they were compiled with.
+fn tool_tests(project: &Project) -> Outcome {
+    native_tests(project, &["--locked", "-p", "xtask"]).and(native_tests(project, &BUNDLER))
+}
+
+/// Every stage selects the same packages. Another selection would change features, and cargo would compile again.
+fn workspace_tests(project: &Project) -> Command {
+    // The tests of pictures use librsvg where it is installed, and insist on it in CI.
+    if let Err(missing) = system::get([Program::RsvgConvert]) {
+        println!("{missing}");
+    }
+    let scope = ["--locked", "--workspace", "--exclude", "xtask", "--exclude", "lightcone-bundle"];
+    cargo_test(project, &[scope, NO_PAGE].concat())
+}
+
+fn cargo_test(project: &Project, scope: &[&str]) -> Command {
+    let mut tests = command::cargo();
+    tests.args(["test", "--no-fail-fast"]).args(scope).current_dir(project.root());
+    tests
+}
