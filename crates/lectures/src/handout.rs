@@ -1,6 +1,7 @@
 //! A lecture for students: one scene a page, as an HTML file without scripts, or as the pictures of a PDF.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -8,12 +9,12 @@ use lightcone_class::Exercise;
 use lightcone_diagram::chart::{Plot, Size as ChartSize};
 use lightcone_diagram::{Flow, Focus, Theme, escape_markup, logs, longest_log, svg_on};
 use lightcone_formats::picture::{Picture, Size};
-use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs, right};
+use lightcone_labs::{Beat, Lab, Room, Scenes, Step, Table, paragraphs};
 use lightcone_sim::order::Key;
 use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::session::Session;
 
-use crate::{Item, Stop, Story, intro};
+use crate::{Content, Item, LabBeat, Stop, Story, intro};
 
 /// The width and height of a page in px: A4, landscape.
 pub const PAGE: (f32, f32) = (1123.0, 794.0);
@@ -40,17 +41,23 @@ pub struct Page {
 /// The pages of an item. `lab` is the lab that the item names, if it names one.
 pub fn pages(item: &Item, lab: Option<&Lab>, registry: &[ProtocolEntry]) -> Result<Vec<Page>, String> {
     lightcone_diagram::with_ghosts(lightcone_diagram::format_logical_clock);
-    match (item, lab) {
-        (Item::Title(title), _) => Ok(vec![Page::title(title)]),
-        (Item::Note(note), _) => Ok(vec![Page { text: vec![note.clone()], ..Page::default() }]),
-        (Item::Lab { steps, .. }, Some(lab)) => {
-            let scenes = Scenes::new(lab, registry);
-            let all: Result<Vec<_>, _> =
-                steps.clone().map(|step| of_step(lab, (step, steps.start), &scenes, registry)).collect();
-            Ok(all?.concat())
+    let scenes = lab.map(|lab| Scenes::new(lab, registry));
+    let mut pages = Vec::new();
+    // On paper, the beats of a step or a story are laid out together.
+    for beat in item.beats(lab.cloned().map(Rc::new), registry)? {
+        match (beat.content, &scenes) {
+            (Content::Words { heading, text }, _) => {
+                let text = if text.is_empty() { Vec::new() } else { vec![text] };
+                pages.push(Page { heading, text, ..Page::default() });
+            }
+            (Content::Lab(beat), Some(scenes)) if beat.opens_step() => {
+                pages.extend(of_step(&beat, scenes, registry)?)
+            }
+            (Content::Story(story), _) if beat.press == 0 => pages.extend(of_story(item, &story)?),
+            _ => {}
         }
-        _ => item.story(registry)?.map_or(Ok(Vec::new()), |story| of_story(item, &story)),
     }
+    Ok(pages)
 }
 
 /// A lesson has a page for each stop. A sketch has one, which shows it whole, and so has a run that is legible on one.
@@ -98,13 +105,8 @@ fn happened(run: &dyn Session, now: Key) -> Option<String> {
 }
 
 /// A step's scene with its question or task, then the answer and the solution, then its tables and charts.
-fn of_step(
-    lab: &Lab,
-    (place, first_step): (usize, usize),
-    scenes: &Scenes<'_>,
-    registry: &[ProtocolEntry],
-) -> Result<Vec<Page>, String> {
-    let step = lab.steps.get(place).ok_or(format!("the lab has no step {}", place + 1))?;
+fn of_step(beat: &LabBeat, scenes: &Scenes<'_>, registry: &[ProtocolEntry]) -> Result<Vec<Page>, String> {
+    let (lab, step, place, first_step) = (&beat.lab, beat.source(), beat.step, beat.first_step);
     let page = |kind: &str, text: Vec<String>, figure: String| Page {
         context: format!("{} · step {} of {}{kind}", lab.title, place + 1, lab.steps.len()),
         heading: step.title.clone(),
@@ -136,10 +138,7 @@ fn of_step(
         (pages[0].figure, pages[0].table) = (None, log_table(&*scene.run, scene.playhead));
     }
     if let Some(question) = &step.prediction {
-        let scenario = lab.scenario_of(place);
-        let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
-        let marks = entry.and_then(|entry| right(question, entry, scenario).ok()).unwrap_or_default();
-        let answers = question.choices.iter().zip(marks).filter(|(_, is_right)| *is_right);
+        let answers = question.choices.iter().zip(beat.answers(registry)).filter(|(_, is_right)| *is_right);
         let text =
             answers.flat_map(|(choice, _)| [format!("Answer: {}", choice.text), choice.because.clone()]);
         pages.push(page(" · answer", text.collect(), drawn(Beat::Answer)?));

@@ -5,11 +5,13 @@
 //! - [`Story`] is what a clicker shows of a lesson, a run or a sketch.
 //! - [`handout`] draws one scene a page.
 
+mod beats;
 mod course;
 pub mod handout;
 mod intro;
 mod link;
 mod read;
+mod scene;
 mod story;
 
 use std::fmt;
@@ -21,10 +23,12 @@ use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
 use lightcone_sketch::{Remark, Sketch};
 
+pub use beats::{Beat, Content, LabBeat};
 pub use course::course;
 pub use intro::intro;
 pub use link::ROUTE;
 pub use read::{BadLecture, is_lecture};
+pub use scene::scene_document;
 pub use story::{Stop, Story};
 
 /// The version of the format that this release reads and writes.

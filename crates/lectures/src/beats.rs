@@ -1,0 +1,201 @@
+//! Beats: a presentation as a list with one entry for each press of the clicker. The page's player and the handout read it.
+
+use std::ops::Range;
+use std::rc::Rc;
+
+use lightcone_formats::link::Document;
+use lightcone_labs::{Beat as Part, Lab, Scenes, Step, paragraphs, right};
+use lightcone_sim::registry::ProtocolEntry;
+
+use crate::scene::for_audience;
+use crate::{Item, Story};
+
+/// One press of the clicker: a scene, a sentence, and perhaps a question. The scene is computed on demand.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Beat {
+    /// The name of the lab, lesson or other item that the beat belongs to.
+    pub label: String,
+    /// The beat's index within that item.
+    pub press: usize,
+    /// The number of beats in that item.
+    pub presses: usize,
+    pub content: Content,
+}
+
+/// The source of a beat's scene and text.
+#[derive(Clone, Debug)]
+pub enum Content {
+    /// A slide without a diagram. Either field may be empty.
+    Words {
+        heading: String,
+        text: String,
+    },
+    Lab(LabBeat),
+    /// The stop of a lesson, run or sketch at index [`Beat::press`].
+    Story(Rc<Story>),
+}
+
+/// One part of a lab's step, such as its question or its answer.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct LabBeat {
+    pub id: Rc<str>,
+    pub lab: Rc<Lab>,
+    /// The step's index.
+    pub step: usize,
+    /// The index of the step at which the presentation enters the lab.
+    pub first_step: usize,
+    pub part: Part,
+}
+
+impl Item {
+    /// Returns the item's beats. If the item names a lab, the caller reads that lab and passes it in.
+    pub fn beats(&self, lab: Option<Rc<Lab>>, registry: &[ProtocolEntry]) -> Result<Vec<Beat>, String> {
+        Ok(match (self, lab) {
+            (Item::Title(title), _) => vec![Beat::words(title, "")],
+            (Item::Note(note), _) => vec![Beat::words("", note)],
+            (Item::Lab { steps, .. }, Some(lab)) if steps.end > lab.steps.len() => {
+                return Err(format!("the lab has no step {}", steps.start.max(lab.steps.len()) + 1));
+            }
+            (Item::Lab { lab: summary, steps }, Some(lab)) => {
+                let beats = Beat::of_lab(&summary.id, &lab, steps.clone()).into_iter();
+                beats.map(|beat| Beat { label: self.label(), ..beat }).collect()
+            }
+            _ => self.story(registry)?.map_or_else(Vec::new, |story| {
+                let count = story.stops.len();
+                numbered(&self.label(), vec![Content::Story(Rc::new(story)); count])
+            }),
+        })
+    }
+}
+
+fn numbered(label: &str, contents: Vec<Content>) -> Vec<Beat> {
+    let presses = contents.len();
+    let beat = |(press, content)| Beat { label: label.to_owned(), press, presses, content };
+    contents.into_iter().enumerate().map(beat).collect()
+}
+
+impl Beat {
+    /// Returns a slide without a diagram.
+    pub fn words(heading: &str, text: &str) -> Beat {
+        let label = if heading.is_empty() { text } else { heading }.to_owned();
+        let content = Content::Words { heading: heading.to_owned(), text: text.to_owned() };
+        Beat { label, press: 0, presses: 1, content }
+    }
+
+    /// Returns the beats of a range of a lab's steps.
+    pub fn of_lab(id: &str, lab: &Rc<Lab>, steps: Range<usize>) -> Vec<Beat> {
+        let first_step = steps.start;
+        let shown = lab.steps.iter().enumerate().take(steps.end).skip(first_step);
+        let parts = shown.flat_map(|(step, of)| of.beats().into_iter().map(move |part| (step, part)));
+        let content =
+            |(step, part)| Content::Lab(LabBeat { id: id.into(), lab: lab.clone(), step, first_step, part });
+        numbered(&lab.title, parts.map(content).collect())
+    }
+
+    pub fn in_lab(&self) -> Option<&LabBeat> {
+        match &self.content {
+            Content::Lab(beat) => Some(beat),
+            _ => None,
+        }
+    }
+
+    /// Computes the scene, with the future hidden. A slide of words has none. If a lab's scene cannot be computed, the result is
+    /// the plain scenario, so that opening it reports the error.
+    pub fn scene(&self, registry: &[ProtocolEntry]) -> Option<Document> {
+        match &self.content {
+            Content::Words { .. } => None,
+            Content::Story(story) => Some(story.stops.get(self.press)?.document.clone()),
+            Content::Lab(LabBeat { lab, step, part, .. }) => {
+                let document = match Scenes::new(lab, registry).at(*step, *part) {
+                    Ok(scene) => for_audience(lab, *step, scene),
+                    Err(_) => lab.scenario_of(*step).clone().into(),
+                };
+                Some(Document { quiz: true, ..document })
+            }
+        }
+    }
+
+    /// Returns the beat's sentence or question. The stops of plain runs and sketches have none.
+    pub fn sentence(&self) -> Option<String> {
+        match &self.content {
+            Content::Words { .. } => Some(self.label.clone()),
+            Content::Story(story) => story.stops.get(self.press)?.says.first().cloned(),
+            Content::Lab(beat) => Some(beat.sentence()),
+        }
+    }
+
+    /// Returns the presenter's notes as paragraphs, answers included.
+    pub fn notes(&self, registry: &[ProtocolEntry]) -> Vec<String> {
+        match &self.content {
+            Content::Words { .. } => Vec::new(),
+            Content::Story(story) => story.notes.clone(),
+            Content::Lab(beat) => beat.notes(registry),
+        }
+    }
+}
+
+impl LabBeat {
+    /// Returns the step that this beat is a part of.
+    pub fn source(&self) -> &Step {
+        &self.lab.steps[self.step]
+    }
+
+    /// Whether this is the first beat of its step.
+    pub fn opens_step(&self) -> bool {
+        self.source().beats().first() == Some(&self.part)
+    }
+
+    fn sentence(&self) -> String {
+        let step = self.source();
+        match (self.part, &step.prediction, &step.task) {
+            (Part::Ask, Some(prediction), _) => format!("Question: {}", prediction.question),
+            (Part::Table, ..) => {
+                format!("A table: {}", step.tables.first().map_or("", |table| &table.caption))
+            }
+            (Part::Answer, ..) => "The answer.".to_owned(),
+            (Part::Goal, _, Some(task)) => format!("To do: {}", task.goal),
+            (Part::Solution, ..) => "A solution.".to_owned(),
+            _ => step.title.clone(),
+        }
+    }
+
+    /// Returns, for each choice of the step's question, whether it is right.
+    pub fn answers(&self, registry: &[ProtocolEntry]) -> Vec<bool> {
+        let scenario = self.lab.scenario_of(self.step);
+        let entry = registry.iter().find(|entry| entry.name == scenario.protocol);
+        let question = self.source().prediction.as_ref();
+        question
+            .zip(entry)
+            .and_then(|(question, entry)| right(question, entry, scenario).ok())
+            .unwrap_or_default()
+    }
+
+    fn notes(&self, registry: &[ProtocolEntry]) -> Vec<String> {
+        let (lab, step, mut all) = (&self.lab, self.source(), Vec::new());
+        if self.step == 0 {
+            all.push(lab.lead().to_owned());
+            all.extend(paragraphs(&lab.intro));
+        }
+        all.extend(paragraphs(&step.prose));
+        if let Some(prediction) = &step.prediction {
+            all.push(prediction.question.clone());
+            let right = self.answers(registry);
+            all.extend(prediction.for_audience().into_iter().map(|(place, choice)| {
+                let sign = if right.get(place) == Some(&true) { "✓" } else { "✗" };
+                let stop = if choice.text.ends_with(['.', '?', '!']) { "" } else { "." };
+                format!("{sign} {}{stop} {}", choice.text, choice.because)
+            }));
+        }
+        if let Some(task) = &step.task {
+            all.push(task.goal.clone());
+            all.extend(task.hint.iter().map(|hint| format!("Hint: {hint}")));
+        }
+        all.extend(paragraphs(&step.after));
+        if self.step + 1 == lab.steps.len() {
+            all.extend(lab.recap().map(str::to_owned));
+        }
+        all.iter().map(|text| text.replace(['*', '`'], "")).collect()
+    }
+}
