@@ -10,7 +10,7 @@ const SHEETS: &[&str] = &[
     "embed/embed",
     "find/find",
     "import/import",
-    "lecture/lecture",
+    "player/lecture",
     "panels/event",
     "panels/explore/explore",
     "panels/hunt/hunt",

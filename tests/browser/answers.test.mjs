@@ -22,27 +22,26 @@ const choices = (page) => page.locator(".choice").allTextContents();
 
 /**
  * Clicks a message's arrow, until its panel opens: the diagram may still be moving.
- * @type {(page: Page, sandbox: import("playwright-core").Frame, id: string) => Promise<void>}
+ * @type {(page: Page, id: string) => Promise<void>}
  */
-async function select(page, sandbox, id) {
+async function select(page, id) {
   await until(async () => {
-    const point = await sandbox.locator(`svg.body [data-target='message ${id}']`).first().evaluate((mark) => {
+    const point = await page.locator(`svg.body [data-target='message ${id}']`).first().evaluate((mark) => {
       // Other arrows cross this one, so look along its box's diagonals for a point where it is on top.
       const { x, y, width, height } = mark.getBoundingClientRect();
       const points = [0.5, 0.3, 0.7, 0.2].flatMap((share) => [share, 1 - share].map((down) => [x + width * share, y + height * down]));
       return points.find((point) => document.elementFromPoint(...point)?.closest("[data-target]")?.dataset.target === mark.dataset.target) ?? points[0];
     });
-    const frame = await page.locator("iframe").boundingBox();
-    await page.mouse.click(frame.x + point[0], frame.y + point[1]);
-    await painted(sandbox);
-    return sandbox.locator(".look-message", { hasText: id }).isVisible();
+    await page.mouse.click(point[0], point[1]);
+    await painted(page);
+    return page.locator(".look-message", { hasText: id }).isVisible();
   }, `the panel of ${id}`);
 }
 
 test("one press of +100 ms is one change", async (t) => {
   const { page, sandbox, shot } = await lab(t, "paxos/single/4", { viewport: LAPTOP, context: STILL });
   await verdict(page, "not-yet");
-  await select(page, sandbox, "c2#1");
+  await select(page, "c2#1");
   await sandbox.locator(".look-message").getByRole("button", { name: "+100 ms" }).click();
   await verdict(page, "done");
   await shot("answers-paxos");
@@ -53,7 +52,7 @@ for (const viewport of [LAPTOP, PHONE]) {
     const { page, sandbox, shot } = await lab(t, "cons/linearizable/1", { viewport, context: STILL });
     await page.getByRole("button", { name: "x=1: A has the write" }).click();
     await sandbox.waitForFunction(() => Number.parseInt(document.querySelector("[data-now]")?.dataset.now) >= 200e6);
-    await select(page, sandbox, "c1#1");
+    await select(page, "c1#1");
     await sandbox.locator('.look-message [data-fate="delivered"]').waitFor();
     await shot(`answers-delivered-${viewport.width}`);
     await sandbox.locator(".look-message").getByRole("button", { name: "+100 ms" }).click();
@@ -75,7 +74,7 @@ test("a reader keeps one order of choices, from the first text on, and answers w
   assert.deepEqual(await choices(page), first);
 
   await page.keyboard.press("4");
-  await sandbox.locator("body").press(first.find((text) => text.includes("Nobody"))[0]);
+  await sandbox.locator(".scroll").press(first.find((text) => text.includes("Nobody"))[0]);
   await page.locator(".choices .right", { hasText: "Nobody" }).waitFor();
   // The answer's run loses a message, which is no attempt at the step's challenge.
   await verdict(page, "elsewhere");

@@ -66,7 +66,7 @@ test("a lab's sandbox reloads the whole lab, which keeps the reader's run", asyn
   await page.locator(".missing li").first().waitFor();
   const edits = await script(old);
   site.replace();
-  await old.locator(".page").press("?");
+  await old.locator(".scroll").press("?");
   await reload(page, old.getByRole("dialog", { name: "Help" }));
   const sandbox = await sandboxOf(page);
   await until(async () => `${await script(sandbox)}` === `${edits}`, "the reader's run");

@@ -16,8 +16,8 @@ export async function firstScreen(page) {
 }
 
 /**
- * The same, with all panels and the diagram's toolbar opened, because most stories read or use them. A frame stays as the
- * page around it wants it.
+ * The same, with all panels and the diagram's toolbar opened, because most stories read or use them. The sandbox of a lab
+ * or a frame stays as the page around it wants it.
  */
 export async function ready(page) {
   await firstScreen(page);
@@ -25,7 +25,7 @@ export async function ready(page) {
 }
 
 /**
- * Presses *View* and *Panels* of a page that is not in a frame, unless they are pressed.
+ * Presses *View* and *Panels* of a page that is not in a lab or a frame, unless they are pressed.
  * @param {import("playwright-core").Page | import("playwright-core").Frame} page
  */
 export function showTools(page) {
@@ -33,7 +33,7 @@ export function showTools(page) {
 }
 
 /**
- * Presses *Panels* unless it is pressed, also in a lab's frame. Its toolbar comes with them.
+ * Presses *Panels* unless it is pressed, also in a lab. Its toolbar comes with them.
  * @param {import("playwright-core").Page | import("playwright-core").Frame} page
  */
 export function showPanels(page) {

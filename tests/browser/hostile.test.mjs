@@ -76,7 +76,7 @@ const link = (file) => `1~${deflateRawSync(JSON.stringify(file)).toString("base6
 function feed(page, inputs, { name }) {
   return page.evaluate(async ([inputs, name]) => {
     const frame = () => new Promise((resolve) => requestAnimationFrame(resolve));
-    const target = document.querySelector(".page, main");
+    const target = document.querySelector(".page, .labs");
     let refused = 0;
     for (const input of inputs) {
       if (name) {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "./browser.mjs";
-import { ready, showPanels, until } from "./hands.mjs";
+import { ready, showPanels } from "./hands.mjs";
 import { address, open } from "./harness.mjs";
 
 export const DESK = { width: 1440, height: 900 };
@@ -52,16 +52,14 @@ export async function own(t, step = 1, options = {}) {
   return { ...opened, sandbox: await sandboxOf(opened.page) };
 }
 
-/** The sandbox beside a lab, once it shows a run. */
+/** Waits until the lab's sandbox shows a run, and returns the page that both are in. */
 export async function sandboxOf(page) {
-  const element = await page.locator("iframe").elementHandle();
-  await until(async () => (await element.contentFrame()).url().includes("#"), "the sandbox");
-  const sandbox = await element.contentFrame();
-  await ready(sandbox);
-  return sandbox;
+  await page.locator(".stage-frame > .sandbox").waitFor({ state: "attached" });
+  await ready(page);
+  return page;
 }
 
-export const next = (page) => page.getByRole("button", { name: "Next" }).click();
+export const next = (page) => page.locator(".steps").getByRole("button", { name: "Next" }).click();
 export const heading = (page, name) => page.getByRole("heading", { level: 2, name }).waitFor();
 /** The step of this number is shown, from 1. @type {(page: import("playwright-core").Page, step: number) => Promise<void>} */
 export const atStep = (page, step) => page.locator(".step-count", { hasText: `Step ${step} of` }).waitFor();
@@ -84,7 +82,7 @@ export async function pictures(page, first = 6) {
 }
 
 /** Drops a file on the page. */
-export async function drop(page, name, text, place = ".page") {
+export async function drop(page, name, text, place = ".labs") {
   const data = await page.evaluateHandle(([name, text]) => {
     const data = new DataTransfer();
     data.items.add(new File([text], name, { type: "text/markdown" }));

@@ -206,7 +206,7 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
         assert.deepEqual(await sideways(page), [], `${beat}: wider than the window`);
         assert.deepEqual(await smallTargets(page), [], `${beat}: targets below 24 px`);
         assert.deepEqual(await violations(page), [], beat);
-        const diagram = await page.locator("iframe").boundingBox();
+        const diagram = await page.locator(".sandbox").boundingBox();
         assert.ok(diagram.height >= viewport.height * 0.3, `the diagram is ${diagram.height} px high`);
         await page.keyboard.press("PageDown");
       }

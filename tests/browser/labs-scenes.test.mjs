@@ -118,9 +118,10 @@ test("controls compute the run again, by keys and before an audience; a refused 
   await crash("no").press("Space");
   await report.getByText("Term 3 has no leader.").waitFor();
   await isDown(false);
-  const before = sandbox.url();
+  const labels = () => sandbox.locator("svg.body").textContent();
+  const before = await labels();
   await slider.press("ArrowRight");
-  await until(() => sandbox.url() !== before, "another run");
+  await until(async () => (await labels()) !== before, "another run");
   assert.equal(await slider.getAttribute("aria-valuetext"), "250 ms");
   await slider.press("End");
   await page.getByText(/There is no run with Shortest timeout at 350 ms.*election_timeout_m.*keeps the last run/).waitFor();

@@ -84,7 +84,7 @@ test("a lab from start to end, with a wrong and a right prediction and a challen
   // Keys that are pressed in the text step the run.
   await page.keyboard.press("ArrowRight");
   await sandbox.waitForFunction(() => document.querySelector("[data-now]").dataset.now !== "165500000");
-  await page.getByRole("button", { name: "165 ms" }).click();
+  await page.locator(".text").getByRole("button", { name: "165 ms" }).click();
   await at(sandbox, 165.5);
 
   await page.keyboard.press("n");
@@ -219,14 +219,14 @@ test("two generals: what is lost last parts them, however many there are", async
 test("another run does not count, and it is said that a run was changed", async (t) => {
   const { page, sandbox } = await own(t, 6);
   await verdict(page, "not-yet");
-  await sandbox.evaluate(() => location.replace("#raft?seed=3&t=2s"));
+  await drop(sandbox, "run.json", JSON.stringify({ version: 1, protocol: "raft", nodes: 5, seed: 3 }), "svg.body");
   await verdict(page, "elsewhere");
   await page.getByRole("button", { name: "Start again" }).click();
   await verdict(page, "not-yet");
   await lose(sandbox, "B → E", "vote");
   await verdict(page, "done");
   // The step before tells of the run as it was.
-  await page.getByRole("button", { name: "Back" }).click();
+  await page.getByRole("button", { name: "Back", exact: true }).click();
   await page.getByText("You have changed this run.").waitFor();
   await page.getByRole("button", { name: "Start again" }).click();
   await page.getByText("You have changed this run.").waitFor({ state: "detached" });
@@ -243,12 +243,12 @@ test("what the reader has made survives a reload, and its undo the links in the 
   assert.equal((await script(again)).length, 2);
 
   // The step before has the same run: a link in its text moves the playhead, and takes no undo away.
-  await page.getByRole("button", { name: "Back" }).click();
+  await page.getByRole("button", { name: "Back", exact: true }).click();
   await heading(page, "A split vote");
   await at(again, 2300);
   await toNode(again, "A", "Crash");
   await until(async () => (await script(again)).length === 3, "the crash in the script");
-  await page.getByRole("button", { name: "2.141 s" }).click();
+  await page.locator(".text").getByRole("button", { name: "2.141 s" }).click();
   await at(again, 2141.7);
   await again.getByRole("button", { name: "Undo", exact: true }).click();
   await until(async () => (await script(again)).length === 2, "the script without it");
@@ -359,14 +359,14 @@ for (const [place, viewport] of [["desk", DESK], ["phone", PHONE]]) {
       };
       await look("home");
       for (const step of [...Object.keys(KINDS), "raft/election/6", "raft/safety/4"]) {
-        const before = await page.$("iframe");
+        const before = await page.$(".sandbox");
         await page.evaluate((step) => (location.hash = `#${step}`), step);
-        // Each lab has a frame of its own.
+        // Each lab has a sandbox of its own.
         await before?.waitForElementState("hidden");
         await sandboxOf(page);
         await look(step.replaceAll("/", "-"));
       }
-      const frame = await page.locator("iframe").boundingBox();
+      const frame = await page.locator(".sandbox").boundingBox();
       const share = (frame.width * frame.height) / (viewport.width * viewport.height);
       assert.ok(share >= 0.59, `the sandbox has ${(share * 100).toFixed(0)} % of the window`);
       if (place === "phone") {

@@ -15,19 +15,20 @@ const at = (page, spot) => page.locator(`main[data-spot="${spot}"]`).waitFor();
 const focused = (page, label) => page.locator(`[aria-label="${label}"]:focus`).waitFor();
 const kinds = (page) => page.locator(".lecture-items li").evaluateAll((items) => items.map((item) => item.dataset.kind));
 
-/** Waits until the sandbox shows a diagram of this protocol. */
-async function shows(page, protocol) {
-  await page.waitForFunction((name) => document.querySelector("iframe").contentWindow.location.hash.startsWith(`#${name}`), protocol);
-  await page.frameLocator("iframe").locator(".page svg").first().waitFor({ state: "attached" });
+const drawn = (page) => page.locator(".sandbox .pane svg").first().waitFor({ state: "attached" });
+
+/** Waits until the sandbox shows the first of `RUNS`. The lab before it has five nodes. */
+async function showsOwnRun(page) {
+  await page.locator('svg.heads:has([data-target="lane C"]):not(:has([data-target="lane D"]))').waitFor();
 }
 
-async function drop(page, name, bytes) {
+async function drop(page, name, bytes, place = ".labs:not(#starting)") {
   const dataTransfer = await page.evaluateHandle(([name, bytes]) => {
     const data = new DataTransfer();
     data.items.add(new File([new Uint8Array(bytes)], name));
     return data;
   }, [name, [...bytes]]);
-  await page.locator(".page:not(#starting)").dispatchEvent("drop", { dataTransfer });
+  await page.locator(place).dispatchEvent("drop", { dataTransfer });
 }
 
 async function saved(page, name) {
@@ -80,7 +81,7 @@ test("five labs and two runs become a lecture, with two clicks an item", async (
   // The clicker goes from a lab's step into a run and on into the next lab, and the presenter window follows.
   await button(page, "Present from item 3").click();
   await at(page, "3.1");
-  await shows(page, "");
+  await drawn(page);
   const [notes] = await Promise.all([context.waitForEvent("page"), page.keyboard.press("n")]);
   await notes.getByText(/item 3 of 8/).waitFor();
   const clickUntil = async (item) => {
@@ -95,24 +96,25 @@ test("five labs and two runs become a lecture, with two clicks an item", async (
   await clickUntil(4);
   await page.keyboard.press("PageDown");
   await at(page, "4.2");
-  await shows(page, "raft?nodes=3");
+  await showsOwnRun(page);
   await shot("lecture-run");
 
   // A reload keeps the place and the presenter window.
   await page.reload();
   await at(page, "4.2");
-  await shows(page, "raft?nodes=3");
+  await showsOwnRun(page);
   await notes.keyboard.press("PageDown");
   await at(page, "4.3");
   await notes.getByText(/item 4 of 8 · .* · 3 of/).waitFor();
   await screenshot(notes, "lecture-notes");
 
   // Another run in the sandbox is a detour, and Escape comes back from it.
-  await page.evaluate(() => document.querySelector("iframe").contentWindow.location.replace("../" + document.querySelector("iframe").contentWindow.location.search + "#raft?nodes=3&seed=9&view.bare=true"));
+  await drop(page, "run.json", Buffer.from(JSON.stringify({ version: 1, protocol: "raft", nodes: 5, seed: 9 })), ".sandbox");
+  await page.locator('svg.heads [data-target="lane D"]').first().waitFor();
   await page.locator("main.detour").waitFor();
   await page.keyboard.press("Escape");
   await page.locator("main:not(.detour)[data-spot='4.3']").waitFor();
-  await shows(page, "raft?nodes=3&seed=3");
+  await showsOwnRun(page);
   await clickUntil(5);
   await page.keyboard.press("Escape");
   await button(page, "Continue at item 5").click();
@@ -120,7 +122,7 @@ test("five labs and two runs become a lecture, with two clicks an item", async (
   await button(page, "End the lecture").click();
   await button(page, "Present from item 6").click();
   await page.locator(".caption-lab[data-beat]").waitFor();
-  await shows(page, "");
+  await drawn(page);
   await shot("lecture-lab");
   await page.keyboard.press("Escape");
   await button(page, "Present from item 8").click();
@@ -151,7 +153,7 @@ test("a typed lecture opens as a dropped file, and its handout needs no network"
   await at(page, "0.1");
   for (let press = 0; press < 4; press++) await page.keyboard.press("PageDown");
   await at(page, "1.4");
-  await shows(page, "");
+  await drawn(page);
   await shot("lecture-sketch");
   await page.keyboard.press("PageDown");
   await at(page, "2.1");
@@ -224,8 +226,8 @@ test("a slide holds all that its question needs", async (t) => {
     await text.getByText(words).waitFor();
     await until(() => text.evaluate((it) => it.scrollHeight <= it.clientHeight), `all text of ${spot} in sight`);
   }
-  const last = page.frameLocator("iframe").locator('[data-log="G"]');
-  await until(() => last.evaluate((row) => row.getBoundingClientRect().bottom <= innerHeight), "the seventh log in sight");
+  const last = page.locator('[data-log="G"]');
+  await until(() => last.evaluate((row) => row.getBoundingClientRect().bottom <= row.closest(".sandbox").getBoundingClientRect().bottom), "the seventh log in sight");
   await shot("lecture-seven-logs");
 });
 

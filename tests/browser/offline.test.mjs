@@ -6,7 +6,7 @@ import test from "node:test";
 import { pause, playing, ready, stepUntil, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { host, SECOND } from "./host.mjs";
-import { names } from "./in-labs.mjs";
+import { names, sandboxOf } from "./in-labs.mjs";
 
 /** Here service workers are at work. */
 const WORKERS = { serviceWorkers: "allow" };
@@ -32,15 +32,7 @@ const title = (page) => page.locator(".card h3");
 /** The labs' first lab opens, with a run in its sandbox. */
 async function labOpens(page) {
   await page.getByRole("heading", { level: 2, name: names("raft/election").headings[0] }).waitFor();
-  return runs(page);
-}
-
-/** A lab's sandbox shows a run. */
-async function runs(page) {
-  const frame = await (await page.locator("iframe").elementHandle()).contentFrame();
-  await until(async () => frame.url().includes("#"), "the sandbox");
-  await ready(frame);
-  return frame;
+  await sandboxOf(page);
 }
 
 test("after one visit the page opens without a network, and a leader is elected", async (t) => {
@@ -97,7 +89,7 @@ test("after one visit of the labs' home every lab opens without a network", asyn
   await page.goto("about:blank");
   await page.goto(`${site.url}labs/#txn/2pc`);
   await page.getByRole("heading", { level: 2, name: names("txn/2pc").headings[0] }).waitFor();
-  await runs(page);
+  await sandboxOf(page);
 });
 
 test("a host that answers with an error page, or not at all, does not keep anybody from the page", async (t) => {
@@ -131,8 +123,8 @@ test("the next visit gets a new build as a whole, and a page of the old one stay
   site.asked.length = 0;
   const page = await context.newPage();
   await page.goto(`${site.url}labs/#raft/election`);
-  const frame = await labOpens(page);
-  assert.deepEqual([await build(page), await build(frame)], [SECOND, SECOND]);
+  await labOpens(page);
+  assert.equal(await build(page), SECOND);
   // The new build is there as a whole, and waits until nobody uses the old one.
   const builds = () => old.evaluate(async () => (await caches.keys()).length);
   await until(async () => (await builds()) === 2, "the new build");
@@ -147,7 +139,8 @@ test("the next visit gets a new build as a whole, and a page of the old one stay
   }, parts);
   assert.deepEqual(gone, [], "all parts of the old page are still to be had");
   await old.evaluate(() => (location.hash = "raft/election"));
-  assert.equal(await build(await labOpens(old)), await build(old), "a frame is of its page's build");
+  await labOpens(old);
+  assert.notEqual(await build(old), SECOND, "the old page opens a lab without a reload");
   assert.deepEqual(site.asked.filter(({ status }) => status !== 200), [], "nobody asked the host for what it has no more");
 
   // With no page left the old build goes; and the new one needs no network either.

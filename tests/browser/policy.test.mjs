@@ -10,7 +10,7 @@ import { loosened } from "./firefox.mjs";
 import { laneMenu, openExample, pause, press, ready, toNode, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { host } from "./host.mjs";
-import { names } from "./in-labs.mjs";
+import { names, sandboxOf } from "./in-labs.mjs";
 
 const STRICT = [
   "default-src 'none'",
@@ -68,9 +68,7 @@ test("under a strict policy the labs work", async (t) => {
   const site = await strict(t);
   const { page, shot } = await open(t, { url: `${site.url}labs/#raft/election`, viewport: SIZE });
   await page.getByRole("heading", { level: 2, name: names("raft/election").headings[0] }).waitFor();
-  const frame = await (await page.locator("iframe").elementHandle()).contentFrame();
-  await frame.waitForURL(/#/);
-  await ready(frame);
+  await sandboxOf(page);
   await shot("policy-lab");
 });
 

@@ -7,7 +7,7 @@ import test from "node:test";
 import { playhead, ready, until } from "./hands.mjs";
 import { open } from "./harness.mjs";
 import { host } from "./host.mjs";
-import { lose, verdict } from "./in-labs.mjs";
+import { lose, sandboxOf, verdict } from "./in-labs.mjs";
 
 /** What the browser says of what it refuses, such as the preloads of the parts that are fetched elsewhere. */
 const REFUSED = [/CORS|ERR_FAILED|origin 'null'|NS_ERROR|Cross-Origin/i];
@@ -51,30 +51,24 @@ test("the page works in a sandboxed frame: it steps, is edited, and other protoc
 test("a lab is shown before an audience in a sandboxed frame, with its runs", async (t) => {
   const served = await site(t);
   const { page, frame, shot } = await framed(t, served, `${served.url}labs/#raft/election/2`);
-  await frame.locator("iframe").waitFor();
-  const inner = await (await frame.locator("iframe").elementHandle()).contentFrame();
-  await until(async () => inner.url().includes("#"), "the sandbox");
-  await ready(inner);
-  const before = inner.url();
+  await sandboxOf(frame);
+  const before = (await playhead(frame)).now;
   await page.mouse.click(300, 300);
   await page.keyboard.press("v");
   await frame.locator(".caption-step").waitFor();
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowRight");
-  await until(async () => inner.url() !== before, "another run");
-  await ready(inner);
+  await until(async () => (await playhead(frame)).now !== before, "the next step's moment");
+  await ready(frame);
   await shot("sandboxed-lab");
 });
 
 test("a lab in a sandboxed frame judges what its reader does", async (t) => {
   const served = await site(t);
   const { frame, shot } = await framed(t, served, `${served.url}labs/#raft/election/6`);
-  await frame.locator("iframe").waitFor();
-  const inner = await (await frame.locator("iframe").elementHandle()).contentFrame();
-  await until(async () => inner.url().includes("#"), "the sandbox");
-  await ready(inner);
+  await sandboxOf(frame);
   await verdict(frame, "not-yet");
-  await lose(inner, "B → E", "vote");
+  await lose(frame, "B → E", "vote");
   await verdict(frame, "done");
   await frame.getByRole("button", { name: "Start again" }).click();
   await verdict(frame, "not-yet");

@@ -99,7 +99,7 @@
     if (!place.isConnected || location.hash.replace(/^#\/?/, "") !== asked) return;
     line().textContent = "The simulator is on its way…";
     const page = id ? lab(text, id, Number(step ?? 1)) : list(text);
-    place.className = `page labs ${shade()}`;
+    place.className = `labs ${shade()}`;
     place.replaceChildren(page);
   }
 

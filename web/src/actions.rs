@@ -1,5 +1,4 @@
-//! Actions that change the stores, available to every component. It holds no state and never changes, so nobody is drawn
-//! again because of it.
+//! The stores of one sandbox, and the commands that change them. `sandbox/open.rs` has the commands that open documents.
 
 use lightcone_formats::link::Document;
 use lightcone_sim::ids::{MsgId, NodeId};
@@ -8,33 +7,41 @@ use lightcone_sim::scenario::{Action, Scenario};
 use lightcone_sim::time::Ns;
 use yew::prelude::*;
 
-use crate::lecture::state::Lecture;
+use crate::diagram::plan::Shown;
+use crate::player::state::Lecture;
+use crate::pointing::Phrases;
+use crate::store::Store;
 use crate::store::look::{Look, LookAction};
 use crate::store::opening::Opening;
+use crate::store::opening::Scenes;
 use crate::store::pick::Pick;
 use crate::store::preferences::{Preferences, PreferencesAction};
 use crate::store::verdict::Chosen;
 use crate::store::work::{Intervention, Work, WorkAction};
 
-/// Ways to change the stores.
+/// The stores of one sandbox. Clones share them. Holding this value subscribes to nothing.
 #[derive(Clone, PartialEq)]
 pub struct Actions {
-    /// The current document.
-    pub work: UseReducerDispatcher<Work>,
-    /// How it is looked at.
-    pub look: UseReducerDispatcher<Look>,
-    /// What stays with the reader.
-    pub preferences: UseReducerDispatcher<Preferences>,
-    /// How the page stands before an audience.
-    pub lecture: UseReducerDispatcher<Lecture>,
-    /// What is picked.
-    pub pick: UseStateSetter<Option<Pick>>,
-    /// What is open above the page.
-    pub pop: UseStateSetter<Option<Pop>>,
-    /// The verdict on what clients saw that is on the diagram.
-    pub chosen: UseStateSetter<Option<Chosen>>,
-    /// Opens another document.
+    /// The document, its run and the playhead.
+    pub work: Store<Work>,
+    pub look: Store<Look>,
+    pub preferences: Store<Preferences>,
+    pub lecture: Store<Lecture>,
+    /// The selected event or message.
+    pub pick: Store<Option<Pick>>,
+    /// The open menu or sheet.
+    pub pop: Store<Option<Pop>>,
+    /// The consistency verdict that is drawn on the diagram.
+    pub chosen: Store<Option<Chosen>>,
+    pub phrases: Store<Phrases>,
+    pub scenes: Store<Scenes>,
+    pub shown: Shown,
+    /// The element that contains the sandbox.
+    pub root: NodeRef,
+    /// Opens a document at the reader's request. The route decides whether that adds to the browser's history.
     pub open: Callback<Opening>,
+    /// Returns to the document that `open` replaced.
+    pub back: Callback<()>,
 }
 
 impl std::fmt::Debug for Actions {

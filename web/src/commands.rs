@@ -12,13 +12,13 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop};
 use crate::diagram::menu::crash_or_recover;
 use crate::dom;
-use crate::hooks::keys::{Command, use_keys};
-use crate::hooks::latest::use_latest;
-use crate::lecture::choices::focus_choice;
-use crate::lecture::stage::{open_notes, toggle as toggle_lecture};
-use crate::lecture::state::{Lecture, LectureAction};
+use crate::hooks::keys::{Command, use_keys, use_letting_go};
+use crate::hooks::store::use_store;
 use crate::panels::hunt;
 use crate::panels::jump::jump;
+use crate::player::choices::focus_choice;
+use crate::player::state::Lecture;
+use crate::player::{self, Order};
 use crate::store::look::LookAction;
 use crate::store::pick::Pick;
 use crate::store::preferences::PreferencesAction;
@@ -28,47 +28,22 @@ use crate::transport::verbs::choose;
 use crate::views::sights::offered;
 use crate::words;
 
-/// What Escape closes, one after another.
-#[derive(Clone, Debug)]
-pub struct Open {
-    /// What is looked into.
-    pub pick: Option<Pick>,
-    /// What is open above the page.
-    pub pop: Option<Pop>,
-    /// Whether a request is lit.
-    pub is_lit: bool,
-}
-
-/// Hears keys and does what they ask for. `lecture` comes with the number of the window with notes.
+/// Listens to the keyboard, and carries out its commands.
 #[hook]
-pub fn use_commands(
-    actions: &Actions,
-    work: &UseReducerHandle<Work>,
-    open: Open,
-    lecture: (Lecture, u64),
-    keyless: bool,
-) {
-    let latest = use_latest((work.clone(), open, lecture));
-    let run = use_callback(actions.clone(), move |command: Command, actions: &Actions| {
-        let (work, open, (lecture, number)) = latest.borrow().clone();
-        match command {
-            Command::Notes => open_notes(actions, number),
-            _ => obey(actions, &work, open, (lecture.on, lecture.on && lecture.black), command),
-        }
-    });
+pub fn use_commands(actions: &Actions) {
+    let keyless = use_store(&actions.preferences).keyless;
+    let run = use_callback(actions.clone(), |command, actions| obey(actions, command));
     use_keys(run, keyless);
+    use_letting_go(&actions.root);
 }
 
 /// The page while its search field is empty.
 const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown)))";
 
-fn obey(
-    actions: &Actions,
-    work: &Work,
-    Open { pick, pop, is_lit }: Open,
-    (presenting, dark): (bool, bool),
-    command: Command,
-) {
+fn obey(actions: &Actions, command: Command) {
+    let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
+    let Lecture { on: presenting, black: dark, .. } = *actions.lecture.get();
+    let order = |order| player::obey(actions, order);
     let dispatch = |action| actions.work.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
     // What lies beneath a file that is being opened is not seen.
@@ -83,13 +58,14 @@ fn obey(
         Command::Space | Command::Step | Command::StepBack | Command::Click(_) | Command::Highlight(_)
             if dark =>
         {
-            actions.lecture.dispatch(LectureAction::Black);
+            order(Order::Black);
         }
         Command::Space if presenting => dispatch(WorkAction::Step),
-        Command::Blank if presenting => actions.lecture.dispatch(LectureAction::Black),
-        Command::Laser if presenting => actions.lecture.dispatch(LectureAction::Laser),
-        Command::Laser | Command::Notes => {}
-        Command::Present => toggle_lecture(actions, presenting),
+        Command::Blank if presenting => order(Order::Black),
+        Command::Laser if presenting => order(Order::Laser),
+        Command::Laser => {}
+        Command::Notes => order(Order::Notes),
+        Command::Present => order(Order::Present),
         Command::Play | Command::Space | Command::Blank => dispatch(WorkAction::TogglePlay),
         Command::Step => dispatch(WorkAction::Step),
         Command::StepBack => dispatch(WorkAction::StepBack),
@@ -140,15 +116,15 @@ fn obey(
             } else if pick.is_some() {
                 actions.pick.set(None);
             } else if dark {
-                actions.lecture.dispatch(LectureAction::Black);
-            } else if is_lit {
+                order(Order::Black);
+            } else if actions.look.get().search.request.is_some() {
                 actions.look.dispatch(LookAction::Search(SearchAction::Light(None)));
             } else if work.computing().is_some_and(|computing| !computing.is_stopped) {
                 dispatch(WorkAction::Cancel);
             } else if dom::middle(hunt::CANCEL).is_some() {
                 dom::press(hunt::CANCEL);
             } else if presenting {
-                toggle_lecture(actions, true);
+                order(Order::Present);
             }
         }
         Command::Search => search(),

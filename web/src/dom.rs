@@ -10,6 +10,8 @@ use web_sys::{
 };
 use yew::prelude::*;
 
+use crate::lab::place::is_labs;
+
 /// A clock in ms, to tell how long something took. Natively, where only tests run, it stands still.
 pub fn ms() -> f64 {
     if cfg!(target_arch = "wasm32") { js_sys::Date::now() } else { 0.0 }
@@ -116,9 +118,30 @@ pub fn base() -> String {
     href.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// The address to hand on: without its fragment, and without what a lab asks of its frame.
+/// Returns the address without its query and fragment.
 pub fn page() -> String {
     base().split('?').next().unwrap_or_default().to_owned()
+}
+
+/// Returns the address of the sandbox's own page. The labs are in a folder below it.
+pub fn home() -> String {
+    let page = page();
+    match page.rsplitn(3, '/').nth(2).filter(|_| is_labs()) {
+        Some(folder) => format!("{folder}/"),
+        None => page,
+    }
+}
+
+/// Returns the relative path from this page to the labs.
+pub fn labs() -> &'static str {
+    if is_labs() { "" } else { "labs/" }
+}
+
+/// Returns the window's size in px. A hidden frame has no size, so it gets that of a slide.
+pub fn window_size() -> (f64, f64) {
+    let px = |size: Result<JsValue, _>| size.ok().and_then(|size| size.as_f64()).unwrap_or(0.0);
+    let size = (px(window().inner_width()), px(window().inner_height()));
+    if size.0 > 0.0 && size.1 > 0.0 { size } else { (960.0, 540.0) }
 }
 
 /// The fragment, with its `#`, empty if there is none.
@@ -134,9 +157,9 @@ pub fn is_reloaded() -> bool {
     kind.is_some_and(|kind| kind == 1)
 }
 
-/// Whether another page, such as a lab's, shows this one in a frame.
-pub fn is_framed() -> bool {
-    window().parent().ok().flatten().is_some_and(|parent| parent != window())
+/// Whether the sandbox is a part of another page: of a lab, or of a page that has it in a frame.
+pub fn is_hosted() -> bool {
+    is_labs() || window().parent().ok().flatten().is_some_and(|parent| parent != window())
 }
 
 /// Puts the page on the whole screen or back, and says whether the browser allows that.

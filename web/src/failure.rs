@@ -2,26 +2,15 @@
 //!
 //! Nothing of the app can be relied on then, so this touches the document alone.
 
-use std::cell::RefCell;
 use std::panic::PanicHookInfo;
 
 use gloo::utils::document;
 use wasm_bindgen::JsValue;
 use web_sys::Element;
 
+use crate::address::flush;
 use crate::dom;
-use crate::hooks::address::{Shelf, flush};
 use crate::store::run::protocol;
-
-thread_local! {
-    /// Where the current document can be found when all else fails.
-    static KEEPER: RefCell<Option<Shelf>> = const { RefCell::new(None) };
-}
-
-/// Tells where the current document is kept.
-pub fn keep(shelf: &Shelf) {
-    KEEPER.set(Some(shelf.clone()));
-}
 
 /// What a page says when it fails.
 #[derive(Clone, Copy, Debug)]
@@ -106,9 +95,7 @@ fn show(apology: Apology, info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     page.append_child(&make("pre", &info.to_string())?.into())?;
     body.append_child(&page)?;
     // What was done last may not stand in the address yet. If writing it down fails as well, all the above stands.
-    if let Some(shelf) = KEEPER.take() {
-        flush(&shelf);
-    }
+    flush();
     link.set_text_content(Some(&address()));
     Ok(())
 }

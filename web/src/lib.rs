@@ -1,15 +1,16 @@
 //! The Lightcone page: pick a protocol, watch it run, and change what happens.
 //!
-//! [`store`] holds what the page knows, [`app`] puts the page together, and each folder beside them draws one part of
-//! it. Nothing here simulates: a run comes from [`lightcone_sim`], a picture of it from [`lightcone_diagram`].
+//! Read `sandbox/mod.rs` first: it arranges the parts, which read and change the stores in `store` through `actions.rs`.
+//! `player` presents runs and beats. `app.rs` and `embed` are routes that mount the sandbox. Runs are computed by
+//! `lightcone_sim`, and laid out by `lightcone_diagram`.
 
 #![deny(clippy::unwrap_used)]
 
 pub mod actions;
+pub mod address;
 pub mod app;
 pub mod chart;
 pub mod commands;
-mod compat;
 pub mod diagram;
 pub mod dom;
 pub mod embed;
@@ -22,13 +23,14 @@ pub mod import;
 pub mod keep;
 pub mod lab;
 pub mod lazy;
-pub mod lecture;
 pub mod link;
 mod memory;
 pub mod panels;
 pub mod parts;
+pub mod player;
 pub mod pointing;
 pub mod popped;
+pub mod sandbox;
 pub mod sketch;
 pub mod store;
 pub mod style;

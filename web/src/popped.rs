@@ -1,17 +1,16 @@
 //! The menu or sheet that is open above the page or an embedded diagram.
 
-use lightcone_sim::ids::NodeId;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-use crate::actions::{Actions, Pop};
+use crate::actions::{Actions, Pop, use_actions};
 use crate::diagram::menu::{Crash, LaneMenuProps};
 use crate::diagram::menus::{MENUS, Menu};
 use crate::diagram::message_menu::MessageMenuProps;
-use crate::diagram::plan::Shown;
 use crate::diagram::span::SpanMenuProps;
 use crate::find::{FIND, Find};
-use crate::hooks::address::Shelf;
+use crate::hooks::pausing::use_pausing;
+use crate::hooks::store::{Handle, use_store};
 use crate::import::{IMPORT, ImportProps};
 use crate::lazy::Lazy;
 use crate::panels::jump::{JUMP, JumpProps};
@@ -23,29 +22,36 @@ use crate::store::preferences::Preferences;
 use crate::store::work::Work;
 use crate::top::help::HELP;
 use crate::top::more::More;
-use crate::top::options::Options;
+use crate::top::options::{Options, order};
 use crate::top::share::{SHARE, ShareProps};
 use crate::top::teach;
 use crate::top::topics::TOPICS;
 use crate::transport::verbs::verbs;
 use crate::{dom, words};
 
-/// What is open above the page.
-pub fn overlay(
+#[component]
+pub fn Overlay() -> Html {
+    let actions = use_actions();
+    let (work, look) = (use_store(&actions.work), use_store(&actions.look));
+    let (pop, pick, preferences) =
+        (use_store(&actions.pop), use_store(&actions.pick), use_store(&actions.preferences));
+    use_pausing(&actions, &pop);
+    html! { <div class="popped">{ overlay(&actions, (&pop, *pick), &work, &look, &preferences) }</div> }
+}
+
+fn overlay(
     actions: &Actions,
     (pop, pick): (&Option<Pop>, Option<Pick>),
-    work: &UseReducerHandle<Work>,
-    look: &UseReducerHandle<Look>,
+    work: &Handle<Work>,
+    look: &Handle<Look>,
     preferences: &Preferences,
-    lanes: &[NodeId],
-    (shelf, shown): (Shelf, Shown),
 ) -> Html {
     let scenario = work.scenario.clone();
-    let nodes = || Crash { actions: actions.clone(), work: work.clone(), lanes: lanes.to_vec() };
+    let nodes = || Crash { actions: actions.clone(), work: work.clone(), lanes: order(look, work) };
     match pop.clone() {
         None => html! { <span key="nothing" /> },
         Some(Pop::Lane(node, at, when)) => {
-            let (run, now, lanes) = (work.run.clone(), work.now, lanes.to_vec());
+            let (run, now, lanes) = (work.run.clone(), work.now, order(look, work));
             // Nothing happens after the end.
             let when = when.map(|when| when.min(scenario.until));
             let menu = Menu::Lane(LaneMenuProps { node, at, when, run, scenario, now, lanes });
@@ -76,7 +82,7 @@ pub fn overlay(
         }
         Some(Pop::More) => {
             let (actions, work, preferences) = (actions.clone(), work.clone(), preferences.clone());
-            let is_slim = look.panels.is_some() && dom::is_framed();
+            let is_slim = look.panels.is_some() && dom::is_hosted();
             menus("more".to_owned(), Menu::More(More { actions, work, preferences, is_slim }))
         }
         Some(Pop::Partition(first, when)) => {
@@ -90,7 +96,7 @@ pub fn overlay(
             }
         }
         Some(Pop::Share) => {
-            let with = ShareProps { work: work.clone(), look: look.clone(), shelf, shown };
+            let with = ShareProps { work: work.clone(), look: look.clone(), shown: actions.shown.clone() };
             html! { <Sheet key="share" title="Share" name="share"><Lazy part={SHARE.with(with)} /></Sheet> }
         }
         Some(Pop::Topics) => {
@@ -111,7 +117,7 @@ pub fn overlay(
                 actions: actions.clone(),
                 look: look.clone(),
                 work: work.clone(),
-                lanes: lanes.to_vec(),
+                lanes: order(look, work),
                 large: preferences.large,
                 keyless: preferences.keyless,
                 shade: preferences.shade,

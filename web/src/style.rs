@@ -22,17 +22,8 @@ const SHEETS: &str = concat!(
 
 /// Puts the stylesheets of all components and of the diagram into effect.
 pub fn begin() {
-    put(&format!("{}{}\n{SHEETS}", colours(), rules()));
-}
-
-/// Puts the diagram's colours alone into effect, for a page that has charts and no diagram.
-pub fn begin_colours() {
-    put(&colours());
-}
-
-fn colours() -> String {
     let (light, dark) = (variables(Theme::Light), variables(Theme::Dark));
-    format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n")
+    put(&format!(".light {{\n{light}}}\n.dark {{\n{dark}}}\n{}\n{SHEETS}", rules()));
 }
 
 /// Puts the stylesheet of a part that comes by itself into effect, if it is not yet.

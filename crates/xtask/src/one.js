@@ -31,18 +31,5 @@ async function begin(init) {
   if (document.readyState === "loading") {
     await new Promise((done) => document.addEventListener("DOMContentLoaded", done));
   }
-  reportAddress();
   return init({ module_or_path: bytes("main") });
-}
-
-/** A lab reads the address of the sandbox that it has in a frame (web/labs/src/lab/frame.rs). That of a page with an origin of
- * its own is hidden from it, so the page reports it. */
-function reportAddress() {
-  if (parent === self || self.origin !== "null" || /[?&]embed/.test(location.search)) return;
-  let reported;
-  setInterval(() => {
-    if (location.hash === reported) return;
-    reported = location.hash;
-    parent.postMessage({ lightcone: 1, type: "address", hash: reported }, "*");
-  }, 200);
 }

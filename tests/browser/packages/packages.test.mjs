@@ -43,11 +43,10 @@ async function use(t, address) {
   await ready(page);
   await page.goto(`${address}labs/#raft/election`);
   await page.getByRole("heading", { level: 1 }).first().waitFor();
-  const sandbox = await (await page.waitForSelector("iframe")).contentFrame();
-  await ready(sandbox);
+  await ready(page);
 
-  // The lab and its sandbox share the program, so the browser must be allowed to keep it.
-  const files = await sandbox.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  // The labs and the sandbox's page share the program, so the browser must be allowed to keep it.
+  const files = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   const caching = async (url) => (await fetch(url, { method: "HEAD" })).headers.get("Cache-Control");
   assert.match(await caching(files.find((url) => url.endsWith("_bg.wasm"))), /immutable/);
   assert.equal(await caching(address), "no-cache");

@@ -4,12 +4,15 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
+use lightcone_web::hooks::media::use_dark;
+use lightcone_web::hooks::store::use_own_store;
 use lightcone_web::lab::place::{OPENED, Place};
 use lightcone_web::parts::retry::Retry;
+use lightcone_web::store::Store;
+use lightcone_web::store::preferences::Preferences;
 use web_sys::DragEvent;
 use yew::prelude::*;
 
-use crate::appearance::{use_large_text, use_shade};
 use crate::class;
 use crate::course::{Known, summary_of};
 use crate::home::Home;
@@ -29,8 +32,13 @@ pub fn App() -> Html {
     let opened = use_state(source::recall);
     let refused = use_state_eq(|| None::<Refused>);
     let open = use_opening(opened.setter(), refused.setter());
-    let shade = use_shade();
-    let size = use_large_text().then_some("large-text");
+    let preferences = use_own_store(Preferences::recall);
+    use_memo(preferences.store(), |store| {
+        let store = store.clone();
+        EventListener::new(&window(), "storage", move |_| store.set(Preferences::recall()))
+    });
+    let shade = if use_dark(preferences.shade) { "dark" } else { "light" };
+    let size = preferences.large.then_some("large-text");
     let ondrop = {
         let open = open.clone();
         Callback::from(move |event: DragEvent| source::dropped(&event, open.clone()))
@@ -49,10 +57,10 @@ pub fn App() -> Html {
             // Another file is another page, though it has the same place.
             (Some(known), _) => {
                 let key = format!("{id} {:p}", Rc::as_ptr(&known.lab));
-                html! { <Page {key} step={*step} {known} {progress} {open} {has_navigated} /> }
+                html! { <Page {key} step={*step} {known} {progress} {has_navigated} /> }
             }
             (_, Some(summary)) => {
-                html! { <Fetching key={id.clone()} {summary} step={*step} {progress} {open} {has_navigated} /> }
+                html! { <Fetching key={id.clone()} {summary} step={*step} {progress} {has_navigated} /> }
             }
             _ => {
                 html! { <Home key="home" {progress} strange={id.clone()} {open} /> }
@@ -60,9 +68,9 @@ pub fn App() -> Html {
         },
     };
     html! {
-        <div class={classes!("page", "labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
+        <div class={classes!("labs", shade, size)} ondragover={Callback::from(|event: DragEvent| event.prevent_default())} {ondrop}>
             <div class="alerts" role="alert">{ refused.as_ref().map(|refused| alert(refused, dismiss)) }</div>
-            { shown }
+            <ContextProvider<Store<Preferences>> context={preferences.store()}>{ shown }</ContextProvider<Store<Preferences>>>
         </div>
     }
 }

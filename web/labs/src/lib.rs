@@ -1,23 +1,21 @@
-//! The labs: the course as a page of its own beside the sandbox, which it shows in a frame.
+//! The routes under `labs/`: the list of labs, a lab, lectures and homework.
 //!
-//! The sandbox is driven through its address alone: what a step shows is a link that is opened in the frame, and what the
-//! reader has made is the link that the frame then bears. [`place`](lightcone_web::lab::place) is where the reader is, [`progress`] what they have done,
-//! [`way`] where they go on, [`home`] the list of labs, [`course`] where they are fetched, [`lab`] one lab beside its sandbox, and [`lecture`] one before
-//! an audience.
+//! Read `app.rs` first, which picks the route, and then `lab/page.rs`, which mounts the sandbox beside a lab's text. `slide` draws
+//! the beats of a presented lab or lecture, and `progress.rs` stores the reader's answers.
 
 #![deny(clippy::unwrap_used)]
 
 pub mod app;
-pub mod appearance;
+mod appearance;
 pub mod class;
 pub mod course;
 pub mod home;
 pub mod lab;
-pub mod lecture;
 pub mod lectures;
 pub mod origin;
 pub mod progress;
 pub mod progress_file;
+pub mod slide;
 pub mod source;
 pub mod way;
 
@@ -33,7 +31,6 @@ pub fn begin() {
         text: "This is a bug in the page. Your progress is saved.",
         scenario: false,
     });
-    lightcone_web::style::begin_colours();
     spawn_local(async {
         // Until the lab is here, its text stands on the page already (first.js), and stays where its reader has scrolled it.
         course::ahead().await;

@@ -3,13 +3,13 @@
 mod golden;
 
 use lightcone_protocols::chunk;
+use lightcone_web::address;
 use lightcone_web::app::App;
 use lightcone_web::embed;
 use lightcone_web::failure;
-use lightcone_web::hooks::address;
 use lightcone_web::lab::place;
 use lightcone_web::lazy;
-use lightcone_web::lecture::notes::{self, NotesPage, NotesProps};
+use lightcone_web::player::notes::{self, NotesPage, NotesProps};
 use lightcone_web::style;
 use yew::platform::spawn_local;
 
@@ -23,6 +23,7 @@ lazy::chunk! {
 
 fn main() {
     failure::show_failures(failure::APOLOGY);
+    style::begin();
     if place::is_labs() {
         return spawn_local(async {
             match LABS.fetch().await {
@@ -31,7 +32,6 @@ fn main() {
             }
         });
     }
-    style::begin();
     if embed::is_requested() {
         return embed::start();
     }

@@ -15,6 +15,7 @@ pub use self::cause::cause_document;
 pub use self::live::{LiveChart, LiveChartProps};
 pub use self::plot::{Playhead, PlotView, PlotViewProps};
 use self::strip::{Strip, StripProps};
+use crate::hooks::store::Handle;
 use crate::lazy::{self, Lazy};
 use crate::store::look::Look;
 use crate::store::work::Work;
@@ -37,11 +38,14 @@ pub fn usual() -> Vec<Value> {
     vec!["goodput".into(), "latency".into()]
 }
 
-/// The charts of a document, or nothing if it has none. Services have the usual ones unless their link says otherwise, or the
-/// document `is_told` by a lab or a lesson, which brings its own.
-pub fn charts(work: &UseReducerHandle<Work>, look: &Look, text_px: f64, is_told: bool) -> Option<Html> {
-    let by_default = || (!is_told && work.scenario.protocol == "services").then(usual);
-    let charts = look.charts.clone().or_else(by_default).filter(|charts| !charts.is_empty())?;
+/// Returns the charts that a document asks for, if any. `services` has default charts, unless a lab or lesson `has_own`.
+pub fn wanted(work: &Work, look: &Look, has_own: bool) -> Option<Vec<Value>> {
+    let by_default = || (!has_own && work.scenario.protocol == "services").then(usual);
+    look.charts.clone().or_else(by_default).filter(|charts| !charts.is_empty())
+}
+
+pub fn charts(work: &Handle<Work>, look: &Look, text_px: f64, has_own: bool) -> Option<Html> {
+    let charts = wanted(work, look, has_own)?;
     let part = STRIP.with(StripProps { work: work.clone(), charts, text_px });
     Some(html! { <section key="charts" class="charts" aria-label="Charts"><Lazy {part} /></section> })
 }

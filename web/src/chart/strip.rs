@@ -15,6 +15,7 @@ use crate::chart::editor::Editor;
 use crate::chart::live::LiveChart;
 use crate::chart::plot::Playhead;
 use crate::chart::{CSS, cause};
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::store::look::LookAction;
@@ -28,7 +29,7 @@ const MOST: usize = 6;
 #[derive(Clone, Properties, PartialEq)]
 pub struct StripProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// The charts as a link has them.
     pub charts: Vec<Value>,
     /// Size of the smallest text.

@@ -14,6 +14,7 @@ use crate::diagram::compared::compared;
 use crate::diagram::other::{Compared, Elsewhere, use_other, use_theirs, use_together};
 use crate::diagram::pane::{LanesOf, Pane};
 use crate::diagram::plan::Shown;
+use crate::hooks::store::{Handle, use_own_store};
 use crate::icons::Sign;
 use crate::lazy;
 use crate::parts::button::Button;
@@ -39,9 +40,9 @@ pub struct BesideProps {
     /// The branch that is shown.
     pub branch: Branch,
     /// The branch at work.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// How both are looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
     /// Whether the window is a phone's.
@@ -67,7 +68,7 @@ fn Beside(props: &BesideProps) -> Html {
     let (branch, work) = (&props.branch, &props.work);
     let other = use_other(branch, work);
     let theirs = use_theirs(props.pick, &branch.name, &actions, &other, &props.onelsewhere);
-    let pop = use_state_eq(|| None::<Pop>);
+    let pop = use_own_store(|| None::<Pop>);
     let shown = use_memo((), |()| Shown::default());
     let texts = use_state_eq(|| None::<Texts>);
     let found = use_memo((work.run.clone(), other.run.clone(), *texts), {
@@ -107,7 +108,7 @@ fn Beside(props: &BesideProps) -> Html {
     });
     let onstep = {
         let (actions, differences, place, theirs) =
-            (actions.clone(), differences.clone(), place.setter(), theirs.setter());
+            (actions.clone(), differences.clone(), place.setter(), theirs.store());
         let narrow = props.narrow;
         Callback::from(move |to: usize| {
             let Some(difference) = differences.list().get(to) else { return };
@@ -129,8 +130,7 @@ fn Beside(props: &BesideProps) -> Html {
     };
     let is_log = is_recorded(&work.scenario);
     let numbers = Button::new(Sign::Eye, "Ignore numbers in what happened", ontexts).text("Ignore numbers");
-    let own =
-        Actions { work: other.dispatcher(), pick: theirs.setter(), pop: pop.setter(), ..actions.clone() };
+    let own = Actions { work: other.store(), pick: theirs.store(), pop: pop.store(), ..actions.clone() };
     let lanes = is_log.then(|| lanes(&props.look, work, differences));
     let summary = if work.hides() {
         String::new()

@@ -14,6 +14,7 @@ use yew::prelude::*;
 use crate::actions::{Pop, use_actions};
 use crate::diagram::pane::selected;
 use crate::diagram::plan::Plan;
+use crate::hooks::store::Handle;
 use crate::lazy;
 use crate::store::pick::Pick;
 use crate::store::work::Work;
@@ -140,7 +141,7 @@ pub struct MarksProps {
     /// The layout on the page.
     pub plan: Plan,
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// What is picked.
     pub pick: Option<Pick>,
 }
@@ -179,6 +180,7 @@ fn Marks(props: &MarksProps) -> Html {
         let (actions, plan, work, pick) =
             (actions.clone(), props.plan.clone(), props.work.clone(), props.pick);
         Callback::from(move |step: Step| {
+            let work = work.latest();
             let session = work.run.session();
             let trace = session.trace();
             let here = trace.last_event(work.now).or(trace.order().first().copied()).map(Pick::Event);

@@ -14,6 +14,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop, use_actions};
 use crate::diagram::model_menu::models;
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
@@ -146,7 +147,7 @@ pub struct Crash {
     /// Ways to change the stores.
     pub actions: Actions,
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// Lanes in order.
     pub lanes: Vec<NodeId>,
 }

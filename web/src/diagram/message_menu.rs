@@ -9,6 +9,7 @@ use yew::prelude::*;
 use crate::actions::use_actions;
 use crate::diagram::model_menu::rewrite_rows;
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pop::Sheet;
@@ -23,7 +24,7 @@ pub struct MessageMenuProps {
     /// Where in the window.
     pub at: (f64, f64),
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
 }
 
 /// A message's menu. It is about the message, whenever it is under way: what is done to one that has arrived already

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
 use crate::hooks::computing::use_computing;
+use crate::hooks::store::{Handle, use_own_store};
 use crate::store::pick::Pick;
 use crate::store::work::branches::Branch;
 use crate::store::work::{Work, WorkAction};
@@ -15,18 +16,19 @@ use crate::store::work::{Work, WorkAction};
 /// The other branch as a document of its own. Actions on it apply to the branch. One that cannot be opened, such as a long
 /// log after a reload, is shown no longer.
 #[hook]
-pub fn use_other(branch: &Branch, work: &UseReducerHandle<Work>) -> UseReducerHandle<Work> {
+pub fn use_other(branch: &Branch, work: &Handle<Work>) -> Handle<Work> {
     let actions = use_actions();
-    let other = use_reducer(|| opened(branch, work).unwrap_or_else(|_| (**work).clone()));
+    let other = use_own_store(|| opened(branch, work).unwrap_or_else(|_| (**work).clone()));
     use_computing(&other);
     use_effect_with((branch.id, branch.scenario.clone(), work.hides()), {
         let (other, branch, work, actions) = (other.clone(), branch.clone(), work.clone(), actions.clone());
         move |_| {
-            if Rc::ptr_eq(&other.scenario, &branch.scenario) && other.quiz == work.hides() {
+            let (work, shown) = (work.latest(), other.latest());
+            if Rc::ptr_eq(&shown.scenario, &branch.scenario) && shown.quiz == work.hides() {
                 return;
             }
             match opened(&branch, &work) {
-                Ok(opened) => other.dispatch(WorkAction::Replace(Box::new(opened))),
+                Ok(opened) => other.store().dispatch(WorkAction::Replace(Box::new(opened))),
                 Err(bad) => {
                     actions.work.dispatch(WorkAction::Beside(None));
                     actions
@@ -61,8 +63,8 @@ impl PartialEq for Compared {
 /// one time; of two logs, `compared` says what belongs together. Gives the way to move both.
 #[hook]
 pub fn use_together(
-    work: &UseReducerHandle<Work>,
-    other: &UseReducerHandle<Work>,
+    work: &Handle<Work>,
+    other: &Handle<Work>,
     compared: Option<Compared>,
 ) -> Callback<[Key; 2]> {
     let actions = use_actions();
@@ -85,8 +87,8 @@ pub fn use_together(
             }
             let there = across(0, *now);
             *both.borrow_mut() = ([*now, there], compared.clone());
-            if other.now != there {
-                other.dispatch(WorkAction::Go(there));
+            if other.latest().now != there {
+                other.store().dispatch(WorkAction::Go(there));
             }
         }
     });
@@ -102,7 +104,7 @@ pub fn use_together(
             }
         }
     });
-    let other = other.dispatcher();
+    let other = other.store();
     Callback::from(move |at: [Key; 2]| {
         both.borrow_mut().0 = at;
         other.dispatch(WorkAction::Go(at[1]));
@@ -124,7 +126,7 @@ pub struct Elsewhere {
     /// What the branch is called.
     pub name: AttrValue,
     /// The branch, as a document of its own.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// Ways to change that document, and what is picked in it.
     pub actions: Actions,
     /// What is looked into.
@@ -137,12 +139,12 @@ pub fn use_theirs(
     pick: Option<Pick>,
     name: &str,
     actions: &Actions,
-    other: &UseReducerHandle<Work>,
+    other: &Handle<Work>,
     onchange: &Callback<Option<Elsewhere>>,
-) -> UseStateHandle<Option<Pick>> {
-    let theirs = use_state_eq(|| None::<Pick>);
+) -> Handle<Option<Pick>> {
+    let theirs = use_own_store(|| None::<Pick>);
     use_effect_with(pick, {
-        let theirs = theirs.setter();
+        let theirs = theirs.store();
         move |pick| {
             if pick.is_some() {
                 theirs.set(None);
@@ -152,7 +154,7 @@ pub fn use_theirs(
     let elsewhere = theirs.filter(|pick| pick.exists(other.run.session().trace())).map(|pick| Elsewhere {
         name: name.to_owned().into(),
         work: other.clone(),
-        actions: Actions { work: other.dispatcher(), pick: theirs.setter(), ..actions.clone() },
+        actions: Actions { work: other.store(), pick: theirs.store(), ..actions.clone() },
         pick,
     });
     use_effect_with(elsewhere, {

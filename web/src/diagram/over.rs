@@ -23,7 +23,9 @@ use crate::diagram::scroll::{Playing, use_scroll};
 use crate::diagram::target;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::hooks::measure::use_size;
+use crate::hooks::store::Handle;
 use crate::lazy;
+use crate::store::Store;
 use crate::store::look::{Look, LookAction, ViewKind};
 use crate::store::pick::Pick;
 use crate::store::run::Run;
@@ -39,9 +41,9 @@ pub struct OverProps {
     /// The branch that is laid over the one at work.
     pub branch: Branch,
     /// The branch at work.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// How both are looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
     /// Whether the window is a phone's.
@@ -122,7 +124,7 @@ fn Over(props: &OverProps) -> Html {
     };
     let onclick = {
         let (actions, both, runs) = (actions.clone(), both.clone(), runs.clone());
-        let (node, theirs, drag) = (node.clone(), theirs.setter(), drag.clone());
+        let (node, theirs, drag) = (node.clone(), theirs.store(), drag.clone());
         Callback::from(move |event: MouseEvent| {
             let Some(both) = both.as_ref().filter(|_| !drag.has_moved()) else { return };
             let (side, click) = runs.read(|two| meaning(two, &both.0, &node, &event));
@@ -164,7 +166,7 @@ fn Over(props: &OverProps) -> Html {
                 let words = mark.map(|mark| both.0.describe(two, side, mark, until)).unwrap_or_default();
                 (words, mark.and_then(|mark| both.0.mark_at(two, side, mark)))
             });
-            let onstep = steps(&actions, (&runs, both), (side, pick), work, theirs.setter());
+            let onstep = steps(&actions, (&runs, both), (side, pick), work, theirs.store());
             html! { <Spoken {node} id="mark-over" {flow} gutter={both.0.plan().gutter()} words={words} {at} {onstep} /> }
         }
         None => html! { <span /> },
@@ -190,7 +192,7 @@ fn steps(
     (runs, both): (&Runs, &Both),
     (side, pick): (Side, Option<Pick>),
     work: &Work,
-    theirs: UseStateSetter<Option<Pick>>,
+    theirs: Store<Option<Pick>>,
 ) -> Callback<Step> {
     let (actions, runs, both) = (actions.clone(), runs.clone(), both.clone());
     let (now, until) = (work.now, described_until(work));

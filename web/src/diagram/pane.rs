@@ -11,7 +11,6 @@ use lightcone_sim::sorted::Set;
 use yew::prelude::*;
 
 use crate::actions::use_actions;
-pub use crate::compat::pane::*;
 use crate::diagram::beside::Lit;
 use crate::diagram::click::{Click, clicked, meaning};
 use crate::diagram::drag::{Drag, Ground, use_drag};
@@ -27,6 +26,7 @@ use crate::diagram::tail::TailProps;
 use crate::diagram::toolbar::{Toolbar, toolbar};
 use crate::find::{FIND, Find, field};
 use crate::hooks::measure::use_size;
+use crate::hooks::store::Handle;
 use crate::lazy::Lazy;
 use crate::pointing::use_pointing;
 use crate::store::look::{Look, LookAction, ViewKind};
@@ -50,9 +50,9 @@ pub type DrawMarks = Callback<(plan::Plan, Key, Option<(f64, f64)>), Html>;
 #[derive(Properties, PartialEq)]
 pub struct PaneProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// How it is looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
     /// What is picked.

@@ -13,6 +13,7 @@ use crate::diagram::plan::Plan;
 use crate::diagram::zoom::use_zoom;
 use crate::hooks::latest::use_latest;
 use crate::hooks::layout::use_layout_effect;
+use crate::store::Store;
 use crate::store::look::Look;
 
 /// The viewport is reported in steps of this many px, so that scrolling redraws only occasionally.
@@ -70,7 +71,7 @@ pub fn use_scroll(
     plan: Option<Plan>,
     flow: Flow,
     playing: Playing,
-    look: UseReducerDispatcher<Look>,
+    look: Store<Look>,
 ) -> Option<(f64, f64)> {
     let seen = use_state_eq(|| None::<(f64, f64)>);
     let anchor = use_mut_ref(Anchor::default);

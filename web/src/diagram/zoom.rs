@@ -17,6 +17,7 @@ use yew::prelude::*;
 
 use crate::diagram::plan::Plan;
 use crate::diagram::scroll::{Anchor, offset, scroll_to};
+use crate::store::Store;
 use crate::store::look::{Look, LookAction};
 
 /// Fingers that move less than this part of their distance draw nothing anew.
@@ -32,7 +33,7 @@ struct Zoom {
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,
     anchor: Rc<RefCell<Anchor>>,
-    look: UseReducerDispatcher<Look>,
+    look: Store<Look>,
     /// Two fingers: how far apart they were when the diagram was last drawn, and the time between them.
     pinch: Cell<Option<(f64, Ns)>>,
     /// How much the picture on the page is stretched, until it is drawn anew.
@@ -47,7 +48,7 @@ pub fn use_zoom(
     flow: Flow,
     plan: Rc<RefCell<Option<Plan>>>,
     anchor: Rc<RefCell<Anchor>>,
-    look: UseReducerDispatcher<Look>,
+    look: Store<Look>,
 ) {
     use_effect_with((node.clone(), flow), move |(node, flow)| {
         let flow = *flow;

@@ -1,17 +1,15 @@
 //! A frame's content, step by step: a run from the moment at which its link opens, or a lab.
 
-use std::rc::Rc;
-
 use lightcone_diagram::MIN_TEXT_PX;
 use lightcone_formats::link::Document;
 use lightcone_protocols::chunk;
 
 use crate::embed::lesson::{LESSON, Lesson};
-use crate::hooks::address::ready;
 use crate::lab::code;
 use crate::lab::place::Place;
 use crate::lab::text;
 use crate::link;
+use crate::sandbox::open::ready;
 use crate::store::look::{Look, ViewKind};
 use crate::store::work::Work;
 
@@ -25,7 +23,7 @@ pub enum Content {
     /// A run.
     Run(Box<Document>),
     /// A lab, by its id.
-    Lab(String, Rc<dyn Lesson>),
+    Lab(String, Lesson),
 }
 
 impl Content {
@@ -42,7 +40,7 @@ impl Content {
             Some(Place::Lab { id, step }) => {
                 let lesson =
                     lesson(&id).await.map_err(|why| format!("The lab {id} could not be opened: {why}."))?;
-                let step = step.min(lesson.steps().saturating_sub(1));
+                let step = step.min(lesson.beats.len() - 1);
                 Ok((Content::Lab(id, lesson), step))
             }
             Some(Place::Home) => Err("This address names no lab.".to_owned()),
@@ -57,21 +55,17 @@ impl Content {
                 let name = &document.scenario.protocol;
                 crate::store::run::protocol(name).map_or(name.as_str(), |entry| entry.title).to_owned()
             }
-            Content::Lab(_, lesson) => lesson.title().to_owned(),
-        }
-    }
-
-    /// A step's document.
-    fn document(&self, step: usize) -> Document {
-        match self {
-            Content::Run(document) => (**document).clone(),
-            Content::Lab(_, lesson) => lesson.document(step),
+            Content::Lab(_, lesson) => lesson.beats[0].label.clone(),
         }
     }
 
     /// A step as it will stand in a frame. `number` is its number among all that the frame has shown.
     pub fn open(&self, number: u32, step: usize, view: Option<ViewKind>) -> Result<(Work, Look), String> {
-        let (mut work, look) = ready(number, &self.document(step))?;
+        let document = match self {
+            Content::Run(document) => (**document).clone(),
+            Content::Lab(_, lesson) => (lesson.scene)(&lesson.beats[step]).ok_or("This step has no run.")?,
+        };
+        let (mut work, look) = ready(number, &document)?;
         (work.playing, work.gone) = (false, number);
         Ok((work, shaped(look, view)))
     }
@@ -104,7 +98,7 @@ async fn run(fragment: &str) -> Result<Document, String> {
     read().map_err(bad)
 }
 
-async fn lesson(id: &str) -> Result<Rc<dyn Lesson>, String> {
+async fn lesson(id: &str) -> Result<Lesson, String> {
     if !id.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '/' | '-' | '_')) {
         return Err("this is not a valid lab name".to_owned());
     }

@@ -14,10 +14,10 @@ use yew::prelude::*;
 
 use crate::dom;
 use crate::embed::content::Content;
+use crate::embed::host::{HostChannel, use_host};
 use crate::embed::message::{Letter, Notice, Request};
 use crate::embed::options::{Options, Theme};
 use crate::embed::stage::{Ask, Stage};
-use crate::embed::wire::{Wire, use_wire};
 use crate::hooks::media::{DARK, use_media};
 use crate::store::look::Look;
 use crate::store::work::Work;
@@ -44,10 +44,10 @@ type Listening = Callback<(Ask, Option<Value>)>;
 
 /// Where what is on the page hears what it is asked.
 #[derive(Clone, Default)]
-pub struct Ear(pub Rc<RefCell<Option<Listening>>>);
+pub struct RequestHandler(pub Rc<RefCell<Option<Listening>>>);
 
-impl PartialEq for Ear {
-    fn eq(&self, other: &Ear) -> bool {
+impl PartialEq for RequestHandler {
+    fn eq(&self, other: &RequestHandler) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
@@ -69,10 +69,10 @@ pub fn Frame() -> Html {
     });
     let (theme, keys) = (use_state_eq(|| options.theme), use_state_eq(|| options.keys));
     let ground = use_state_eq(|| options.ground.clone());
-    let wire = (*use_memo((), |()| Wire::new(options.origins.clone()))).clone();
+    let host = (*use_memo((), |()| HostChannel::new(options.origins.clone()))).clone();
     let shown = use_state(|| Shown::Nothing);
-    let ear = (*use_memo((), |()| Ear::default())).clone();
-    let open = use_opening(&shown, &wire, options.clone());
+    let handler = (*use_memo((), |()| RequestHandler::default())).clone();
+    let open = use_opening(&shown, &host, options.clone());
     use_effect_with((), {
         let open = open.clone();
         move |()| {
@@ -85,10 +85,10 @@ pub fn Frame() -> Html {
     });
     let obey = use_callback((), {
         let (theme, ground, keys) = (theme.setter(), ground.setter(), keys.setter());
-        let (wire, ear) = (wire.clone(), ear.clone());
+        let (host, handler) = (host.clone(), handler.clone());
         move |letter: Letter, ()| {
             let Letter { id, of, request } = letter;
-            let fail = |text: String| wire.say(&Notice::Error { text, of: of.clone() }, id.as_ref());
+            let fail = |text: String| host.send(&Notice::Error { text, of: of.clone() }, id.as_ref());
             // These settings also apply to content that is loaded later.
             let is_kept = matches!(request, Ok(Request::Theme(..) | Request::Keys(_)));
             let ask = match request {
@@ -111,7 +111,7 @@ pub fn Frame() -> Html {
                 Ok(Request::Figure) => Ask::Figure,
                 Err(why) => return fail(why),
             };
-            let listening = ear.0.borrow().clone();
+            let listening = handler.0.borrow().clone();
             match listening {
                 Some(listening) => listening.emit((ask, id)),
                 None if is_kept => {}
@@ -119,7 +119,7 @@ pub fn Frame() -> Html {
             }
         }
     });
-    use_wire(&wire, obey);
+    use_host(&host, obey);
     style::adopt(SHEET);
     let dark_system = use_media(DARK);
     let dark = theme.is_dark(dark_system);
@@ -138,7 +138,7 @@ pub fn Frame() -> Html {
                 Shown::Nothing => html! { <div key="nothing" {class} role="status" aria-label="Loading…" /> },
                 Shown::Bad(why) => html! { <div key="bad" {class}><p class="embed-bad" role="alert">{ why }</p></div> },
                 Shown::Opened(opened) => html! {
-                    <Stage key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={options.clone()} keys={*keys} {wire} {ear} />
+                    <Stage key={opened.number.to_string()} opened={opened.clone()} {class} {dark} options={options.clone()} keys={*keys} {host} {handler} />
                 },
             } }
         </>
@@ -151,33 +151,26 @@ impl PartialEq for Opened {
     }
 }
 
-/// The size of the window, in px. One that is hidden has none, and is taken for one in a slide.
-pub fn window_size() -> (f64, f64) {
-    let px = |size: Result<wasm_bindgen::JsValue, _>| size.ok().and_then(|size| size.as_f64()).unwrap_or(0.0);
-    let size = (px(window().inner_width()), px(window().inner_height()));
-    if size.0 > 0.0 && size.1 > 0.0 { size } else { (960.0, 540.0) }
-}
-
 /// Fetches and shows what it is asked for, with the id of the message that asks. If that does not come, what is there stays.
 #[hook]
 fn use_opening(
     shown: &UseStateHandle<Shown>,
-    wire: &Wire,
+    host: &HostChannel,
     options: Rc<Options>,
 ) -> Callback<(String, Option<Value>)> {
-    let (set, wire) = (shown.setter(), wire.clone());
+    let (set, host) = (shown.setter(), host.clone());
     let (last, is_here) = (Rc::new(Cell::new(0_u32)), Rc::new(Cell::new(false)));
     use_callback((), move |(address, id): (String, Option<Value>), ()| {
         let number = last.get() + 1;
         last.set(number);
-        let (set, wire, options, last, is_here) =
-            (set.clone(), wire.clone(), options.clone(), last.clone(), is_here.clone());
+        let (set, host, options, last, is_here) =
+            (set.clone(), host.clone(), options.clone(), last.clone(), is_here.clone());
         spawn_local(async move {
             // Of many that come at once only the last is opened.
             TimeoutFuture::new(0).await;
             let superseded = || last.get() != number;
             let fail = |text: String| {
-                wire.say(&Notice::Error { text: text.clone(), of: "load".to_owned() }, id.as_ref());
+                host.send(&Notice::Error { text: text.clone(), of: "load".to_owned() }, id.as_ref());
                 if !is_here.get() && !superseded() {
                     set.set(Shown::Bad(text));
                 }

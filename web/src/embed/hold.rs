@@ -9,9 +9,9 @@ use wasm_bindgen::JsCast;
 use web_sys::TouchEvent;
 use yew::prelude::*;
 
+use crate::embed::host::HostChannel;
 use crate::embed::message::Notice;
 use crate::embed::options::Keys;
-use crate::embed::wire::Wire;
 
 /// A finger that moves at least this far sideways swipes, in px.
 const SWIPE_PX: f64 = 40.0;
@@ -33,12 +33,12 @@ pub fn use_hold() -> bool {
 
 /// In a deck, a swipe over a frame that has not the focus turns the slide: the deck hears the arrow key that does the same.
 #[hook]
-pub fn use_swipes(keys: Keys, wire: &Wire, held: bool) {
-    use_effect_with((keys != Keys::Usual && !held, wire.clone()), |(is_deck, wire)| {
+pub fn use_swipes(keys: Keys, host: &HostChannel, held: bool) {
+    use_effect_with((keys != Keys::Usual && !held, host.clone()), |(is_deck, host)| {
         let listeners = is_deck.then(|| {
             let from = Rc::new(Cell::new(None));
             ["touchstart", "touchend"].map(|name| {
-                let (from, wire) = (from.clone(), wire.clone());
+                let (from, host) = (from.clone(), host.clone());
                 EventListener::new(&document(), name, move |event| {
                     let Some(event) = event.dyn_ref::<TouchEvent>() else { return };
                     let finger = event.changed_touches().item(0);
@@ -49,7 +49,7 @@ pub fn use_swipes(keys: Keys, wire: &Wire, held: bool) {
                     }
                     let (Some((x0, y0)), Some((x, y))) = (from.take(), place) else { return };
                     if let Some(key) = swiped(x - x0, y - y0) {
-                        wire.say(&key, None);
+                        host.send(&key, None);
                     }
                 })
             })

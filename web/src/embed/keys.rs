@@ -6,11 +6,11 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
+use crate::embed::host::HostChannel;
 use crate::embed::message::Notice;
 use crate::embed::options::Keys;
 use crate::embed::stage::Ask;
-use crate::embed::wire::Wire;
-use crate::hooks::keys::{is_held, use_letting_go};
+use crate::hooks::keys::is_held;
 use crate::hooks::latest::use_latest;
 
 /// What a key does in the frame, if anything.
@@ -42,11 +42,10 @@ fn is_used(keys: Keys, ask: Ask) -> bool {
 
 /// Hears keys wherever the focus is in the frame. `close` is there while something is open that Escape closes.
 #[hook]
-pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Option<Callback<()>>) {
-    use_letting_go();
+pub fn use_frame_keys(keys: Keys, host: &HostChannel, obey: Callback<Ask>, close: Option<Callback<()>>) {
     let close = use_latest(close);
-    use_effect_with((keys, wire.clone(), obey), move |(keys, wire, obey)| {
-        let (keys, wire, obey) = (*keys, wire.clone(), obey.clone());
+    use_effect_with((keys, host.clone(), obey), move |(keys, host, obey)| {
+        let (keys, host, obey) = (*keys, host.clone(), obey.clone());
         let options = EventListenerOptions::enable_prevent_default();
         let down = EventListener::new_with_options(&document(), "keydown", options, move |event| {
             let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
@@ -62,7 +61,7 @@ pub fn use_frame_keys(keys: Keys, wire: &Wire, obey: Callback<Ask>, close: Optio
                 event.prevent_default();
                 obey.emit(ask);
             } else {
-                wire.say(&notice_of(event), None);
+                host.send(&notice_of(event), None);
             }
         });
         move || drop(down)

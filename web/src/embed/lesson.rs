@@ -1,55 +1,31 @@
-//! An embedded lab: shows the first lecture beat of each step. What reads labs is a chunk of its own.
+//! An embedded lab: the first beat of each step. The code that reads labs is a chunk of its own.
 
 use std::rc::Rc;
 
 use lightcone_formats::link::Document;
-use lightcone_labs::{Lab, read, summed_up};
-use lightcone_sim::time::Ns;
+use lightcone_labs::{read, summed_up};
+use lightcone_lectures::{Beat, LabBeat};
 
-use crate::lab::code;
-use crate::lab::stage;
+use crate::lab::{code, stage};
 use crate::lazy;
 
-/// Something that is told in steps, counted from 0.
-pub trait Lesson {
-    /// What it is called.
-    fn title(&self) -> &str;
-    /// How many steps it has.
-    fn steps(&self) -> usize;
-    /// The heading of a step, and what it says first.
-    fn words(&self, step: usize) -> (String, String);
-    /// What a step shows.
-    fn document(&self, step: usize) -> Document;
-    /// When what a step shows is over.
-    fn end(&self, step: usize) -> Option<Ns>;
+pub struct Lesson {
+    /// One for each step. Never empty.
+    pub beats: Rc<[Beat]>,
+    /// The heading and the first sentences of each step.
+    pub captions: Vec<(String, String)>,
+    pub scene: fn(&Beat) -> Option<Document>,
 }
 
 lazy::chunk! {
-    /// Reads a lab, by its id and its text, or says what is wrong with it. The code of the protocols that it names is here.
-    pub static LESSON: lesson((String, String)) -> Result<Rc<dyn Lesson>, String> = |(id, text)| {
-        let lab = read(&format!("{id}.md"), text, &code::loaded()).map_err(|bad| bad.to_string())?;
-        Ok(Rc::new(lab))
+    /// Reads a lab from its id and its text. The code of its protocols must be loaded.
+    pub static LESSON: lesson((String, String)) -> Result<Lesson, String> = |(id, text)| {
+        let lab = Rc::new(read(&format!("{id}.md"), text, &code::loaded()).map_err(|bad| bad.to_string())?);
+        let beats = Beat::of_lab(id, &lab, 0..lab.steps_before_practice().max(1)).into_iter();
+        Ok(Lesson {
+            beats: beats.filter(|beat| beat.in_lab().is_some_and(LabBeat::opens_step)).collect(),
+            captions: lab.steps.iter().map(|step| (step.title.clone(), summed_up(&step.prose))).collect(),
+            scene: |beat| beat.in_lab().map(|beat| stage::in_frame(&beat.lab, beat.step)),
+        })
     };
-}
-
-impl Lesson for Lab {
-    fn title(&self) -> &str {
-        &self.title
-    }
-
-    fn steps(&self) -> usize {
-        self.steps_before_practice()
-    }
-
-    fn words(&self, step: usize) -> (String, String) {
-        self.steps.get(step).map(|step| (step.title.clone(), summed_up(&step.prose))).unwrap_or_default()
-    }
-
-    fn document(&self, step: usize) -> Document {
-        stage::in_frame(self, step)
-    }
-
-    fn end(&self, step: usize) -> Option<Ns> {
-        self.steps.get(step)?.look.to
-    }
 }

@@ -8,6 +8,7 @@ mod content;
 mod figure;
 mod frame;
 mod hold;
+mod host;
 mod keys;
 mod lesson;
 mod message;
@@ -15,7 +16,6 @@ mod options;
 mod row;
 mod stage;
 mod steps;
-mod wire;
 
 use gloo::utils::window;
 use yew::platform::spawn_local;

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::{FIND, Find};
 use crate::actions::{Actions, Pop};
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy::Lazy;
 use crate::parts::button::Button;
@@ -19,7 +20,7 @@ use crate::store::work::Work;
 const HOW: &str = "Words, “some text”, host:, kind:, after:12s, before:, longer:200ms, is:error, pattern:a>b,b>a, -word. Enter goes to the next match, Shift+Enter to the previous one. Key: /";
 
 /// The field, what came of it, and a way to the slowest request.
-pub fn field(actions: &Actions, work: &UseReducerHandle<Work>, search: &Search, pick: Option<Pick>) -> Html {
+pub fn field(actions: &Actions, work: &Handle<Work>, search: &Search, pick: Option<Pick>) -> Html {
     let act = {
         let look = actions.look.clone();
         move |action| look.dispatch(LookAction::Search(action))

@@ -19,6 +19,7 @@ use self::request::{Request, RequestProps};
 use self::results::{Results, ResultsProps};
 use crate::actions::Actions;
 use crate::diagram::plan::Plan;
+use crate::hooks::store::Handle;
 use crate::lazy;
 use crate::store::look::LookAction;
 use crate::store::pick::Pick;
@@ -47,7 +48,7 @@ pub enum Find {
 
 impl Find {
     /// How many were found.
-    pub fn results(work: UseReducerHandle<Work>, search: Search, pick: Option<Pick>) -> Find {
+    pub fn results(work: Handle<Work>, search: Search, pick: Option<Pick>) -> Find {
         Find::Results(ResultsProps { work, search, pick })
     }
 

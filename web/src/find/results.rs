@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use super::light;
 use crate::actions::{Actions, use_actions};
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::store::look::LookAction;
@@ -24,7 +25,7 @@ use crate::words::grouped;
 #[derive(Clone, Properties, PartialEq)]
 pub struct ResultsProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// What is asked for.
     pub search: Search,
     /// What is picked.

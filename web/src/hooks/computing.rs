@@ -5,12 +5,13 @@ use lightcone_protocols::chunk::fetch_resuming;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
+use crate::hooks::store::Handle;
 use crate::store::work::{Work, WorkAction};
 
 /// Goes on computing until there is nothing left.
 #[hook]
-pub fn use_computing(work: &UseReducerHandle<Work>) {
-    let dispatcher = work.dispatcher();
+pub fn use_computing(work: &Handle<Work>) {
+    let dispatcher = work.store();
     // The next edit of a long run need not compute all of it again. Should that not come, it does.
     use_effect_with(work.under_way().is_some(), |&is_long| {
         if is_long {

@@ -284,15 +284,15 @@ pub fn use_keys(run: Callback<Command>, keyless: bool) {
         });
         move || drop(down)
     });
-    use_letting_go();
 }
 
 /// A button that was clicked and a list that was chosen from with the mouse let go of the focus, so that Space is free again;
 /// one that was reached with the keyboard keeps it.
 #[hook]
-pub fn use_letting_go() {
-    use_effect_with((), |()| {
-        let click = EventListener::new(&document(), "click", |event| {
+pub fn use_letting_go(root: &NodeRef) {
+    use_effect_with(root.clone(), |root| {
+        let root = root.get().unwrap_or_else(|| document().into());
+        let click = EventListener::new(&root, "click", |event| {
             let by_hand = event.dyn_ref::<MouseEvent>().is_some_and(|event| event.detail() > 0);
             let focused =
                 document().active_element().and_then(|element| element.dyn_into::<HtmlElement>().ok());
@@ -301,11 +301,11 @@ pub fn use_letting_go() {
             }
         });
         let by_pointer = Rc::new(Cell::new(false));
-        let press = EventListener::new(&document(), "pointerdown", {
+        let press = EventListener::new(&root, "pointerdown", {
             let by_pointer = by_pointer.clone();
             move |event| by_pointer.set(list(event).is_some())
         });
-        let change = EventListener::new(&document(), "change", move |event| {
+        let change = EventListener::new(&root, "change", move |event| {
             if let Some(list) = list(event).filter(|_| by_pointer.take()) {
                 let _ = list.blur();
             }

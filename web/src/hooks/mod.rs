@@ -1,6 +1,5 @@
 //! Shared hooks: keys, the address, animation, sizes.
 
-pub mod address;
 pub mod computing;
 pub mod keys;
 pub mod latest;
@@ -8,5 +7,6 @@ pub mod layout;
 pub mod measure;
 pub mod media;
 pub mod pausing;
-pub mod player;
+pub mod playback;
 pub mod reveal;
+pub mod store;

@@ -2,6 +2,7 @@
 
 use lightcone_formats::link::Document;
 use lightcone_labs::{Beat, Choice, Lab, Scene, Scenes, Selection, Step, right};
+use lightcone_lectures::scene_document;
 use lightcone_protocols::find;
 use lightcone_sim::ids::EventId;
 use lightcone_sim::order::Key;
@@ -51,12 +52,6 @@ pub fn phrase(lab: &Lab, step: usize, subjects: &[String]) -> Vec<String> {
     Scenes::new(lab, &code::loaded()).phrase(step, subjects)
 }
 
-/// The document of a step before an audience. The run is the lab's own, whatever has been done to it before: that is what
-/// the words tell of. The future is always hidden.
-pub fn before_audience(lab: &Lab, step: usize, beat: Beat) -> Document {
-    Document { quiz: true, ..at_beat(lab, step, beat) }
-}
-
 /// The document of a step in a frame on a page of others. It hides the future only where that would answer a question.
 pub fn in_frame(lab: &Lab, step: usize) -> Document {
     let document = at_beat(lab, step, Beat::Tell);
@@ -77,24 +72,7 @@ fn staged(
     let (Some(of), Ok(scene)) = (lab.steps.get(step), scene(&Scenes::new(lab, &code::loaded()))) else {
         return Document::from(scenario.clone());
     };
-    let view = [
-        ("scale", of.look.scale.clone().map(Value::from)),
-        ("stamps", of.look.clocks.clone().map(Value::from)),
-        ("as", of.look.view.clone().map(Value::from)),
-        ("focus", scene.view.focus.and_then(|focus| serde_json::to_value(focus).ok())),
-        ("marked", scene.view.marked.map(|event| Value::from(event.to_string()))),
-        ("state", scene.view.state.map(Value::from)),
-        (PANELS, Some(Value::from(of.panels()))),
-        (PICK, scene.select.map(|select| Value::from(select.to_string()))),
-        (PLAYS, scene.plays_from.map(|_| Value::from(scene.playhead.to_string()))),
-    ];
-    Document {
-        scenario: scene.run.scenario().clone(),
-        playhead: Some(scene.plays_from.unwrap_or(scene.playhead)),
-        view: view.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect(),
-        sealed: None,
-        quiz: scene.view.hide_future,
-    }
+    scene_document(of, scene)
 }
 
 /// Whether a later step asks what comes next in the run of this one.
@@ -197,6 +175,11 @@ mod tests {
 
     fn lab(id: &str) -> Lab {
         read(id, find(id).unwrap(), all()).unwrap()
+    }
+
+    fn before_audience(lab: &Lab, step: usize, part: Beat) -> Document {
+        let beats = lightcone_lectures::Beat::of_lab("", &lab.clone().into(), step..step + 1);
+        beats.iter().find(|beat| beat.in_lab().unwrap().part == part).unwrap().scene(all()).unwrap()
     }
 
     fn moment(lab: &Lab, step: usize) -> Option<Key> {

@@ -5,8 +5,6 @@ use web_sys::FileList;
 use yew::prelude::*;
 
 use crate::actions::{Actions, Goes};
-#[doc(hidden)]
-pub use crate::compat::branches::*;
 use crate::dom;
 use crate::icons::Sign;
 use crate::parts::button::Button;

@@ -15,6 +15,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, use_actions};
 use crate::dom;
 use crate::find;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy;
 use crate::panels::chain::{cause as why, chain};
@@ -32,7 +33,7 @@ pub struct LookProps {
     /// Ways to change the document.
     pub actions: Actions,
     /// The document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// What is looked into.
     pub pick: Pick,
 }

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::lazy;
 use crate::parts::pick_list::PickList;
 use crate::parts::unfold::explore_here;
@@ -25,7 +26,7 @@ const FARTHEST: usize = 20_000;
 #[derive(Clone, Properties, PartialEq)]
 pub struct JumpProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// The node that is looked into.
     pub node: Option<NodeId>,
 }

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, use_actions};
 use crate::diagram::other::Elsewhere;
 use crate::find::{FIND, Find};
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy::{self, Lazy};
 use crate::panels::branches;
@@ -37,7 +38,7 @@ use crate::words;
 #[derive(Clone, Properties, PartialEq)]
 pub struct SideProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// What stays with the reader.
     pub preferences: Rc<Preferences>,
     /// What is picked.
@@ -204,12 +205,7 @@ fn look(actions: &Actions, props: &SideProps) -> Html {
     }
 }
 
-fn picked(
-    actions: &Actions,
-    props: &SideProps,
-    (work, pick): (&UseReducerHandle<Work>, Pick),
-    branch: &str,
-) -> Html {
+fn picked(actions: &Actions, props: &SideProps, (work, pick): (&Handle<Work>, Pick), branch: &str) -> Html {
     let (title, id) = match pick {
         Pick::Event(id) => ("Event", words::id(&work.scenario, id)),
         Pick::Message(id) => ("Message", id.to_string()),

@@ -60,9 +60,15 @@ pub fn Sheet(props: &SheetProps) -> Html {
             }
         }
     });
-    let place = props.at.map(|(x, y)| format!("--x: {x:.0}px; --y: {y:.0}px"));
+    let place = use_memo(props.at, |at| {
+        let (x, y) = (*at)?;
+        // The sheet is positioned within the sandbox, which need not fill the window.
+        let bounds = actions.root.cast::<Element>().map(|root| root.get_bounding_client_rect());
+        let (left, top) = bounds.map_or((0.0, 0.0), |bounds| (bounds.left(), bounds.top()));
+        Some(format!("--x: {:.0}px; --y: {:.0}px", x - left, y - top))
+    });
     html! {
-        <div class={classes!("sheet", props.at.is_some().then_some("placed"))} ~style={place} ref={node} tabindex="-1"
+        <div class={classes!("sheet", props.at.is_some().then_some("placed"))} ~style={(*place).clone()} ref={node} tabindex="-1"
             role="dialog" aria-label={props.title.clone()} data-sheet={props.name}>
             <div class="sheet-head">
                 <h2>{ props.title.clone() }</h2>

@@ -8,7 +8,7 @@ use lightcone_sim::recorded::is_kept;
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::hooks::address::scenario_at_start;
+use crate::address::scenario_at_start;
 use crate::icons::Sign;
 use crate::lab::text::fetched;
 use crate::parts::button::Button;
@@ -38,7 +38,10 @@ pub fn Retry(props: &RetryProps) -> Html {
         move |()| check()
     });
     let (text, button) = if *is_outdated {
-        (updated(), Some(Button::new(Sign::Reset, "Reload", Callback::from(|_| reload()))))
+        (
+            updated(),
+            Some(Button::new(Sign::Reset, "Reload", Callback::from(|_| drop(window().location().reload())))),
+        )
     } else {
         let again = props.again.as_ref().map(|again| {
             again.reform(move |event| {
@@ -79,13 +82,4 @@ async fn has_another_build() -> Option<bool> {
     let page = fetched(&format!("{}?build=latest{}", dom::page(), dom::chance())).await.ok()?;
     let (_, rest) = page.split_once("data-build=\"")?;
     Some(!rest.starts_with(&ours))
-}
-
-/// Reloads the page, which stores its run as it goes away. A lab's sandbox reloads its lab: both must be of one build.
-fn reload() {
-    let is_in_lab = window().location().search().is_ok_and(|search| search.starts_with("?build="));
-    let lab = window().parent().ok().flatten().filter(|_| is_in_lab);
-    if lab.is_none_or(|lab| lab.location().reload().is_err()) {
-        let _ = window().location().reload();
-    }
 }

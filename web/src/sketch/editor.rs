@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use crate::actions::{Actions, use_actions};
 use crate::diagram::plan::Shown;
-use crate::hooks::latest::use_latest;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
@@ -55,7 +55,7 @@ const TOOLS: [(Option<Tool>, Sign, &str, &str); 9] = [
 #[derive(Clone, Properties, PartialEq)]
 pub struct EditorProps {
     /// The sketch.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// The layout that is on the page.
     pub shown: Shown,
     /// The clocks that the diagram shows.
@@ -81,9 +81,9 @@ pub fn Editor(props: &EditorProps) -> Html {
     let read = use_memo(text.clone(), |text| Sketch::read(text));
     let (chooser, first_line) = use_diagrams(&actions, &text, &ontext);
     let change = {
-        let (actions, work, text, outcome) = (actions.clone(), work.clone(), text.clone(), outcome.setter());
+        let (actions, text, outcome) = (actions.clone(), text.clone(), outcome.setter());
         Callback::from(move |drawn: Result<Drawn, String>| {
-            drawn.iter().for_each(|drawn| apply(&actions, &work, &drawn.text));
+            drawn.iter().for_each(|drawn| apply(&actions, &actions.work.get(), &drawn.text));
             outcome.set(Some(match drawn {
                 Ok(Drawn { text, line }) => Outcome { text, result: Ok(line) },
                 Err(why) => Outcome { text: text.clone(), result: Err(why) },
@@ -199,10 +199,9 @@ fn apply(actions: &Actions, work: &Work, text: &str) {
 
 /// The text in the field, and the callback for typing. While the text has an error, the last good picture stays.
 #[hook]
-fn use_text(actions: &Actions, work: &UseReducerHandle<Work>) -> (String, Callback<String>) {
+fn use_text(actions: &Actions, work: &Handle<Work>) -> (String, Callback<String>) {
     let draft = use_state_eq(|| None::<String>);
     let applied = use_mut_ref(|| None::<String>);
-    let latest = use_latest(work.clone());
     let saved = text_of(&work.scenario).to_owned();
     // A stroke, an undo or another document replaces the draft. The draft's own arrival must not: typing has gone on.
     use_effect_with((work.number, saved.clone()), {
@@ -218,10 +217,9 @@ fn use_text(actions: &Actions, work: &UseReducerHandle<Work>) -> (String, Callba
         move |draft| {
             let timer = draft.clone().map(|text| {
                 Timeout::new(TYPING_MS, move || {
-                    let work = latest.borrow().clone();
                     if Sketch::read(&text).is_ok() {
                         applied.replace(Some(text.clone()));
-                        apply(&actions, &work, &text);
+                        apply(&actions, &actions.work.get(), &text);
                     }
                 })
             });

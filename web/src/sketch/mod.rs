@@ -27,7 +27,7 @@ lazy::chunk! {
 
 /// The editor, if the document is a sketch and the page has room for it.
 pub fn editor(props: EditorProps, has_room: bool) -> Html {
-    match has_room && is_sketch(&props.work.scenario) && !dom::is_framed() {
+    match has_room && is_sketch(&props.work.scenario) && !dom::is_hosted() {
         true => html! { <Lazy key="sketch" part={EDITOR.with(props)} /> },
         false => html! { <span key="no sketch" hidden=true /> },
     }
@@ -55,7 +55,7 @@ pub fn use_paste(open: &Callback<Opening>) {
             let text = data.dyn_ref::<DataTransfer>().and_then(|data| data.get_data("text/plain").ok());
             let marks = ["sequenceDiagram", "@startuml", "sketch 1", " -> "];
             let text = text.filter(|text| marks.iter().any(|mark| text.contains(mark)));
-            if let Some(text) = text.filter(|_| !is_held("v") && !dom::is_framed()) {
+            if let Some(text) = text.filter(|_| !is_held("v") && !dom::is_hosted()) {
                 open.emit(opening(text));
             }
         });

@@ -10,8 +10,6 @@ use lightcone_sim::time::Ns;
 use serde_json::{Map, Value};
 use yew::Reducible;
 
-#[doc(hidden)]
-pub use crate::compat::look::*;
 use crate::store::pick::Pick;
 use crate::store::search::{Search, SearchAction};
 

@@ -5,6 +5,19 @@ use lightcone_sim::scenario::Scenario;
 
 use crate::link;
 
+/// Tracks the documents that a route has asked the sandbox to show.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Scenes {
+    /// The number of scenes opened so far.
+    pub count: u32,
+    /// The scenario of the last scene. Any other run on the screen is the reader's edit.
+    pub scenario: Option<Scenario>,
+    /// The number of the latest request to show a document. A download for an older request is discarded.
+    pub request: u32,
+    /// Whether the latest request waits for its protocol's code.
+    pub is_loading: bool,
+}
+
 /// A document to be opened.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Opening {

@@ -87,10 +87,6 @@ pub enum PreferencesAction {
     Aside,
     /// The diagram's toolbar comes or goes.
     Tools,
-    /// The hint was read.
-    Hinted,
-    /// The row of lessons is put away.
-    Taught,
     /// Two branches lie over one another, or side by side.
     Over(bool),
     /// The other of the two.
@@ -144,8 +140,6 @@ impl Preferences {
             }
             PreferencesAction::Aside => self.aside = !shows.aside,
             PreferencesAction::Tools => self.tools = !shows.tools,
-            PreferencesAction::Hinted => self.hinted = true,
-            PreferencesAction::Taught => self.taught = true,
             PreferencesAction::Over(over) => self.over = over,
             PreferencesAction::TurnOver => self.over = !shows.over,
             PreferencesAction::Keyless(keyless) => self.keyless = keyless,

@@ -3,9 +3,6 @@
 use yew::prelude::*;
 
 use crate::actions::Actions;
-#[doc(hidden)]
-pub use crate::compat::banner::*;
-use crate::dom;
 use crate::icons::{Sign, icon};
 use crate::parts::button::Button;
 use crate::parts::retry::Retry;
@@ -27,7 +24,7 @@ pub fn banners(actions: &Actions, work: &Work) -> Html {
             </div>
             <div class="banner left" role="status" hidden={left.is_none()}>
                 <span class="banner-text">{ left.map(|title| format!("Your {title} run is kept, with your edits.")).unwrap_or_default() }</span>
-                { Button::new(Sign::Undo, "Go back to it", Callback::from(|_| dom::back())).worded().html() }
+                { Button::new(Sign::Undo, "Go back to it", actions.back.reform(|_| ())).worded().html() }
                 { Button::new(Sign::Cross, "Stay here", actions.working(WorkAction::Forget)).class("quiet").html() }
             </div>
             <section class="banner quiz" aria-label="Quiz" hidden={!quiz}>

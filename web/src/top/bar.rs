@@ -12,9 +12,9 @@ use yew::prelude::*;
 use crate::actions::{Actions, Pop, use_actions};
 use crate::dom;
 use crate::icons::{Sign, icon};
-use crate::lecture::stage;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
+use crate::player::{self, Order};
 use crate::store::opening::Opening;
 use crate::store::run::protocol;
 use crate::store::work::{Work, WorkAction};
@@ -100,7 +100,7 @@ fn more(actions: &Actions, pop: &Option<Pop>) -> Html {
 
 fn presenting(actions: &Actions) -> Callback<MouseEvent> {
     let actions = actions.clone();
-    Callback::from(move |_| stage::toggle(&actions, false))
+    Callback::from(move |_| player::obey(&actions, Order::Present))
 }
 
 /// Which protocol, and which example.

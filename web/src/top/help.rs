@@ -101,7 +101,7 @@ fn help() -> Html {
             <ul class="first-steps">{ for FIRST.iter().map(|step| html! { <li key={*step}>{ *step }</li> }) }</ul>
             <h3>{ "Signs" }</h3>
             { legend() }
-            <div hidden={!dom::is_framed()}>
+            <div hidden={!dom::is_hosted()}>
                 <h3>{ "Keys of the lab" }</h3>
                 <dl class="keys">{ for LAB_KEYS.iter().enumerate().map(key) }</dl>
             </div>

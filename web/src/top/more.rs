@@ -7,6 +7,7 @@ use yew::prelude::*;
 use crate::actions::{Actions, Goes, Pop};
 use crate::chart;
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::file_field::FileField;
@@ -23,7 +24,7 @@ pub struct More {
     /// Ways to change the stores.
     pub actions: Actions,
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// What stays with the reader.
     pub preferences: Preferences,
     /// Whether the page has no bar above the diagram, so that its buttons are here.
@@ -71,11 +72,11 @@ pub fn more(More { actions, work, preferences, is_slim }: &More) -> Html {
             </div>
             <div class="menu-rows" role="group" aria-label="Run">
                 // In a frame, the page around it chooses the run.
-                if !is_recorded(&work.scenario) && !dom::is_framed() {
+                if !is_recorded(&work.scenario) && !dom::is_hosted() {
                     { Button::new(Sign::Dice, seed, dice(actions, &work.scenario)).worded().hint("another random run").html() }
                     { row(Sign::Reset, "Reset", "back to the run as you opened it", does(WorkAction::Reset)).html() }
                 }
-                if !dom::is_framed() {
+                if !dom::is_hosted() {
                     { row(Sign::Pen, "New sketch", "draw or type a diagram of your own", sketch).html() }
                 }
                 <FileField label="Open" hint="a run, or the log or trace of a real system" {onfiles} />

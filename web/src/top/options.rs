@@ -8,10 +8,12 @@ use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::parts::button::Button;
 use crate::parts::pick_list::PickList;
 use crate::parts::pop::Sheet;
+use crate::store::Store;
 use crate::store::look::{Look, LookAction};
 use crate::store::preferences::{Preferences, PreferencesAction, Shade};
 use crate::store::work::Work;
@@ -24,9 +26,9 @@ pub struct Options {
     /// Ways to change the stores.
     pub actions: Actions,
     /// How things are looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// Lanes in order.
     pub lanes: Vec<NodeId>,
     /// Whether text is large.
@@ -106,7 +108,7 @@ pub fn options(shown: &Options) -> Html {
 type Choices = Vec<(AttrValue, AttrValue)>;
 
 /// The logical clocks that can stand at events.
-fn clocks(look: &UseReducerDispatcher<Look>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
+fn clocks(look: &Store<Look>, shown: Stamps) -> (&'static str, Choices, Callback<String>) {
     const ALL: [(Stamps, &str); 5] = [
         (Stamps::None, "none"),
         (Stamps::Lamport, "Lamport clock"),
@@ -124,10 +126,7 @@ fn clocks(look: &UseReducerDispatcher<Look>, shown: Stamps) -> (&'static str, Ch
     (word, ALL.map(|(_, word)| (word.into(), word.into())).to_vec(), onpick)
 }
 
-fn shades(
-    preferences: &UseReducerDispatcher<Preferences>,
-    shade: Shade,
-) -> (&'static str, Choices, Callback<String>) {
+fn shades(preferences: &Store<Preferences>, shade: Shade) -> (&'static str, Choices, Callback<String>) {
     let preferences = preferences.clone();
     let all = [(Shade::Auto, "as in the system"), (Shade::Light, "light"), (Shade::Dark, "dark")];
     let word = |shade: Shade| all.iter().find(|other| other.0 == shade).map_or("", |other| other.1);
@@ -139,7 +138,7 @@ fn shades(
     (word(shade), all.map(|(_, word)| (word.into(), word.into())).to_vec(), onpick)
 }
 
-fn kind_tick(dispatcher: &UseReducerDispatcher<Look>, look: &Look, kind: &'static str) -> Html {
+fn kind_tick(dispatcher: &Store<Look>, look: &Look, kind: &'static str) -> Html {
     let dispatcher = dispatcher.clone();
     let onchange = Callback::from(move |event: Event| {
         dispatcher.dispatch(LookAction::Kind(kind.to_owned(), !dom::ticked(&event)));

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::actions::use_actions;
 use crate::dom;
+use crate::hooks::store::Handle;
 use crate::store::look::{Look, LookAction};
 use crate::store::run::Run;
 
@@ -14,7 +15,7 @@ pub struct StateChoiceProps {
     /// The run that offers the pictures.
     pub run: Run,
     /// How it is looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
 }
 
 /// A tick for each picture that the run offers, and for each other field of its nodes.

@@ -5,91 +5,63 @@ use std::rc::Rc;
 
 use lightcone_formats::link::Document;
 use lightcone_labs::{Lesson, OFFERED, lessons};
-use lightcone_protocols::{all, chunk, find};
+use lightcone_lectures::{Content, Item};
+use lightcone_protocols::chunk;
 use lightcone_sim::order::Key;
-use lightcone_sim::registry::ProtocolEntry;
 use lightcone_sim::scenario::Scenario;
-use serde_json::{Map, Value};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
 use crate::actions::Actions;
 use crate::icons::Sign;
-use crate::lazy::{self, NotFetched};
+use crate::lab::code;
+use crate::lazy::{self, Fetching, NotFetched};
 use crate::parts::button::Button;
-use crate::store::look::{LESSON, LookAction};
+use crate::store::look::{LESSON, Look, LookAction};
 use crate::store::opening::Opening;
 use crate::store::work::{Scene, Story, Work, WorkAction};
 
 /// What the notes of a lesson are.
 pub const NOTES: [&str; 3] = ["Point at", "Ask", "Answer"];
 
-/// A lesson as the page tells it.
-pub trait Taught {
-    /// Where its run is paused.
-    fn at(&self) -> Key;
-    /// What to point at, what to ask, and the answer.
-    fn notes(&self) -> [&str; 3];
-    /// The protocol whose code it wants.
-    fn protocol(&self) -> &str;
-    /// What it opens, once that code is here.
-    fn document(&self) -> Result<Document, String>;
-    /// Its story, once that code is here.
-    fn story(&self) -> Option<Story>;
-}
-
 lazy::chunk! {
-    /// The lesson of this name.
-    static LESSONS: teach(String) -> Option<Rc<dyn Taught>> = |name| {
+    /// Loads a lesson by name, with its protocol's code. Gives its first document and its story, or `None` for an unknown name.
+    static LESSONS: teach(String) -> Fetching<Option<(Document, Story)>> = |name| {
         crate::diagram::scene::load();
-        let lesson = lessons().iter().find(|lesson| lesson.name == *name)?;
-        Some(Rc::new(lesson.clone()))
+        let lesson = lessons().iter().find(|lesson| lesson.name == *name);
+        Box::pin(async move {
+            let Some(lesson) = lesson else { return Ok(None) };
+            chunk::fetch(&Scenario::new(lesson.protocol(), 1)).await?;
+            Ok(prepare(lesson))
+        })
     };
 }
 
-impl Taught for Lesson {
-    fn at(&self) -> Key {
-        Key::end_of(Lesson::at(self))
+/// Turns a lesson's beats into the highlights of its run.
+fn prepare(lesson: &Lesson) -> Option<(Document, Story)> {
+    let beats = Item::Lesson(lesson.name.clone()).beats(None, &code::loaded()).ok()?;
+    let Content::Story(source) = &beats.first()?.content else { return None };
+    let mut first = Document { quiz: false, ..source.stops.first()?.document.clone() };
+    first.view.insert(LESSON.to_owned(), lesson.name.clone().into());
+    first.view.insert("from".to_owned(), format!("{}ns", lesson.at().0).into());
+    let (mut stops, mut scenes) = (Vec::new(), Vec::new());
+    for (beat, stop) in beats.iter().zip(&source.stops) {
+        let view = Look::from_map(&stop.document.view).view;
+        stops.push((stop.document.playhead?, beat.sentence()?));
+        scenes.push(Scene { focus: view.focus.unwrap_or_default(), state: view.state });
     }
-
-    fn notes(&self) -> [&str; 3] {
-        [&self.point, &self.ask, &self.answer]
-    }
-
-    fn protocol(&self) -> &str {
-        Lesson::protocol(self)
-    }
-
-    fn document(&self) -> Result<Document, String> {
-        // Those that were fetched come with their code, which the list of all of them lacks.
-        let here: Vec<ProtocolEntry> = all().iter().map(|entry| *find(entry.name).unwrap_or(entry)).collect();
-        let text = |text: String| Value::from(text);
-        // What led there is in sight.
-        let from = ("from".to_owned(), text(format!("{}ns", Lesson::at(self).0)));
-        let mut view = Map::from_iter([(LESSON.to_owned(), text(self.name.clone())), from]);
-        if let Some(first) = self.stops.first() {
-            view.extend(serde_json::to_value(first.focus()).map(|focus| ("focus".to_owned(), focus)));
-            view.extend(first.state.clone().map(|state| ("state".to_owned(), Value::from(state))));
-        }
-        let scenario = self.scenario(&here)?;
-        Ok(Document { playhead: Some(Taught::at(self)), view, ..Document::from(scenario) })
-    }
-
-    fn story(&self) -> Option<Story> {
-        let stops = self.stops.iter().map(|stop| (Key::end_of(stop.at), stop.says.clone())).collect();
-        let answered = Key::end_of(self.stops.iter().find(|stop| stop.answers)?.at);
-        let scenes = self.stops.iter().map(|stop| Scene { focus: stop.focus(), state: stop.state.clone() });
-        Some(Story { scenario: self.document().ok()?.scenario, stops, scenes: scenes.collect(), answered })
-    }
+    let answered = Key::end_of(lesson.stops.iter().find(|stop| stop.answers)?.at);
+    let notes = [&lesson.point, &lesson.ask, &lesson.answer].map(String::clone);
+    let story = Story { scenario: first.scenario.clone(), stops, scenes, answered, notes };
+    Some((first, story))
 }
 
 /// Opens the lesson of this name.
 pub fn open(actions: &Actions, name: &str) {
     let (actions, name) = (actions.clone(), name.to_owned());
     spawn_local(async move {
-        match fetched(name).await.map(|lesson| lesson.map(|lesson| lesson.document())) {
-            Ok(Some(Ok(document))) => actions.open.emit(Opening::Document(Box::new(document))),
-            Ok(Some(Err(why))) => actions.work.dispatch(WorkAction::Complain(why)),
+        match fetched(name).await {
+            Ok(Some((document, _))) => actions.open.emit(Opening::Document(Box::new(document))),
             Ok(None) => {}
             Err(NotFetched) => actions.work.dispatch(WorkAction::NotLoaded(NOT_HERE.to_owned())),
         }
@@ -99,36 +71,26 @@ pub fn open(actions: &Actions, name: &str) {
 const NOT_HERE: &str =
     "This lesson could not be loaded. Your run is unchanged. Choose the lesson again to try once more.";
 
-async fn fetched(name: String) -> Result<Option<Rc<dyn Taught>>, NotFetched> {
-    let Some(lesson) = LESSONS.fetch().await?(&name) else { return Ok(None) };
-    chunk::fetch(&Scenario::new(lesson.protocol(), 1)).await?;
-    Ok(Some(lesson))
+async fn fetched(name: String) -> Result<Option<(Document, Story)>, NotFetched> {
+    LESSONS.fetch().await?(&name).await
 }
 
-/// The lesson that is open, once it is here. While it is told, what comes next is hidden.
+/// Loads the story of the named lesson, and hides the future while the lesson is open.
 #[hook]
-pub fn use_lesson(actions: &Actions, name: &Option<String>) -> Option<Rc<dyn Taught>> {
-    let lesson = use_state(|| None::<Rc<dyn Taught>>);
-    let was_open = use_mut_ref(|| false);
-    use_effect_with(name.clone(), {
-        let (set, work) = (lesson.setter(), actions.work.clone());
-        move |name| {
-            if was_open.replace(name.is_some()) || name.is_some() {
-                work.dispatch(WorkAction::Teach(name.is_some()));
-            }
-            set.set(None);
-            if let Some(name) = name.clone() {
-                spawn_local(async move {
-                    let lesson = fetched(name).await.ok().flatten();
-                    if let Some(story) = lesson.as_ref().and_then(|lesson| lesson.story()) {
-                        work.dispatch(WorkAction::SetStory(Rc::new(story)));
-                    }
-                    set.set(lesson);
-                });
-            }
+pub fn use_lesson(actions: &Actions, name: &Option<String>) {
+    let work = actions.work.clone();
+    use_effect_with(name.clone(), move |name| {
+        if work.get().is_lesson || name.is_some() {
+            work.dispatch(WorkAction::Teach(name.is_some()));
+        }
+        if let Some(name) = name.clone() {
+            spawn_local(async move {
+                if let Ok(Some((_, story))) = fetched(name).await {
+                    work.dispatch(WorkAction::SetStory(Rc::new(story)));
+                }
+            });
         }
     });
-    (*lesson).clone().filter(|_| name.is_some())
 }
 
 /// Keeps the look at the lesson's scene, so that links and exported pictures show it, too.
@@ -145,7 +107,7 @@ pub fn use_scenes(actions: &Actions, work: &Work) {
 }
 
 /// While a lesson is open: a row with every lesson, and below it the notes.
-pub fn teach(actions: &Actions, open: &Option<String>, lesson: &Option<Rc<dyn Taught>>, work: &Work) -> Html {
+pub fn teach(actions: &Actions, open: &Option<String>, work: &Work) -> Html {
     let close = Button::new(Sign::Cross, "End the lesson", actions.looking(LookAction::EndLesson));
     html! {
         <section class="teach" aria-label="Teach this" hidden={open.is_none()}>
@@ -154,7 +116,7 @@ pub fn teach(actions: &Actions, open: &Option<String>, lesson: &Option<Rc<dyn Ta
                 { choices(actions, open) }
                 { close.class("quiet").html() }
             </div>
-            if let Some(lesson) = lesson { { notes(&**lesson, is_answered(&**lesson, work)) } }
+            if let Some(lesson) = work.lesson_notes() { { notes(lesson, work.is_answered()) } }
         </section>
     }
 }
@@ -170,14 +132,8 @@ pub fn choices(actions: &Actions, open: &Option<String>) -> Html {
     OFFERED.iter().map(choice).collect()
 }
 
-/// Whether the run has answered the lesson's question. Of an edited run, it is only known that the presenter has gone on.
-pub fn is_answered(lesson: &dyn Taught, work: &Work) -> bool {
-    work.story().map_or(work.now > lesson.at(), |story| work.now >= story.answered)
-}
-
 /// What to point at, to ask and to press. The answer comes no sooner than the run shows it, because the class reads along.
-fn notes(lesson: &dyn Taught, is_answered: bool) -> Html {
-    let [point, ask, answer] = lesson.notes();
+fn notes([point, ask, answer]: &[String; 3], is_answered: bool) -> Html {
     let next = if is_answered {
         html! { <p class="lesson-answer"><b>{ "Answer" }</b>{ answer.to_owned() }</p> }
     } else {

@@ -9,6 +9,7 @@ mod table;
 use lightcone_sim::ids::NodeId;
 use yew::prelude::*;
 
+use crate::hooks::store::Handle;
 use crate::lazy;
 use crate::store::look::{Look, ViewKind};
 use crate::store::pick::Pick;
@@ -21,9 +22,9 @@ pub struct ViewProps {
     /// As what the run is shown.
     pub sight: ViewKind,
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// How it is looked at.
-    pub look: UseReducerHandle<Look>,
+    pub look: Handle<Look>,
     /// Size of the smallest text.
     pub text_px: f64,
     /// What is picked.

@@ -8,11 +8,12 @@ use lightcone_labs::{Room, Scenes};
 use lightcone_sim::order::Key;
 use lightcone_sim::session::Session;
 use lightcone_sim::time::Ns;
+use lightcone_web::hooks::media::use_dark;
 use lightcone_web::hooks::media::{STILL, use_media};
 use lightcone_web::lab::code;
 use yew::prelude::*;
 
-use crate::appearance::use_shade;
+use crate::appearance::use_preferences;
 use crate::course::{Fetched, Known, use_lab};
 use crate::home::viewport::use_in_sight;
 
@@ -80,7 +81,8 @@ pub fn Thumbnail(props: &Props) -> Html {
     let count = use_state_eq(|| None::<u64>);
     let still = use_media(STILL);
     let moves = props.plays && in_sight && !still;
-    let theme = if use_shade() == "dark" { Theme::Dark } else { Theme::Light };
+    let preferences = use_preferences();
+    let theme = if use_dark(preferences.shade) { Theme::Dark } else { Theme::Light };
     // The list stands before its pictures are computed.
     use_effect_with((lab, in_sight, drawn.is_some()), {
         let drawn = drawn.setter();

@@ -6,11 +6,11 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Choice, Lab};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
+use lightcone_web::actions::Actions;
 use lightcone_web::lab::stage;
 use yew::prelude::*;
 
 use crate::course::Known;
-use crate::lab::frame::Frame;
 use crate::lab::prose::Spot;
 use crate::progress::{Did, Progress, today};
 
@@ -39,7 +39,7 @@ pub struct Acts {
 /// What the reader can do in a step. `helped` is whether the run in the sandbox holds a solution that was shown.
 #[hook]
 pub fn use_acts(
-    frame: &Frame,
+    sandbox: &Actions,
     known: &Known,
     step: usize,
     progress: &UseReducerHandle<Progress>,
@@ -49,38 +49,39 @@ pub fn use_acts(
     let asks = known.lab.steps.get(step).is_some_and(|step| step.prediction.is_some());
     let is_asked = asks && !progress.of(&known.id).knows(step, today());
     let onagain = {
-        let (frame, known, helped, again) = (frame.clone(), known.clone(), helped.setter(), again.clone());
+        let (sandbox, known, helped, again) =
+            (sandbox.clone(), known.clone(), helped.setter(), again.clone());
         Callback::from(move |()| {
             helped.set(false);
             again.set(*again + 1);
-            frame.open(&stage::document(&known.lab, step, None, is_asked));
+            sandbox.open_scene(&stage::document(&known.lab, step, None, is_asked));
         })
     };
     let onplay = {
-        let (frame, lab, helped) = (frame.clone(), Rc::clone(&known.lab), **helped);
+        let (sandbox, lab, helped) = (sandbox.clone(), Rc::clone(&known.lab), **helped);
         Callback::from(move |()| {
-            let Some(made) = frame.document() else { return };
+            let Some(made) = sandbox.document() else { return };
             let shown = helped.then(|| stage::solution(&lab, step));
             let shown = shown.filter(|shown| shown.scenario == made.scenario);
-            frame.show(&shown.unwrap_or_else(|| own_solution(&lab, step, &made)));
+            sandbox.show(&shown.unwrap_or_else(|| own_solution(&lab, step, &made)));
         })
     };
     let onsolution = {
-        let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
+        let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         let progress = progress.dispatcher();
         Callback::from(move |()| {
             helped.set(true);
             progress.dispatch(Did::LookUp(known.id.clone(), step));
-            frame.open(&stage::solution(&known.lab, step));
+            sandbox.open_scene(&stage::solution(&known.lab, step));
         })
     };
     let onreplay = {
-        let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
+        let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         Callback::from(move |()| {
             let answer = stage::answered(&known.lab, step);
             // An answer's own entries may do what the step's task asks.
             helped.set(answer.scenario != *known.lab.scenario_of(step));
-            frame.open(&answer);
+            sandbox.open_scene(&answer);
         })
     };
     let onanswer = {
@@ -93,17 +94,17 @@ pub fn use_acts(
         })
     };
     let onif = {
-        let (frame, known, helped) = (frame.clone(), known.clone(), helped.setter());
+        let (sandbox, known, helped) = (sandbox.clone(), known.clone(), helped.setter());
         Callback::from(move |choice: Choice| {
             helped.set(true);
-            frame.open(&stage::what_if(&known.lab, step, &choice));
+            sandbox.open_scene(&stage::what_if(&known.lab, step, &choice));
         })
     };
     let onrun = {
-        let (frame, helped) = (frame.clone(), helped.setter());
+        let (sandbox, helped) = (sandbox.clone(), helped.setter());
         Callback::from(move |scenario: Scenario| {
             helped.set(true);
-            frame.open(&stage::whole(scenario));
+            sandbox.open_scene(&stage::whole(scenario));
         })
     };
     Acts {
@@ -115,16 +116,16 @@ pub fn use_acts(
         onreplay,
         onif,
         onrun,
-        onspot: going_to(frame, known, step),
+        onspot: going_to(sandbox, known, step),
     }
 }
 
 /// Moves the playhead of what is in the sandbox, or has it search; where nothing is, of the step's own run.
-fn going_to(frame: &Frame, known: &Known, step: usize) -> Callback<Spot> {
-    let (frame, lab) = (frame.clone(), Rc::clone(&known.lab));
+fn going_to(sandbox: &Actions, known: &Known, step: usize) -> Callback<Spot> {
+    let (sandbox, lab) = (sandbox.clone(), Rc::clone(&known.lab));
     Callback::from(move |spot: Spot| {
-        let document = frame.document().unwrap_or_else(|| stage::document(&lab, step, None, false));
-        frame.show(&match spot {
+        let document = sandbox.document().unwrap_or_else(|| stage::document(&lab, step, None, false));
+        sandbox.show(&match spot {
             Spot::Moment(at) => stage::at(&document, Key::end_of(at), None),
             Spot::Search(question) => stage::searching(&document, &question),
         });

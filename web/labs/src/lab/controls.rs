@@ -9,6 +9,7 @@ use lightcone_formats::link::Document;
 use lightcone_labs::{Control, Lab, Report};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
+use lightcone_web::actions::Actions;
 use lightcone_web::chart::cause_document;
 use lightcone_web::lab::{code, stage};
 use lightcone_web::store::look::Look;
@@ -17,16 +18,16 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::course::Known;
-use crate::lab::frame::Frame;
+use crate::lab::sandbox::use_scene_state;
 
-/// A slider rests so many ms before its run is opened: browsers limit how often an address may change.
+/// A slider rests this many ms before its run is computed, so that dragging stays smooth.
 const REST: u32 = 100;
 /// The same in a step with charts. They follow the slider at once, and the diagram would take the processor from them.
 const REST_WITH_CHARTS: u32 = 200;
 
 /// Where the reader has put the controls of a step.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Moved {
+struct Moved {
     step: usize,
     /// A setting for each control.
     settings: Vec<usize>,
@@ -50,6 +51,8 @@ pub struct Controls {
     onset: Callback<(usize, usize)>,
     /// Whether the run in the sandbox is that of other settings than the step's own, or that of a chart's point.
     pub are_moved: bool,
+    /// Whether the reader has moved a control in this scene, even if it is back at the step's own setting.
+    pub were_touched: bool,
     /// The scenario of the settings. It follows a slider at once, before the sandbox does.
     pub scenario: Rc<Scenario>,
     /// Shows the cause of a chart's point in the sandbox; without one, the run of the settings again.
@@ -61,19 +64,19 @@ pub struct Controls {
 /// The controls of a step. `is_asked`: its question is still open. `is_presented`: an audience looks on.
 #[hook]
 pub fn use_controls(
-    frame: &Frame,
+    sandbox: &Actions,
     known: &Known,
     step: usize,
-    moved: &UseStateHandle<Option<Moved>>,
     is_asked: bool,
     is_presented: bool,
 ) -> Controls {
-    let wanted = (**moved).clone().filter(|moved| moved.step == step);
+    let moved = use_scene_state::<Moved>(sandbox);
+    let wanted = (*moved).clone().filter(|moved| moved.step == step);
     let (last_good, refusal) = (use_state_eq(|| None::<Scenario>), use_state_eq(|| None));
     let is_charted = known.lab.steps.get(step).is_some_and(|of| !of.charts.is_empty());
     let rest = if is_charted { REST_WITH_CHARTS } else { REST };
     use_effect_with(wanted.clone(), {
-        let (frame, lab) = (frame.clone(), known.lab.clone());
+        let (sandbox, lab) = (sandbox.clone(), known.lab.clone());
         let (last_good, refusal) = (last_good.setter(), refusal.setter());
         move |wanted| {
             if wanted.is_none() {
@@ -83,7 +86,7 @@ pub fn use_controls(
             let timer = wanted.clone().map(|Moved { settings, last, cause, .. }| {
                 Timeout::new(rest, move || match lab.controlled(step, &settings, &code::loaded()) {
                     Ok(scenario) => {
-                        frame.replace(&match cause {
+                        sandbox.vary_scene(&match cause {
                             Some((run, cause)) => cause_document(&run, &cause),
                             None => scene(&lab, step, &scenario, is_asked, is_presented),
                         });
@@ -129,6 +132,7 @@ pub fn use_controls(
         refusal,
         onset,
         are_moved,
+        were_touched: moved.is_some(),
         scenario: followed,
         oncause,
         shows_cause,

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::course::{Fetched, use_lab};
 use crate::lab::page::Page;
 use crate::progress::Progress;
-use crate::source::{Opening, Refused, describe_refusal};
+use crate::source::{Refused, describe_refusal};
 
 /// Properties of [`Fetching`].
 #[derive(Properties, PartialEq)]
@@ -18,8 +18,6 @@ pub struct Props {
     pub step: usize,
     /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
-    /// What to do with a lab from a file.
-    pub open: Callback<Opening>,
     /// Whether the address has changed since the document was loaded.
     pub has_navigated: bool,
 }
@@ -28,11 +26,11 @@ pub struct Props {
 /// again.
 #[component]
 pub fn Fetching(props: &Props) -> Html {
-    let Props { summary, step, progress, open, has_navigated } = props;
+    let Props { summary, step, progress, has_navigated } = props;
     let (fetched, again) = use_lab(&summary.id, true);
     match fetched {
         Fetched::Here(known) => html! {
-            <Page {known} step={*step} progress={progress.clone()} open={open.clone()} has_navigated={*has_navigated} />
+            <Page {known} step={*step} progress={progress.clone()} has_navigated={*has_navigated} />
         },
         Fetched::Coming => html! {
             <main class="waiting"><p role="status">{ format!("Loading “{}”…", summary.title) }</p></main>

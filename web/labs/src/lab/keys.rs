@@ -1,103 +1,75 @@
-//! Keys: those of the labs wherever the focus is, and all others for the sandbox, even while the focus is in the text.
+//! The keys of a lab or a lecture. The sandbox gets all others, also while the focus is in the text.
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
-use gloo::utils::document;
-use js_sys::Reflect;
+use gloo::utils::{body, document, document_element};
+use lightcone_web::actions::Actions;
 use lightcone_web::hooks::latest::use_latest;
-use lightcone_web::store::preferences::Preferences;
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Document, Event, HtmlElement, KeyboardEvent};
+use lightcone_web::player::Order;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-use crate::lab::frame::Frame;
-use crate::lab::inside::inside;
-use crate::lecture::Command;
-
-/// What a key asks of the lab, if anything; the others are the sandbox's. Before an audience those of a clicker go through the
-/// lab; j, k and l go through the run.
-fn meaning(key: &str, presenting: bool) -> Option<Command> {
+/// In a presentation, the clicker's keys go through the beats, and j, k and l still go through the run.
+fn meaning(key: &str, presenting: bool) -> Option<Order> {
     Some(match (key, presenting) {
-        ("v", _) => Command::Present,
-        ("Escape", true) => Command::Back,
-        ("n", false) | ("ArrowRight" | " ", true) => Command::Go(1),
-        ("N", false) | ("ArrowLeft", true) => Command::Go(-1),
-        ("PageDown", true) => Command::Click(1),
-        ("PageUp", true) => Command::Click(-1),
-        ("Home", true) => Command::ToStart,
-        ("b" | ".", true) => Command::Black,
-        ("o", true) => Command::Laser,
-        ("n", true) => Command::Notes,
+        ("v", _) => Order::Present,
+        ("Escape", true) => Order::Back,
+        ("n", false) | ("ArrowRight" | " ", true) => Order::Step,
+        ("N", false) | ("ArrowLeft", true) => Order::StepBack,
+        ("PageDown", true) => Order::Highlight(true),
+        ("PageUp", true) => Order::Highlight(false),
+        ("Home", true) => Order::ToStart,
+        ("b" | ".", true) => Order::Black,
+        ("o", true) => Order::Laser,
+        ("n", true) => Order::Notes,
         _ => return None,
     })
 }
 
-/// Hears keys, wherever the focus is, and has them obeyed.
+/// Passes the lab's keys to `obey`. The lab sees a key before the parts of the sandbox do, but after the controls in its text.
 #[hook]
-pub fn use_keys(frame: &Frame, presenting: bool, obey: Callback<Command>) {
-    let latest = use_latest((presenting, obey));
-    let obeys = move |event: &KeyboardEvent| {
-        let (presenting, obey) = latest.borrow().clone();
-        ours(event, presenting, &obey)
-    };
-    use_effect_with(frame.clone(), move |frame| {
-        let own = {
-            let (frame, obeys) = (frame.clone(), obeys.clone());
-            listener(&document(), EventListenerPhase::Bubble, move |event| {
-                // An open popover has the keys: the browser closes it with Escape.
-                let is_covered = document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
-                // Nobody may look into a frame with an origin of its own.
-                let sandbox = frame.element().and_then(|element| element.content_document());
-                let is_ours = sandbox.is_none_or(|sandbox| !closes(event, &sandbox));
-                let is_obeyed = !is_covered && is_ours && obeys(event);
-                if !is_covered && !is_obeyed {
-                    forward(event, &frame);
-                }
-            })
-        };
-        let framed = inside(frame, move |document| {
-            let obeys = obeys.clone();
-            let sandbox = document.clone();
-            // Before the sandbox hears them.
-            listener(document, EventListenerPhase::Capture, move |event| {
-                // What the lab itself presses there is meant for the sandbox.
-                if event.is_trusted() && !closes(event, &sandbox) {
-                    obeys(event);
-                }
-            })
-        });
-        move || drop((own, framed))
+pub fn use_keys(sandbox: &Actions, obey: Callback<Order>) {
+    let obey = use_latest(obey);
+    use_memo(sandbox.clone(), move |sandbox| {
+        [(EventListenerPhase::Capture, true), (EventListenerPhase::Bubble, false)].map(
+            |(phase, is_for_sandbox)| {
+                let (sandbox, obey) = (sandbox.clone(), obey.clone());
+                let options = EventListenerOptions { phase, passive: false };
+                EventListener::new_with_options(&document_element(), "keydown", options, move |event| {
+                    let (Some(event), Some(target)) =
+                        (event.dyn_ref::<KeyboardEvent>(), event.target_dyn_into::<Element>())
+                    else {
+                        return;
+                    };
+                    let is_inside = target == *body()
+                        || sandbox.root.get().is_some_and(|root| root.contains(Some(&target)));
+                    if is_inside != is_for_sandbox {
+                        return;
+                    }
+                    // An open popover takes all keys: the browser closes it on Escape.
+                    let is_covered =
+                        document().query_selector(":popover-open").is_ok_and(|open| open.is_some());
+                    let (is_typed, obey) = (is_typed(event, &target), obey.borrow().clone());
+                    if !is_covered && !is_typed && handle(event, &sandbox, &obey) {
+                        event.prevent_default();
+                    } else if is_covered || (!is_inside && (is_typed || is_for_text(event))) {
+                        event.stop_propagation();
+                    }
+                })
+            },
+        )
     });
 }
 
-/// Whether a key closes what is open in the sandbox.
-fn closes(event: &KeyboardEvent, sandbox: &Document) -> bool {
-    event.key() == "Escape" && sandbox.query_selector(".popped > :not(span)").is_ok_and(|open| open.is_some())
-}
-
-fn listener(
-    document: &Document,
-    phase: EventListenerPhase,
-    mut on_key: impl FnMut(&KeyboardEvent) + 'static,
-) -> EventListener {
-    let options = EventListenerOptions { phase, passive: false };
-    // An event of the frame is of the frame's own kind of events, so it cannot be tested for its kind here.
-    EventListener::new_with_options(document, "keydown", options, move |event| on_key(event.unchecked_ref()))
-}
-
-/// Whether a key is the lab's; then it is obeyed.
-fn ours(event: &KeyboardEvent, presenting: bool, obey: &Callback<Command>) -> bool {
-    let with_more = event.ctrl_key() || event.meta_key() || event.alt_key();
-    if event.default_prevented() || with_more || writes(event) {
+/// Carries out a key of the lab. Returns `false` for any other key.
+fn handle(event: &KeyboardEvent, sandbox: &Actions, obey: &Callback<Order>) -> bool {
+    let closes_menu = event.key() == "Escape" && sandbox.pop.get().is_some();
+    if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() || closes_menu {
         return false;
     }
-    if !presenting && answer(event) {
-        event.prevent_default();
-        return true;
-    }
-    let Some(command) = meaning(&event.key(), presenting) else { return false };
-    event.prevent_default();
-    obey.emit(command);
-    true
+    let presenting = sandbox.lecture.get().on;
+    let has_answered = !presenting && !sandbox.preferences.get().keyless && answer(event);
+    has_answered || meaning(&event.key(), presenting).map(|order| obey.emit(order)).is_some()
 }
 
 /// Presses the choice with the key's number, and says whether an open question took the key. The question takes all digits, so
@@ -108,7 +80,7 @@ fn answer(event: &KeyboardEvent) -> bool {
         button.dyn_into::<HtmlElement>().ok().filter(|button| button.offset_parent().is_some())
     };
     let Ok(number) = event.key().parse() else { return false };
-    if choice(1).is_none() || Preferences::recall().keyless {
+    if choice(1).is_none() {
         return false;
     }
     if let Some(button) = choice(number) {
@@ -117,31 +89,15 @@ fn answer(event: &KeyboardEvent) -> bool {
     true
 }
 
-/// A property of the element that an event comes from; of whichever document.
-fn property(event: &Event, name: &str) -> String {
-    let target = event.target().map(JsValue::from).unwrap_or_default();
-    Reflect::get(&target, &name.into()).ok().and_then(|name| name.as_string()).unwrap_or_default()
-}
-
-/// Whether the key writes where it is pressed. A slider leaves the clicker and the letters to the lab.
-fn writes(event: &KeyboardEvent) -> bool {
-    if property(event, "type") == "range" {
+/// Whether the key edits the focused field. A slider leaves the clicker and the letters to the lab.
+fn is_typed(event: &KeyboardEvent, target: &Element) -> bool {
+    if target.get_attribute("type").as_deref() == Some("range") {
         return event.key().starts_with("Arrow") || matches!(event.key().as_str(), "Home" | "End");
     }
-    matches!(property(event, "tagName").as_str(), "INPUT" | "TEXTAREA" | "SELECT")
+    matches!(target.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT")
 }
 
-/// Hands a key that the text has no use for to the sandbox. Arrows up and down scroll the text.
-fn forward(event: &KeyboardEvent, frame: &Frame) {
-    let key = event.key();
-    let presses = matches!(property(event, "tagName").as_str(), "BUTTON" | "A")
-        && matches!(key.as_str(), " " | "Enter");
-    let stays = matches!(key.as_str(), "Tab" | "Enter" | "Shift" | "Control" | "Alt" | "Meta")
-        || (matches!(key.as_str(), "ArrowUp" | "ArrowDown") && !event.shift_key());
-    if event.default_prevented() || writes(event) || presses || stays {
-        return;
-    }
-    if frame.press(&key, Some(event)).unwrap_or(false) {
-        event.prevent_default();
-    }
+/// Whether the browser needs the key to scroll the lab's text or to activate a control in it.
+fn is_for_text(event: &KeyboardEvent) -> bool {
+    event.key() == "Enter" || (matches!(event.key().as_str(), "ArrowUp" | "ArrowDown") && !event.shift_key())
 }

@@ -1,7 +1,12 @@
 //! The run that the reader has made, kept in the tab.
 
+use gloo::events::EventListener;
+use gloo::utils::window;
 use lightcone_formats::link::Document;
+use lightcone_web::actions::Actions;
+use lightcone_web::hooks::latest::use_latest;
 use lightcone_web::{keep, link};
+use yew::prelude::*;
 
 use crate::course::Known;
 use crate::progress::RUN_KEY;
@@ -18,8 +23,29 @@ pub struct Mine {
     pub helped: bool,
 }
 
-/// Keeps the run that the reader has made in a step.
-pub fn remember(id: &str, step: usize, made: &Document, helped: bool) {
+/// Stores the run on the screen after each edit, and again with its playhead and view when the reader leaves. `own` is the step
+/// and the flag `helped`, or `None` while the run is not the reader's work. The returned callback stores it at once.
+#[hook]
+pub fn use_remembering(sandbox: &Actions, known: &Known, own: Option<(usize, bool)>) -> Callback<()> {
+    let latest = use_latest(own);
+    let save = use_callback((sandbox.clone(), known.id.clone()), move |(), (sandbox, id)| {
+        if let Some(((step, helped), made)) = latest.borrow().zip(sandbox.document()) {
+            remember(id, step, &made, helped);
+        }
+    });
+    use_effect_with((save.clone(), own, sandbox.work.get().scenario.clone()), |(save, ..)| save.emit(()));
+    use_effect_with(save.clone(), |save| {
+        let (on_hide, on_unmount) = (save.clone(), save.clone());
+        let listener = EventListener::new(&window(), "pagehide", move |_| on_hide.emit(()));
+        move || {
+            drop(listener);
+            on_unmount.emit(());
+        }
+    });
+    save
+}
+
+fn remember(id: &str, step: usize, made: &Document, helped: bool) {
     let helped = if helped { HELPED } else { "" };
     keep::set(RUN_KEY, &format!("{id} {step}\n{helped}\n{}", link::fragment(made)));
 }

@@ -1,39 +1,41 @@
 //! A lab beside its sandbox.
 
-use lightcone_class::Edits;
+use std::rc::Rc;
+
 use lightcone_formats::link::Document;
-use lightcone_labs::{Beat, Explained, Summary, explained, linked};
+use lightcone_labs::{Explained, Summary, explained, linked};
+use lightcone_lectures::Beat;
 use lightcone_sim::scenario::Scenario;
-use lightcone_web::hooks::media::{NARROW, STILL, matches, use_media};
+use lightcone_web::hooks::media::{NARROW, use_media};
 use lightcone_web::icons::{Sign, icon};
-use lightcone_web::lab::place::{OPENED, Place};
+use lightcone_web::lab::place::Place;
 use lightcone_web::lab::stage;
+use lightcone_web::link;
+use lightcone_web::player::Order;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::class;
 use crate::course::{Known, summary_of};
 use crate::lab::acts::{Acts, use_acts};
 use crate::lab::charts::Charts;
 use crate::lab::controls::use_controls;
-use crate::lab::frame::{use_document, use_frame, use_ready};
-use crate::lab::inside::use_drops;
-use crate::lab::keys::use_keys;
-use crate::lab::mine::{recall, remember};
+use crate::lab::judging::{use_edits, use_mended, use_solved, use_verdict};
+use crate::lab::mine::{recall, use_remembering};
 use crate::lab::parts::{Parts, choose_parts};
 use crate::lab::phrases::{Phrases, use_phrases};
 use crate::lab::prediction::Prediction;
+use crate::lab::presenting::use_orders;
 use crate::lab::prose::{ProseRenderer, Spot, marked};
+use crate::lab::sandbox::{mounted, use_player, use_playhead};
 use crate::lab::share::Share;
-use crate::lab::staging::{differs, use_edited, use_stage};
+use crate::lab::staging::{differs, use_stage};
 use crate::lab::steps::{steps, tick};
 use crate::lab::table::Table;
 use crate::lab::task::Task;
-use crate::lab::verdict::{Verdict, judge};
-use crate::lecture::{Caption, Command, Lecturing, use_lecture};
+use crate::lab::verdict::Verdict;
 use crate::origin;
-use crate::progress::{Ask, Did, Progress, today};
-use crate::source::Opening;
+use crate::progress::{Ask, Progress, today};
+use crate::slide::{self, Slide};
 use crate::way;
 
 /// Properties of [`Page`].
@@ -45,8 +47,6 @@ pub struct Props {
     pub step: usize,
     /// What the reader has done.
     pub progress: UseReducerHandle<Progress>,
-    /// What to do with a lab from a file.
-    pub open: Callback<Opening>,
     /// Whether the address has changed since the document was loaded.
     pub has_navigated: bool,
 }
@@ -54,67 +54,46 @@ pub struct Props {
 /// A lab beside its sandbox.
 #[component]
 pub fn Page(props: &Props) -> Html {
-    let (node, asks_node) = (use_node_ref(), use_node_ref());
-    let parts = use_state_eq(|| Parts::Both);
-    let Props { known, progress, open, .. } = props;
-    let lab = &known.lab;
+    let Props { known, progress, .. } = props;
+    let (lab, done) = (&known.lab, progress.of(&known.id));
+    let (asks_node, parts) = (use_node_ref(), use_state_eq(|| Parts::Both));
+    let player = use_player(|| Beat::of_lab(&known.id, lab, 0..lab.steps.len()));
+    let sandbox = &player.actions;
+    let shown = player.beat().in_lab().filter(|_| sandbox.lecture.get().on);
     // The address may ask for more steps than there are.
-    let step = props.step.min(lab.steps.len().saturating_sub(1));
-    // Whatever else the lab opens puts the controls and the phrases back.
-    let (moved, chosen) = (use_state_eq(|| None), use_state_eq(|| None));
-    let onopen = use_callback((moved.setter(), chosen.setter()), |(), (moved, chosen)| {
-        moved.set(None);
-        chosen.set(None);
-    });
-    let frame = use_frame(&node, onopen);
-    let lecturing = use_lecture(known, step, &frame);
-    let shown = lecturing.shown(known, step);
-    let frame = frame.bare(shown.is_some());
-    let done = progress.of(&known.id);
-    // Whether the run in the sandbox holds a solution that was shown: what it does was not done by the reader.
+    let step = shown.map_or(props.step.min(lab.steps.len() - 1), |beat| beat.step);
+    let of = &lab.steps[step];
+    // Whether the run holds a solution that the lab has shown. Such a run does not count as solved by the reader.
     let helped = use_state_eq(|| recall(known, step).is_some_and(|mine| mine.helped));
-    let acts = use_acts(&frame, known, step, progress, &helped);
-    let made = use_document(&frame, (step, acts.again, shown.is_some()));
-    let is_ready = use_ready(&frame);
-    let asks_question = lab.steps.get(step).is_some_and(|of| of.prediction.is_some());
-    let is_asked = asks_question
-        && shown
-            .map_or(!done.knows(step, today()), |beat| matches!(beat, Beat::Tell | Beat::Table | Beat::Ask));
-    let controls = use_controls(&frame, known, step, &moved, is_asked, shown.is_some());
-    let now = made.as_ref().and_then(|made| made.playhead).map(|key| key.at);
-    // A presented run, or one that the controls have made, does not count as the reader's work.
-    let made = made.filter(|_| shown.is_none() && !controls.are_moved);
-    use_stage(&frame, known, (step, shown, lecturing.returns), progress, &helped, moved.is_some());
-    let phrases = use_phrases(&frame, &node, known, step, &chosen);
-    let is_edited = use_edited(known, step, shown.is_some());
-    use_keys(&frame, shown.is_some(), lecturing.obey.clone());
-    use_drops(&frame, open.clone());
+    let acts = use_acts(sandbox, known, step, progress, &helped);
+    let is_asked = of.prediction.is_some() && !done.knows(step, today());
+    let controls = use_controls(sandbox, known, step, is_asked || shown.is_some(), false);
+    let is_staged = use_stage(sandbox, known, step, progress, &helped, controls.were_touched);
+    let made = sandbox.document().filter(|_| is_staged && !controls.are_moved);
+    let save = use_remembering(sandbox, known, made.as_ref().map(|_| (step, *helped)));
+    let obey = use_orders(&player, known, save);
+    let now = use_playhead(sandbox, !of.charts.is_empty());
+    let phrases = use_phrases(sandbox, known, step);
     let (title, heading) = use_headings(step, props.has_navigated);
 
-    let verdict = use_verdict(known, step, made.as_deref());
+    let verdict = use_verdict(sandbox, known, step, made.is_some());
     let verdict = if controls.are_moved { Verdict::Controlled } else { verdict };
-    use_solved(known, step, verdict == Verdict::Done && !*helped, progress);
-    use_edits(known, step, made.as_deref().filter(|_| !*helped), &verdict, progress);
-    let solution = made.clone().filter(|_| verdict == Verdict::Done);
-    use_mended(&acts, (step, acts.again), verdict == Verdict::Done && !*helped, made.is_some());
-    use_effect_with((known.id.clone(), step, made.clone(), *helped), |(id, step, made, helped)| {
-        if let Some(made) = made {
-            remember(id, *step, made, *helped);
-        }
-    });
+    let is_solved = verdict == Verdict::Done && !*helped;
+    use_solved(known, step, is_solved, progress);
+    use_edits(known, step, made.as_ref().filter(|_| !*helped), &verdict, progress);
+    use_mended(&acts, (step, acts.again), is_solved, made.is_some() && verdict != Verdict::Waiting);
+    let solution =
+        (verdict == Verdict::Done).then(|| Rc::new(link::document(&sandbox.work.get(), &sandbox.look.get())));
     // On a phone the way on follows the text, so that nobody comes to it before the question.
     let is_way_in_text = use_media(NARROW) && *parts != Parts::Run;
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
-    let Some(of) = lab.steps.get(step) else { return html! { <main></main> } };
     // The text after a question gives its answer away, and the text after a task describes its result.
     let is_over = of.task.is_none()
         || verdict == Verdict::Done
         || done.solved.contains(&step)
-        || (*helped && moved.is_some());
+        || (*helped && controls.were_touched);
     let charts =
         Charts { step: (of, step), controls: &controls, now, ongo: acts.onspot.reform(Spot::Moment) };
-    let presented =
-        shown.filter(|_| lecturing.detour.is_none()).and_then(|beat| charts.before_audience(beat));
     let render = |prose, terms, is_after: bool| {
         let between = |place: usize| {
             let controls = controls.html(|control| (control.is_after, control.place) == (is_after, place));
@@ -126,13 +105,13 @@ pub fn Page(props: &Props) -> Html {
         ProseRenderer::new(&acts.onspot, terms).blocks_with(prose, between)
     };
     html! {
-        <main class={classes!("lab", parts.class(), shown.map(|_| "lecturing"), presented.as_ref().map(|_| "charted"), lecturing.lecture.laser.then_some("pointing"), lecturing.detour.as_ref().map(|_| "detour"))}>
+        <main class={classes!("lab", parts.class(), slide::classes(&player))}>
             <section class="text" aria-label="Text" hidden={shown.is_some()}>
                 <header class="text-top">
                     { origin::link() }
                     <span class="text-gap"></span>
                     <Share known={known.clone()} {step} {solution} />
-                    { present(&lecturing) }
+                    { present(&obey) }
                     { choose_parts(&parts) }
                 </header>
                 <ContextProvider<Phrases> context={phrases}>
@@ -147,7 +126,7 @@ pub fn Page(props: &Props) -> Html {
                         <div ref={asks_node.clone()} class="asks-all">{ asks(props, step, (&acts, *helped), (verdict, &terms)) }</div>
                         <div class="after">{ (!is_asked && is_over).then(|| render(&of.after, &terms.after, true)) }</div>
                         <div class="recap">{ (!is_asked && step + 1 == lab.steps.len()).then(|| closing(known)) }</div>
-                        <div class="changed">{ changed(known, step, made.as_deref(), &acts.onagain) }</div>
+                        <div class="changed">{ changed(known, step, made.as_ref(), &acts.onagain) }</div>
                         <p class="small source">{ lab.source.as_ref().filter(|_| step == 0).map(|source| self::source(source)) }</p>
                         <div>{ (step + 1 == lab.steps.len()).then(|| tick(known, &done)) }</div>
                         { keys_line() }
@@ -156,19 +135,10 @@ pub fn Page(props: &Props) -> Html {
                 </ContextProvider<Phrases>>
                 <div>{ (!is_way_in_text).then(|| steps(known, step, &done)) }</div>
             </section>
-            <section class={classes!("stage-frame", of.exercise.map(|_| "practising"))} aria-label="Sandbox">
-                if !is_ready && *known.id != *OPENED {
-                    <img class="stage-figure" src={format!("../figures/{}/{}.svg", known.id, step + 1)} alt="" />
-                }
-                <iframe ref={node} class={(!is_ready).then_some("coming")} title="Sandbox: the run of this lab"></iframe>
-                <div>{ of.exercise.map(|practice| class::practice(practice, step, shown)) }</div>
-            </section>
-            <div class="lecture-charts" hidden={presented.is_none()}>{ presented }</div>
-            <div class="caption-place">
-                if let Some(beat) = shown {
-                    <Caption known={known.clone()} {step} {beat} {is_edited} leads_on=true controls={controls.clone()} lecturing={lecturing.clone()} onrun={acts.onrun.clone()} />
-                }
-            </div>
+            { mounted(sandbox, of.exercise.map(|practice| (practice, step, shown.map(|beat| beat.part)))) }
+            if shown.is_some() {
+                <Slide player={player.clone()} {obey} onward={crate::lectures::next_lab(&known.id)} is_edited={recall(known, step).is_some_and(|mine| differs(known, step, &mine.made))} />
+            }
         </main>
     }
 }
@@ -215,8 +185,8 @@ fn below(ask: Option<Ask>, asks: &NodeRef) -> Html {
 }
 
 /// Begins the lecture.
-fn present(lecturing: &Lecturing) -> Html {
-    let onclick = lecturing.obey.reform(|_: MouseEvent| Command::Present);
+fn present(obey: &Callback<Order>) -> Html {
+    let onclick = obey.reform(|_: MouseEvent| Order::Present);
     html! {
         <button type="button" class="button quiet present" title="Lecture mode: show this lab step by step (v)" {onclick}>{ icon(Sign::Screen) }<span>{ "Present" }</span></button>
     }
@@ -327,66 +297,4 @@ fn use_headings(step: usize, has_navigated: bool) -> (NodeRef, NodeRef) {
         }
     });
     (title, heading)
-}
-
-/// What there is to say about the run that the reader has made.
-#[hook]
-fn use_verdict(known: &Known, step: usize, made: Option<&Document>) -> Verdict {
-    // Where the playhead stands changes nothing: a run is judged once.
-    let scenario = made.map(|made| made.scenario.clone());
-    let verdict = use_memo((known.clone(), step, scenario), |(known, step, scenario)| {
-        let task = known.lab.steps.get(*step).and_then(|step| step.task.as_ref());
-        task.map_or(Verdict::Waiting, |task| judge(&known.lab, *step, task, scenario.as_ref()))
-    });
-    (*verdict).clone()
-}
-
-/// Plays the run as soon as the reader has mended it by their own hand; not when they come back to one that was mended before.
-#[hook]
-fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: bool) {
-    let onplay = acts.onplay.clone();
-    let before = use_mut_ref(|| None);
-    use_effect_with((place, is_done, is_known), move |&(place, is_done, is_known)| {
-        if !is_known {
-            return;
-        }
-        let was_open = before.replace(Some((place, is_done))) == Some((place, false));
-        if was_open && is_done && !matches(STILL) {
-            onplay.emit(());
-        }
-    });
-}
-
-/// What the reader has done by their own hand is kept.
-#[hook]
-fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
-    let progress = progress.dispatcher();
-    use_effect_with((known.clone(), step, is_done), move |(known, step, is_done)| {
-        if *is_done {
-            progress.dispatch(Did::Solve(known.id.clone(), *step));
-        }
-    });
-}
-
-/// Keeps the reader's own attempt at a task, for homework.
-#[hook]
-fn use_edits(
-    known: &Known,
-    step: usize,
-    made: Option<&Document>,
-    verdict: &Verdict,
-    progress: &UseReducerHandle<Progress>,
-) {
-    let is_judged = matches!(verdict, Verdict::Done | Verdict::NotYet(_));
-    let edits =
-        made.filter(|made| is_judged && differs(known, step, made)).map(|made| Edits::of(&made.scenario));
-    let progress = progress.dispatcher();
-    use_effect_with(
-        (known.id.clone(), step, edits, *verdict == Verdict::Done),
-        move |(id, step, edits, solves)| {
-            if let Some(edits) = edits.as_ref().and_then(|edits| serde_json::to_string(edits).ok()) {
-                progress.dispatch(Did::Edit(id.clone(), *step, edits, *solves));
-            }
-        },
-    );
 }

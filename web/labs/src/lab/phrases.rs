@@ -7,6 +7,8 @@ use lightcone_diagram::focus::find;
 use lightcone_formats::link::Document;
 use lightcone_labs::{Block, Inline, Target};
 use lightcone_sim::order::Key;
+use lightcone_web::actions::Actions;
+use lightcone_web::hooks::store::use_store;
 use lightcone_web::lab::stage;
 use lightcone_web::pointing;
 use lightcone_web::store::look::Look;
@@ -14,10 +16,7 @@ use lightcone_web::store::run::Run;
 use yew::prelude::*;
 
 use crate::course::Known;
-use crate::lab::frame::Frame;
-
-/// The phrase that is the scene's focus, and the document that it has replaced.
-pub type Chosen = Option<(usize, Rc<Document>)>;
+use crate::lab::sandbox::use_scene_state;
 
 /// The phrases of a step, by their places in [`Phrases::all`].
 #[derive(Clone, PartialEq)]
@@ -31,37 +30,35 @@ pub struct Phrases {
     onchoose: Callback<usize>,
 }
 
-/// The phrases of a step. `node` is the frame's element.
+/// The phrases of a step.
 #[hook]
-pub fn use_phrases(
-    frame: &Frame,
-    node: &NodeRef,
-    known: &Known,
-    step: usize,
-    chosen: &UseStateHandle<Chosen>,
-) -> Phrases {
+pub fn use_phrases(sandbox: &Actions, known: &Known, step: usize) -> Phrases {
+    // The phrase that is the scene's focus, and the document that it replaced.
+    let chosen = use_scene_state::<(usize, Rc<Document>)>(sandbox);
     let all = use_memo((known.clone(), step), |(known, step)| of_step(known, *step));
-    // A phrase that goes with its step never says that the pointer has left it.
-    let pointed = use_state_eq(|| None::<(usize, usize)>);
-    let onpoint = use_callback((pointed.setter(), step), |phrase: Option<usize>, (set, step)| {
-        set.set(phrase.map(|phrase| (*step, phrase)));
+    use_effect_with((sandbox.phrases.clone(), all.clone(), step), |(store, all, _)| {
+        let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
+        store.set(pointing::Phrases { subjects, ..Default::default() });
     });
-    let subjects = all.iter().map(|(_, subjects)| subjects.clone()).collect();
-    let pointed = pointed.filter(|pointed| pointed.0 == step).map(|pointed| pointed.1);
-    let lit = pointing::use_phrases(node.clone(), subjects, pointed);
-    let onchoose =
-        use_callback((frame.clone(), all.clone(), chosen.clone()), |phrase: usize, (frame, all, chosen)| {
-            let (Some(now), Some((target, subjects))) = (frame.document(), all.get(phrase)) else { return };
+    let onpoint = use_callback(sandbox.phrases.clone(), |in_text, store| {
+        store.set(pointing::Phrases { in_text, ..(*store.get()).clone() });
+    });
+    let lit = use_store(&sandbox.phrases).in_diagram;
+    let onchoose = use_callback(
+        (sandbox.clone(), all.clone(), chosen.clone()),
+        |phrase: usize, (sandbox, all, chosen)| {
+            let (Some(now), Some((target, subjects))) = (sandbox.document(), all.get(phrase)) else { return };
             let earlier = chosen.as_ref().filter(|(_, scene)| scene.scenario == now.scenario);
             let scene = earlier.map_or_else(|| Rc::new(now), |(_, scene)| scene.clone());
             if earlier.is_some_and(|earlier| earlier.0 == phrase) {
-                frame.show(&scene);
+                sandbox.show(&scene);
                 chosen.set(None);
-            } else if let Some(document) = focused(&scene, target, subjects) {
-                frame.show(&document);
+            } else if let Some(document) = focused(&sandbox.work.get().run, &scene, target, subjects) {
+                sandbox.show(&document);
                 chosen.set(Some((phrase, scene)));
             }
-        });
+        },
+    );
     Phrases { all, lit, chosen: chosen.as_ref().map(|chosen| chosen.0), onpoint, onchoose }
 }
 
@@ -101,8 +98,7 @@ fn in_inline(inline: &Inline) -> Vec<&Target> {
 }
 
 /// A scene with a phrase as its focus, or `None` if its run has no such marks. They are sought in the scene's span first.
-fn focused(scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
-    let run = Run::whole(&scene.scenario).ok()?;
+fn focused(run: &Run, scene: &Document, target: &Target, subjects: &[String]) -> Option<Document> {
     let session = run.session();
     let near = Focus { on: subjects.to_vec(), ..Look::from_map(&scene.view).view.focus.unwrap_or_default() };
     let (focus, end) = match find(&*session, &near) {

@@ -7,8 +7,8 @@ use lightcone_lectures::Item;
 use lightcone_web::dom;
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::{OPENED, Place};
-use lightcone_web::lecture::mine::Add;
 use lightcone_web::parts::button::Button;
+use lightcone_web::player::mine::Add;
 use lightcone_web::top::share::embed::{Code, Shown};
 use lightcone_web::top::share::link::copy;
 use yew::prelude::*;
@@ -29,12 +29,6 @@ pub struct Props {
 /// The fragment that opens a step with this run.
 pub fn with_run(place: &Place, run: &Document) -> String {
     format!("{}?{}", place.fragment(), lightcone_web::link::fragment(run))
-}
-
-/// The folder of the sandbox, which is that around the labs' own.
-fn home(labs: &str) -> String {
-    let folder = labs.rsplit_once('/').map_or("", |(folder, _)| folder);
-    format!("{}/", folder.rsplit_once('/').map_or("", |(home, _)| home))
 }
 
 /// A button, and what it opens. The browser closes that with Escape or a press beside it. A lab that came from a file has no
@@ -75,24 +69,10 @@ pub fn Share(props: &Props) -> Html {
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
                     <span role="status" class="told">{ *status }</span>
                 </div>
-                <Add {offers} labs="" />
+                <Add {offers} />
                 <h2>{ "In slides and on pages" }</h2>
-                <Code page={home(&page)} {shown} title={known.lab.title.clone()} />
+                <Code page={dom::home()} {shown} title={known.lab.title.clone()} />
             </div>
         </>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use wasm_bindgen_test::wasm_bindgen_test;
-
-    use super::home;
-
-    #[wasm_bindgen_test(unsupported = test)]
-    fn the_sandbox_is_beside_the_labs() {
-        for labs in ["https://a.example/x/labs/", "https://a.example/x/labs/index.html"] {
-            assert_eq!(home(labs), "https://a.example/x/");
-        }
     }
 }

@@ -109,7 +109,7 @@ fn sign(verdict: &Verdict) -> Html {
 
 fn words(props: &Props) -> &'static str {
     match (&props.verdict, props.shown) {
-        (Verdict::Waiting, _) => "The sandbox is starting.",
+        (Verdict::Waiting, _) => "The run is being computed.",
         (Verdict::Elsewhere, _) => "The task is about a different run. Start again to return to it.",
         (Verdict::Controlled, _) => "A control has changed the run. Start again to return to the task.",
         (Verdict::TooLong, _) => "This run is too long to check. Start again.",

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lightcone_labs::{Judge, Lab, Task, end};
+use lightcone_labs::{Judge, Lab, Task};
+use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use lightcone_web::lab::code;
 use lightcone_web::store::run::Run;
@@ -16,7 +17,7 @@ pub enum Verdict {
     Elsewhere,
     /// The step's controls have made it.
     Controlled,
-    /// It is too long to be judged at once.
+    /// Computing the run was cancelled, or ran out of memory.
     TooLong,
     /// It does not do what is asked. These sentences say why, once the reader has changed the run.
     NotYet(Rc<[String]>),
@@ -25,19 +26,18 @@ pub enum Verdict {
 }
 
 /// Judges a run that the reader has made in a step.
-pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<&Scenario>) -> Verdict {
-    let Some(made) = made else { return Verdict::Waiting };
+pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)>) -> Verdict {
+    let Some((made, run)) = made.filter(|(_, run)| !run.is_going_on()) else { return Verdict::Waiting };
     let given = lab.scenario_of(step);
     if !given.is_same_world(made) {
         return Verdict::Elsewhere;
     }
-    let Ok(run) = Run::whole(made) else { return Verdict::NotYet([].into()) };
     if !run.is_done() {
         return Verdict::TooLong;
     }
     let session = run.session();
     let judge = Judge::new(&*session, &given.script);
-    if judge.holds(&task.when, end(&*session)) {
+    if judge.holds(&task.when, Key::end_of(made.until)) {
         return Verdict::Done;
     }
     // The entries that an answer has added are not the reader's changes.
@@ -67,15 +67,21 @@ mod tests {
                 let given = lab.scenario_of(place);
                 assert_eq!(judge(&lab, place, task, None), Verdict::Waiting);
                 assert_eq!(
-                    judge(&lab, place, task, Some(given)),
+                    judge(&lab, place, task, Some((given, &Run::whole(given).unwrap()))),
                     Verdict::NotYet([].into()),
                     "{id}: {}",
                     step.title
                 );
                 let done = solved(given, &task.solution).scenario;
-                assert_eq!(judge(&lab, place, task, Some(&done)), Verdict::Done, "{id}: {}", step.title);
+                let run = Run::whole(&done).unwrap();
+                assert_eq!(
+                    judge(&lab, place, task, Some((&done, &run))),
+                    Verdict::Done,
+                    "{id}: {}",
+                    step.title
+                );
                 let other = Scenario { seed: given.seed + 1, ..done };
-                assert_eq!(judge(&lab, place, task, Some(&other)), Verdict::Elsewhere);
+                assert_eq!(judge(&lab, place, task, Some((&other, &run))), Verdict::Elsewhere);
             }
         }
     }

@@ -6,8 +6,7 @@
 mod deck;
 mod export;
 mod outline;
-mod parts;
-mod player;
+mod presentation;
 
 use std::rc::Rc;
 
@@ -16,7 +15,7 @@ use lightcone_labs::BadLab;
 use lightcone_lectures::{Item, Lecture, ROUTE, course, is_lecture};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lazy::{self, Lazy};
-use lightcone_web::lecture::mine::{self, MINE};
+use lightcone_web::player::mine::{self, MINE};
 use yew::prelude::*;
 
 use crate::source::Refused;
@@ -112,7 +111,7 @@ fn Lectures(props: &Props) -> Html {
     match (lecture, spot) {
         (Err(why), _) => framed(refusal(&why)),
         (Ok(lecture), None) => framed(html! { <outline::Outline {key} {address} {lecture} /> }),
-        (Ok(lecture), Some(spot)) => html! { <player::Loading {key} {address} {lecture} {spot} /> },
+        (Ok(lecture), Some(_)) => html! { <presentation::Loading {key} {address} {lecture} /> },
     }
 }
 

@@ -7,14 +7,14 @@ use gloo::utils::window;
 use lightcone_lectures::{Item, Lecture};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::Place;
-use lightcone_web::lecture::mine::{self, MINE};
 use lightcone_web::parts::button::Button;
+use lightcone_web::player::mine::{self, MINE};
 use lightcone_web::{dom, keep};
 use yew::prelude::*;
 
 use super::deck::registry;
 use super::export::Export;
-use super::player::LAST;
+use super::presentation::LAST;
 use super::{Spot, go, href, parse, read};
 
 /// A change to the reader's lecture. Items are numbered from 0.

@@ -17,8 +17,6 @@ mod why;
 use lightcone_sim::order::Key;
 use yew::prelude::*;
 
-#[doc(hidden)]
-pub use crate::compat::consistency::*;
 use crate::diagram::pane::DrawMarks;
 use crate::diagram::plan::Plan;
 use crate::lazy::{self, Lazy};

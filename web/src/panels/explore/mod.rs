@@ -13,8 +13,6 @@ use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
 use yew::prelude::*;
 
-#[doc(hidden)]
-pub use crate::compat::explore::*;
 use crate::lazy;
 use crate::parts::unfold::unfold;
 use crate::store::look::Look;

@@ -296,6 +296,11 @@ impl Work {
         })
     }
 
+    /// Returns a copy without the fields that a step changes, for subscribers that ignore steps.
+    pub fn without_playhead(&self) -> Work {
+        Work { now: Key::START, gone: 0, announcement: Announcement::default(), ..self.clone() }
+    }
+
     /// Whether what lies ahead of the playhead is hidden.
     pub fn hides(&self) -> bool {
         self.quiz || self.is_veiled

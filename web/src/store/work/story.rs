@@ -17,6 +17,8 @@ pub struct Story {
     pub scenes: Vec<Scene>,
     /// From here on the run has answered the lesson's question.
     pub answered: Key,
+    /// The presenter's notes: the thing to point at, the question, and its answer.
+    pub notes: [String; 3],
 }
 
 /// What a stop of a lesson shows.
@@ -29,6 +31,17 @@ pub struct Scene {
 }
 
 impl Work {
+    /// Returns the notes of the open lesson, also after an edit.
+    pub fn lesson_notes(&self) -> Option<&[String; 3]> {
+        Some(&self.story.as_ref()?.notes)
+    }
+
+    /// Whether the run has answered the lesson's question. In an edited run, any moment after the first stop counts.
+    pub fn is_answered(&self) -> bool {
+        let first = self.story.as_ref().and_then(|story| story.stops.first());
+        self.story().map_or(first.is_some_and(|first| self.now > first.0), |story| self.now >= story.answered)
+    }
+
     /// The scene of the story's next stop, once the playhead has come to its span.
     pub fn scene(&self) -> Option<&Scene> {
         let story = self.story()?;

@@ -177,7 +177,7 @@ pub fn Code(props: &CodeProps) -> Html {
 pub fn Embed(props: &ShareProps) -> Html {
     let document = link::document(&props.work, &props.look);
     let fragment = link::fragment(&document);
-    let (page, title) = (dom::page(), title(&document));
+    let (page, title) = (dom::home(), title(&document));
     html! {
         if page.starts_with("file:") {
             <p>{ "This page is a file on your machine, so other pages cannot embed it. To embed a run, open Lightcone on the web." }</p>

@@ -9,12 +9,12 @@ use yew::prelude::*;
 
 use super::ShareProps;
 use super::copy::copied;
+use crate::address::flush;
 use crate::dom;
-use crate::hooks::address::flush;
 use crate::icons::Sign;
-use crate::lecture::mine::Add;
 use crate::link;
 use crate::parts::button::Button;
+use crate::player::mine::Add;
 use crate::store::run::protocol;
 
 /// A link, and whether it opens as a quiz.
@@ -29,14 +29,13 @@ pub fn Link(props: &ShareProps) -> Html {
     // A long log does not travel with its scenario.
     let is_kept = is_kept(&document.scenario);
     let too_long = is_kept || link::is_too_long(&fragment);
-    let link = format!("{}#{fragment}", dom::page());
+    let link = format!("{}#{fragment}", dom::home());
     let item = item(props, &document, &fragment);
     let link_is_local = link.starts_with("file:");
     let oncopy = {
-        let (link, shelf, field, status) =
-            (link.clone(), props.shelf.clone(), field.clone(), status.setter());
+        let (link, field, status) = (link.clone(), field.clone(), status.setter());
         Callback::from(move |_| {
-            flush(&shelf);
+            flush();
             copy(link.clone(), field.clone(), status.clone());
         })
     };
@@ -54,7 +53,7 @@ pub fn Link(props: &ShareProps) -> Html {
                     { Button::new(Sign::Link, "Copy link", oncopy).worded().class("strong").html() }
                     <span role="status" class="told">{ *status }</span>
                 </div>
-                <div>{ (!link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} labs="labs/" /> }) }</div>
+                <div>{ (!link_is_local && !too_long).then(|| html! { <Add offers={vec![("Add to lecture", item)]} /> }) }</div>
                 <p class="small" hidden={!link_is_local}>{ "This page is a file on your machine, and the link points to that file. To share the run, send the file, or save a new one under File." }</p>
             </div>
             <p hidden={!too_long}>

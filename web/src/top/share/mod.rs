@@ -14,7 +14,7 @@ mod zip;
 use yew::prelude::*;
 
 use crate::diagram::plan::Shown;
-use crate::hooks::address::Shelf;
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy;
 use crate::parts::button::Button;
@@ -26,11 +26,9 @@ use crate::style;
 #[derive(Clone, Properties)]
 pub struct ShareProps {
     /// The current document.
-    pub work: UseReducerHandle<Work>,
+    pub work: Handle<Work>,
     /// How it is looked at.
-    pub look: UseReducerHandle<Look>,
-    /// Where the address is kept in step.
-    pub shelf: Shelf,
+    pub look: Handle<Look>,
     /// The diagram on the page.
     pub shown: Shown,
 }

@@ -12,6 +12,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{BroadcastChannel, MessageEvent};
 use yew::prelude::*;
 
+use crate::dom;
+use crate::player::Order;
+
 /// What the lecturer wants to know.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Slip {
@@ -36,26 +39,6 @@ pub struct Slip {
     pub playing: Option<bool>,
     /// Whether the audience sees a dark screen.
     pub black: bool,
-}
-
-/// What the window with notes asks of the page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Order {
-    /// To report the current state.
-    #[serde(rename = "Tell")]
-    ReportState,
-    /// A step.
-    Step,
-    /// A step back.
-    StepBack,
-    /// To the next event that matters, or (`false`) to the one before.
-    Highlight(bool),
-    /// To play, or pause.
-    Play,
-    /// To the beginning.
-    ToStart,
-    /// A dark screen, or no longer.
-    Black,
 }
 
 /// One end of the channel between the two windows. Foreign messages are ignored.
@@ -98,9 +81,8 @@ impl Drop for Channel {
 
 /// Sends the state to the notes window, if there is one, and passes its orders to `obey`. `number` names their channel.
 #[hook]
-pub fn use_channel(number: u64, slip: Option<Slip>, obey: Callback<Order>) {
+pub fn use_channel(number: Option<u64>, slip: Option<Slip>, obey: Callback<Order>) {
     let channel = use_mut_ref(|| None::<Channel>);
-    let is_open = slip.is_some();
     let last_sent = use_mut_ref(Slip::default);
     let obeys = use_mut_ref(|| obey.clone());
     *obeys.borrow_mut() = obey;
@@ -108,7 +90,7 @@ pub fn use_channel(number: u64, slip: Option<Slip>, obey: Callback<Order>) {
         channel.borrow().iter().for_each(|channel| channel.send(&now));
         *last_sent.borrow_mut() = now;
     }
-    use_effect_with(is_open, move |&is_open| {
+    use_effect_with(number, move |&number| {
         let way: Rc<RefCell<Option<Channel>>> = channel.clone();
         let on_message = move |order| match order {
             Order::ReportState => way.borrow().iter().for_each(|channel| channel.send(&*last_sent.borrow())),
@@ -117,16 +99,16 @@ pub fn use_channel(number: u64, slip: Option<Slip>, obey: Callback<Order>) {
                 obey.emit(order);
             }
         };
-        if is_open {
+        if let Some(number) = number {
             *channel.borrow_mut() = Some(Channel::open(number, on_message));
         }
         move || drop(channel.borrow_mut().take())
     });
 }
 
-/// Opens the window with notes of this number; `page` is the sandbox's address. Not every browser lets it.
-pub fn open_window(page: &str, number: u64) -> bool {
-    let address = format!("{page}?notes={number}");
+/// Opens the presenter window for this channel number. Returns `false` if the browser blocks it.
+pub fn open_window(number: u64) -> bool {
+    let address = format!("{}?notes={number}", dom::home());
     let features = "popup,width=900,height=640";
     let opened = window().open_with_url_and_target_and_features(&address, "lightcone-notes", features);
     matches!(opened, Ok(Some(_)))

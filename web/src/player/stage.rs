@@ -10,13 +10,14 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-use crate::actions::{Actions, Pop};
-use crate::dom;
+use crate::actions::{Pop, use_actions};
+use crate::hooks::store::Handle;
 use crate::icons::Sign;
 use crate::lazy;
-use crate::lecture::channel::{NOT_OPENED, Order, Slip, open_window, use_channel};
-use crate::lecture::state::{Lecture, LectureAction};
 use crate::parts::button::Button;
+use crate::player::channel::{Slip, use_channel};
+use crate::player::state::Lecture;
+use crate::player::{self, Order};
 use crate::store::gesture;
 use crate::store::run::protocol;
 use crate::store::work::{Work, WorkAction};
@@ -28,22 +29,11 @@ use crate::words;
 /// What [`STAGE`] is drawn from.
 #[derive(Clone, Properties, PartialEq)]
 pub struct StageProps {
-    /// Ways to change the stores.
-    pub actions: Actions,
-    /// The current document.
-    pub work: UseReducerHandle<Work>,
-    /// How the page stands before an audience.
+    pub work: Handle<Work>,
     pub lecture: Lecture,
-    /// The number of the window with notes.
-    pub number: u64,
-    /// What has just happened.
     pub caption: Caption,
-    /// The notes of the lesson that is open: what to point at, what to ask, and the answer.
-    pub prose: Vec<String>,
-    /// Its name.
+    /// The name of the open lesson.
     pub lesson: Option<String>,
-    /// What the audience is asked at this moment.
-    pub ask: Option<AttrValue>,
 }
 
 lazy::chunk! {
@@ -53,18 +43,17 @@ lazy::chunk! {
 
 #[component]
 fn Stage(props: &StageProps) -> Html {
-    let StageProps { actions, work, lecture, number, caption, prose, lesson, ask } = props;
-    let lecture = *lecture;
-    use_notes(actions, work, lecture, *number, prose);
+    let StageProps { work, lecture, caption, lesson } = props;
+    let (actions, lecture) = (&use_actions(), *lecture);
+    let obey = use_callback(actions.clone(), |order, actions| player::obey(actions, order));
+    use_channel(lecture.window, lecture.window.map(|_| slip(work, lecture)), obey.clone());
     let trouble = use_trouble(work, lecture.on);
     if !lecture.on {
         return html! { <div hidden=true /> };
     }
     let (events, _) = work.place();
-    let end = {
-        let actions = actions.clone();
-        Callback::from(move |_| toggle(&actions, true))
-    };
+    let ask = work.lesson_notes().filter(|_| !work.is_answered()).map(|[_, question, _]| question.clone());
+    let end = obey.reform(|_| Order::Present);
     html! {
         <section class="stage-caption" aria-label="Caption" data-lecture={if lecture.black { "black" } else { "on" }}>
             <p class={classes!("caption", caption.is_wrong.then_some("wrong"))}>
@@ -163,7 +152,7 @@ fn upcoming_highlight(work: &Work) -> String {
 }
 
 /// What the lecturer wants to know of this moment.
-fn slip(work: &Work, lecture: Lecture, prose: &[String]) -> Slip {
+fn slip(work: &Work, lecture: Lecture) -> Slip {
     let (session, scenario) = (work.run.session(), &*work.scenario);
     let (trace, place) = (session.trace(), work.place());
     let here = trace.last_event(work.now);
@@ -185,42 +174,12 @@ fn slip(work: &Work, lecture: Lecture, prose: &[String]) -> Slip {
             .map(|(key, _, text)| format!("{}: {text}", words::moment(trace, key.at)))
             .collect(),
         remarks: notes.iter().filter(|note| Some(note.1) == here).map(|note| note.2.clone()).collect(),
-        prose: prose.to_vec(),
+        prose: teach::NOTES
+            .iter()
+            .zip(work.lesson_notes().into_iter().flatten())
+            .map(|(word, note)| format!("{word}: {note}"))
+            .collect(),
         playing: Some(work.playing),
         black: lecture.black,
     }
-}
-
-/// Tells the window with notes how things stand, and does what it asks. `number` is theirs alone.
-#[hook]
-fn use_notes(actions: &Actions, work: &Work, lecture: Lecture, number: u64, prose: &[String]) {
-    let obey = use_callback(actions.clone(), |order, actions: &Actions| match order {
-        Order::ReportState => {}
-        Order::Step => actions.work.dispatch(WorkAction::Step),
-        Order::StepBack => actions.work.dispatch(WorkAction::StepBack),
-        Order::Highlight(on) => actions.work.dispatch(WorkAction::Highlight(on)),
-        Order::Play => actions.work.dispatch(WorkAction::TogglePlay),
-        Order::ToStart => actions.work.dispatch(WorkAction::ToStart),
-        Order::Black => actions.lecture.dispatch(LectureAction::Black),
-    });
-    use_channel(number, lecture.notes.then(|| slip(work, lecture, prose)), obey);
-}
-
-/// Opens the window with notes.
-pub fn open_notes(actions: &Actions, number: u64) {
-    if open_window(&dom::page(), number) {
-        actions.lecture.dispatch(LectureAction::Notes);
-    } else {
-        actions.work.dispatch(WorkAction::Complain(NOT_OPENED.to_owned()));
-    }
-}
-
-/// Begins or ends the lecture, on the whole screen where the browser lets it.
-pub fn toggle(actions: &Actions, on: bool) {
-    actions.work.dispatch(WorkAction::Pause);
-    actions.work.dispatch(WorkAction::Present(!on));
-    actions.pop.set(None);
-    actions.pick.set(None);
-    actions.lecture.dispatch(LectureAction::Toggle);
-    dom::full_screen(!on);
 }

@@ -6,17 +6,14 @@ use lightcone_web::hooks::layout::use_layout_effect;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::appearance::use_large_text;
-
 /// Text that does not fit at this share of its size scrolls.
 const MIN_PERCENT: u32 = 60;
 
-/// Sets the CSS variable `--fit` of the returned element whenever `content`, the window or the text size changes.
+/// Sets the CSS variable `--fit` of the returned element whenever `content` or the window changes.
 #[hook]
 pub fn use_fit<T: Clone + PartialEq + 'static>(content: T) -> NodeRef {
     let node = use_node_ref();
-    let is_large = use_large_text();
-    use_layout_effect((node.clone(), content, is_large), |(node, ..)| fit(node));
+    use_layout_effect((node.clone(), content), |(node, ..)| fit(node));
     use_effect_with(node.clone(), |node| {
         // At the first layout effect, the parent may not have placed the element yet.
         fit(node);

@@ -4,8 +4,8 @@ use lightcone_lectures::{Item, Lecture, MAX_BYTES, ROUTE};
 use yew::prelude::*;
 
 use crate::icons::Sign;
-use crate::keep;
 use crate::parts::button::Button;
+use crate::{dom, keep};
 
 /// Its address, after [`ROUTE`].
 pub const MINE: &str = "mine";
@@ -32,8 +32,6 @@ pub fn store(text: &str) -> Result<(), &'static str> {
 pub struct AddProps {
     /// A button's label and its item, for each button.
     pub offers: Vec<(&'static str, Item)>,
-    /// The path from this page to the labs.
-    pub labs: &'static str,
 }
 
 /// Buttons that append an item, and then a link to the lecture.
@@ -49,7 +47,7 @@ pub fn Add(props: &AddProps) -> Html {
     let offered = (*outcome).as_ref().filter(|(added, _)| props.offers.iter().any(|offer| offer.1 == *added));
     let status = offered.map(|(item, stored)| match stored {
         Ok(()) => html! {
-            <>{ format!("Added “{}”. ", item.label()) }<a href={format!("{}#{ROUTE}{MINE}", props.labs)} target="_top">{ "Open the lecture" }</a></>
+            <>{ format!("Added “{}”. ", item.label()) }<a href={format!("{}#{ROUTE}{MINE}", dom::labs())} target="_top">{ "Open the lecture" }</a></>
         },
         Err(why) => html! { <span>{ *why }</span> },
     });

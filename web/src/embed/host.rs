@@ -16,7 +16,7 @@ use crate::embed::message::{FIELDS, LONGEST, Letter, Notice, read};
 
 /// The way to the embedding window, if there is one.
 #[derive(Clone, Debug)]
-pub struct Wire(Rc<Ends>);
+pub struct HostChannel(Rc<Ends>);
 
 #[derive(Debug)]
 struct Ends {
@@ -27,16 +27,16 @@ struct Ends {
     to: RefCell<String>,
 }
 
-impl PartialEq for Wire {
-    fn eq(&self, other: &Wire) -> bool {
+impl PartialEq for HostChannel {
+    fn eq(&self, other: &HostChannel) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Wire {
+impl HostChannel {
     /// The way to the window that embeds this one. Where only some origins are heard, only they are told anything.
-    pub fn new(origins: Option<Vec<String>>) -> Wire {
-        let around = if dom::is_framed() { window().parent().ok().flatten() } else { None };
+    pub fn new(origins: Option<Vec<String>>) -> HostChannel {
+        let around = if dom::is_hosted() { window().parent().ok().flatten() } else { None };
         let to = match &origins {
             None => "*".to_owned(),
             Some(list) => {
@@ -45,11 +45,11 @@ impl Wire {
                 list.iter().find(is_it).or(list.first()).cloned().unwrap_or_default()
             }
         };
-        Wire(Rc::new(Ends { around, origins, to: RefCell::new(to) }))
+        HostChannel(Rc::new(Ends { around, origins, to: RefCell::new(to) }))
     }
 
     /// Sends a notice to the embedding window, in reply to the message with this id.
-    pub fn say(&self, notice: &Notice, id: Option<&Value>) {
+    pub fn send(&self, notice: &Notice, id: Option<&Value>) {
         let to = self.0.to.borrow();
         if let Some(around) = self.0.around.as_ref().filter(|_| !to.is_empty())
             && let Ok(message) = JSON::parse(&notice.message(id).to_string())
@@ -95,11 +95,11 @@ fn plain(value: &JsValue) -> Value {
 
 /// Hears the embedding window.
 #[hook]
-pub fn use_wire(wire: &Wire, obey: Callback<Letter>) {
-    use_effect_with((wire.clone(), obey), |(wire, obey)| {
-        let (wire, obey) = (wire.clone(), obey.clone());
+pub fn use_host(host: &HostChannel, obey: Callback<Letter>) {
+    use_effect_with((host.clone(), obey), |(host, obey)| {
+        let (host, obey) = (host.clone(), obey.clone());
         let listener = EventListener::new(&window(), "message", move |event| {
-            if let Some(letter) = event.dyn_ref::<MessageEvent>().and_then(|event| wire.receive(event)) {
+            if let Some(letter) = event.dyn_ref::<MessageEvent>().and_then(|event| host.receive(event)) {
                 obey.emit(letter);
             }
         });

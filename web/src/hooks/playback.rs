@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use crate::diagram::plan::Shown;
 use crate::hooks::latest::use_latest;
+use crate::hooks::store::Handle;
 use crate::store::preferences::USUAL_SPEED;
 use crate::store::work::{Work, WorkAction};
 
@@ -30,13 +31,13 @@ type Slot = Rc<RefCell<Option<AnimationFrame>>>;
 /// Moves the playhead by so many seconds of the run a second, as long as it plays; faster where the diagram shortens
 /// time in which nothing is to be seen, and slower where much happens. Returns the moments that matter, as long as it plays.
 #[hook]
-pub fn use_player(work: &UseReducerHandle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
+pub fn use_playback(work: &Handle<Work>, speed: f64, shown: Shown) -> Rc<Vec<Key>> {
     // In a run of a million events to find them takes longer than a frame.
     let notable = use_memo((work.run.clone(), work.playing), |(run, playing)| {
         if *playing { run.session().trace().notable() } else { Vec::new() }
     });
     let latest = use_latest((work.now, notable.clone()));
-    let dispatcher = work.dispatcher();
+    let dispatcher = work.store();
     let from = work.now;
     use_effect_with((work.playing, speed, work.stop), move |&(playing, speed, stop)| {
         let slot: Slot = Rc::default();

@@ -8,12 +8,13 @@ use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use crate::hooks::keys::{Command, Pressed, command};
-use crate::hooks::media::{DARK, use_media};
+use crate::hooks::media::use_dark;
 use crate::icons::Sign;
 use crate::lazy::{self, Lazy};
-use crate::lecture::channel::{Channel, Order, Slip};
 use crate::parts::button::Button;
-use crate::store::preferences::{Preferences, Shade};
+use crate::player::Order;
+use crate::player::channel::{Channel, Slip};
+use crate::store::preferences::Preferences;
 
 /// The number of the page whose notes this window is for, if it is one: `?notes=17`.
 pub fn number() -> Option<u64> {
@@ -59,11 +60,7 @@ fn Notes(props: &NotesProps) -> Html {
     });
     use_ticking(&seconds, &order, slip.is_none());
     use_orders(&order);
-    let dark = use_media(DARK);
-    let dark = match Preferences::recall().shade {
-        Shade::Auto => dark,
-        shade => shade == Shade::Dark,
-    };
+    let dark = use_dark(Preferences::recall().shade);
     let class = classes!("page", "notes-page", "large", if dark { "dark" } else { "light" });
     let Some(slip) = (*slip).clone() else {
         return html! {

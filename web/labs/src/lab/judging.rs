@@ -1,0 +1,76 @@
+//! Judges the run on the screen, and records the result in the reader's progress.
+
+use lightcone_class::Edits;
+use lightcone_formats::link::Document;
+use lightcone_web::actions::Actions;
+use lightcone_web::hooks::media::{STILL, matches};
+use yew::prelude::*;
+
+use crate::course::Known;
+use crate::lab::acts::Acts;
+use crate::lab::staging::differs;
+use crate::lab::verdict::{Verdict, judge};
+use crate::progress::{Did, Progress};
+
+/// Judges the sandbox's run against the step's task, if the run `is_own` work of the reader. The playhead does not matter.
+#[hook]
+pub fn use_verdict(sandbox: &Actions, known: &Known, step: usize, is_own: bool) -> Verdict {
+    let work = sandbox.work.get();
+    let made = is_own.then(|| (work.scenario.clone(), work.run.clone()));
+    let verdict = use_memo((known.clone(), step, made), |(known, step, made)| {
+        let task = known.lab.steps[*step].task.as_ref();
+        let made = made.as_ref().map(|(scenario, run)| (&**scenario, run));
+        task.map_or(Verdict::Waiting, |task| judge(&known.lab, *step, task, made))
+    });
+    (*verdict).clone()
+}
+
+/// Plays the run as soon as the reader has mended it by their own hand; not when they come back to one that was mended before.
+#[hook]
+pub fn use_mended(acts: &Acts, place: (usize, u32), is_done: bool, is_known: bool) {
+    let onplay = acts.onplay.clone();
+    let before = use_mut_ref(|| None);
+    use_effect_with((place, is_done, is_known), move |&(place, is_done, is_known)| {
+        if !is_known {
+            return;
+        }
+        let was_open = before.replace(Some((place, is_done))) == Some((place, false));
+        if was_open && is_done && !matches(STILL) {
+            onplay.emit(());
+        }
+    });
+}
+
+/// What the reader has done by their own hand is kept.
+#[hook]
+pub fn use_solved(known: &Known, step: usize, is_done: bool, progress: &UseReducerHandle<Progress>) {
+    let progress = progress.dispatcher();
+    use_effect_with((known.clone(), step, is_done), move |(known, step, is_done)| {
+        if *is_done {
+            progress.dispatch(Did::Solve(known.id.clone(), *step));
+        }
+    });
+}
+
+/// Keeps the reader's own attempt at a task, for homework.
+#[hook]
+pub fn use_edits(
+    known: &Known,
+    step: usize,
+    made: Option<&Document>,
+    verdict: &Verdict,
+    progress: &UseReducerHandle<Progress>,
+) {
+    let is_judged = matches!(verdict, Verdict::Done | Verdict::NotYet(_));
+    let edits =
+        made.filter(|made| is_judged && differs(known, step, made)).map(|made| Edits::of(&made.scenario));
+    let progress = progress.dispatcher();
+    use_effect_with(
+        (known.id.clone(), step, edits, *verdict == Verdict::Done),
+        move |(id, step, edits, solves)| {
+            if let Some(edits) = edits.as_ref().and_then(|edits| serde_json::to_string(edits).ok()) {
+                progress.dispatch(Did::Edit(id.clone(), *step, edits, *solves));
+            }
+        },
+    );
+}

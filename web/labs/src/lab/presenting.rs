@@ -1,0 +1,75 @@
+//! Moves through a lab: by steps for a reader, and by beats in a presentation. The address names the step in both cases.
+
+use gloo::events::EventListener;
+use gloo::utils::window;
+use lightcone_web::lab::place::Place;
+use lightcone_web::player::{Order, Player};
+use yew::prelude::*;
+
+use crate::course::Known;
+use crate::lab::keys::use_keys;
+use crate::slide::use_presenter_window;
+use crate::way;
+
+/// Listens to the keys and the presenter window, and returns the callback for buttons. `onpresent` is called just before a
+/// presentation replaces the reader's run.
+#[hook]
+pub fn use_orders(player: &Player, known: &Known, onpresent: Callback<()>) -> Callback<Order> {
+    let obey =
+        use_callback((player.clone(), known.clone(), onpresent), |order, (player, known, onpresent)| {
+            // The address may be ahead of the last render, so a quick hand loses no press.
+            let Some(step) = step_in_address(known) else { return };
+            let go = |step| Place::Lab { id: known.id.to_string(), step }.go();
+            match order {
+                _ if player.actions.lecture.get().on => {
+                    player.obey(order);
+                    step_of(player).filter(|&shown| shown != step).into_iter().for_each(go);
+                }
+                Order::Present | Order::Black => {
+                    onpresent.emit(());
+                    player.obey(order);
+                    present_step(player, step);
+                }
+                Order::Step | Order::Highlight(true) if step + 1 < known.lab.steps.len() => go(step + 1),
+                Order::Step | Order::Highlight(true) => {
+                    way::next(&known.id).inspect(|next| Place::Lab { id: next.id.clone(), step: 0 }.go());
+                }
+                Order::StepBack | Order::Highlight(false) if step > 0 => go(step - 1),
+                Order::ToStart => go(0),
+                _ => {}
+            }
+        });
+    use_memo((player.clone(), known.clone()), |given| {
+        let (player, known) = given.clone();
+        EventListener::new(&window(), "hashchange", move |_| {
+            if let Some(step) = step_in_address(&known).filter(|&step| Some(step) != step_of(&player)) {
+                present_step(&player, step);
+            }
+        })
+    });
+    use_keys(&player.actions, obey.clone());
+    use_presenter_window(player, "lab", place_of, obey.clone());
+    obey
+}
+
+fn step_in_address(known: &Known) -> Option<usize> {
+    let Place::Lab { id, step } = Place::current() else { return None };
+    (*id == *known.id).then(|| step.min(known.lab.steps.len() - 1))
+}
+
+fn step_of(player: &Player) -> Option<usize> {
+    Some(player.beat().in_lab()?.step)
+}
+
+/// Moves the player to a step's first beat. Outside a presentation, only the presenter window shows that beat.
+fn present_step(player: &Player, step: usize) {
+    let index = player.beats.partition_point(|beat| beat.in_lab().is_some_and(|beat| beat.step < step));
+    if player.actions.lecture.get().on { player.go(index) } else { player.position.set(index) }
+}
+
+fn place_of(player: &Player) -> String {
+    let Some(beat) = player.beat().in_lab() else { return String::new() };
+    let parts = beat.source().beats();
+    let part = parts.iter().position(|&part| part == beat.part).unwrap_or(0);
+    format!("step {} of {}, {} of {}", beat.step + 1, beat.lab.steps.len(), part + 1, parts.len())
+}

@@ -1,0 +1,69 @@
+//! Mounts the sandbox in a lab or a lecture.
+
+use lightcone_labs::{Beat as Part, Practice};
+use lightcone_lectures::Beat;
+use lightcone_sim::time::Ns;
+use lightcone_web::actions::Actions;
+use lightcone_web::hooks::store::{use_store, use_store_by};
+use lightcone_web::lab::code;
+use lightcone_web::player::Player;
+use lightcone_web::sandbox::Sandbox;
+use lightcone_web::store::Store;
+use yew::prelude::*;
+
+use crate::appearance::use_preferences;
+use crate::class;
+
+/// Creates a sandbox's stores and a player of these beats. Renders again when the beat, the scene or the run changes.
+#[hook]
+pub fn use_player<F: FnOnce() -> Vec<Beat>>(beats: F) -> Player {
+    let preferences = use_preferences().store();
+    let player = use_memo((), |()| Player {
+        actions: Actions::for_scenes(preferences),
+        beats: beats().into(),
+        position: Store::default(),
+        scene: Callback::from(|beat: Beat| beat.scene(&code::loaded())),
+    });
+    use_store(&player.position);
+    use_store(&player.actions.lecture);
+    use_store(&player.actions.scenes);
+    use_store_by(&player.actions.work, |work| {
+        (
+            work.run.clone(),
+            work.scenario.clone(),
+            work.run.is_going_on(),
+            work.playing,
+            work.trouble.is_some(),
+        )
+    });
+    (*player).clone()
+}
+
+/// State that is cleared whenever another scene opens.
+#[hook]
+pub fn use_scene_state<T: PartialEq + 'static>(sandbox: &Actions) -> UseStateHandle<Option<T>> {
+    let state = use_state_eq(|| None);
+    let scenes = use_store(&sandbox.scenes);
+    use_memo(scenes.count, |_| state.set(None));
+    state
+}
+
+/// Returns the playhead's time, if it `is_wanted`. It is not updated while the run plays.
+#[hook]
+pub fn use_playhead(sandbox: &Actions, is_wanted: bool) -> Option<Ns> {
+    let work = use_store_by(&sandbox.work, move |work| (is_wanted && !work.playing).then_some(work.now.at));
+    (is_wanted && sandbox.is_ready()).then_some(work.now.at)
+}
+
+/// The sandbox, from its first run or error on. An exercise, given with a key and the part that is presented, covers it.
+pub fn mounted(sandbox: &Actions, exercise: Option<(Practice, usize, Option<Part>)>) -> Html {
+    let work = sandbox.work.get();
+    html! {
+        <section class={classes!("stage-frame", exercise.map(|_| "practising"))} aria-label="Sandbox">
+            if work.number > 0 || work.trouble.is_some() {
+                <Sandbox actions={sandbox.clone()} />
+            }
+            <div>{ exercise.map(|(practice, key, part)| class::practice(practice, key, part)) }</div>
+        </section>
+    }
+}

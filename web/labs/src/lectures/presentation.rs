@@ -1,0 +1,122 @@
+//! The route of a presented lecture. Its address names the current beat.
+
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::utils::window;
+use lightcone_lectures::{Beat, Lecture};
+use lightcone_web::player::state::Lecture as Audience;
+use lightcone_web::player::{Order, Player};
+use lightcone_web::store::Store;
+use lightcone_web::{dom, keep};
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use super::{Spot, deck, go, href, parse};
+use crate::lab::keys::use_keys;
+use crate::lab::sandbox::{mounted, use_player};
+use crate::slide::{self, Slide, place_in_item, use_presenter_window};
+
+/// The tab keeps the presenter window's number here, so that the window still works after a reload.
+const NOTES: &str = "lightcone.lecture.notes";
+/// The tab keeps the route of the last place here.
+pub const LAST: &str = "lightcone.lecture.last";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub address: AttrValue,
+    pub lecture: Rc<Lecture>,
+}
+
+/// Loads the lecture's items, and then presents them.
+#[component]
+pub fn Loading(props: &Props) -> Html {
+    let beats = use_state_eq(|| None);
+    use_effect_with((props.lecture.clone(), beats.setter()), |given| {
+        let (lecture, set) = given.clone();
+        spawn_local(async move { set.set(Some(Store::new(deck::load(&lecture).await))) });
+    });
+    match (*beats).clone() {
+        Some(beats) => html! { <Presentation address={props.address.clone()} {beats} /> },
+        None => {
+            html! { <main class="waiting"><p role="status">{ format!("Loading “{}”…", props.lecture.title) }</p></main> }
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PresentationProps {
+    address: AttrValue,
+    beats: Store<Vec<Beat>>,
+}
+
+#[component]
+fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Html {
+    let player = use_player(|| beats.get().to_vec());
+    use_memo((player.clone(), address.clone()), |given| start(given.clone()));
+    let obey = use_callback((player.clone(), address.clone()), |order: Order, (player, address)| {
+        player.obey(order);
+        let audience = player.actions.lecture.get();
+        audience.window.inspect(|number| keep::set(NOTES, &number.to_string()));
+        if audience.on {
+            // A press adds no entry to the browser's history, so Back leaves the lecture.
+            let _ = window().location().replace(&href(address, Some(spot_of(player))));
+        } else {
+            go(&href(address, None));
+        }
+    });
+    use_keys(&player.actions, obey.clone());
+    use_presenter_window(&player, "lecture", place_of, obey.clone());
+    let (spot, index) = (spot_of(&player), *player.position.get());
+    use_effect_with(href(address, Some(spot)), |route| keep::set(LAST, route));
+    let exercise = player.beat().in_lab().and_then(|beat| {
+        Some((beat.source().exercise?, index - spot.1 + beat.step - beat.first_step, Some(beat.part)))
+    });
+    html! {
+        <main class={classes!("lab", "presented", slide::classes(&player))} data-spot={format!("{}.{}", spot.0, spot.1 + 1)} hidden={!player.actions.lecture.get().on}>
+            { mounted(&player.actions, exercise) }
+            <Slide player={player.clone()} {obey} onward={next_lecture(address)} />
+        </main>
+    }
+}
+
+/// Starts at the beat that the address names. The returned listener follows later changes of the address.
+fn start((player, address): (Player, AttrValue)) -> EventListener {
+    let presenter = keep::get(NOTES).and_then(|number| number.parse().ok());
+    player.actions.lecture.set(Audience { on: true, window: presenter, ..Audience::default() });
+    let follow = move || {
+        let spot = parse(&dom::fragment()).filter(|route| *route.0 == *address).and_then(|route| route.1);
+        if let Some(spot) = spot.filter(|&spot| spot != spot_of(&player)) {
+            player.go(spots(&player).take_while(|&other| other <= spot).count() - 1);
+        }
+    };
+    follow();
+    EventListener::new(&window(), "hashchange", move |_| follow())
+}
+
+/// Returns the item and the press of each beat, in ascending order.
+fn spots(player: &Player) -> impl Iterator<Item = Spot> {
+    player.beats.iter().scan(0, |items, beat| {
+        *items += usize::from(beat.press == 0);
+        Some((*items - 1, beat.press))
+    })
+}
+
+fn spot_of(player: &Player) -> Spot {
+    spots(player).nth(*player.position.get()).unwrap_or_default()
+}
+
+fn place_of(player: &Player) -> String {
+    let (item, end) = (spot_of(player).0, spots(player).last().unwrap_or_default().0);
+    match (1..end).contains(&item) {
+        true => format!("item {item} of {} · {}", end - 1, place_in_item(player.beat())),
+        false => String::new(),
+    }
+}
+
+/// After a lecture of the course, a link that presents the next.
+fn next_lecture(address: &str) -> Option<Html> {
+    let next = format!("course-{}", address.strip_prefix("course-")?.parse::<usize>().ok()? + 1);
+    let title = Lecture::at_address(&next).ok()?.title;
+    Some(html! { <a href={href(&next, Some((0, 0)))}>{ format!("Next lecture: {title}") }</a> })
+}

@@ -1,0 +1,177 @@
+//! The text of a lab's slide.
+
+use lightcone_labs::{Beat, Lab, Prediction, Step, Task, TaskKind};
+use lightcone_lectures::{LabBeat, intro};
+use lightcone_sim::order::Key;
+use lightcone_web::hooks::store::use_store;
+use lightcone_web::icons::{Sign, icon};
+use lightcone_web::lab::{code, stage};
+use lightcone_web::store::run::Run;
+use lightcone_web::words;
+use yew::prelude::*;
+
+use super::fit::use_fit;
+use super::{SlideProps, framed, use_detour};
+use crate::course::Known;
+use crate::lab::charts::Charts;
+use crate::lab::controls::use_controls;
+use crate::lab::page::tables;
+use crate::lab::prose::{marked, unlinked};
+use crate::lab::sandbox::use_playhead;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub slide: SlideProps,
+    pub beat: LabBeat,
+}
+
+/// The charts and the text of a lab's beat.
+#[component]
+pub fn LabSlide(Props { slide, beat }: &Props) -> Html {
+    let (sandbox, lab, of, step, part) =
+        (&slide.player.actions, &beat.lab, beat.source(), beat.step, beat.part);
+    let known = Known { id: beat.id.clone(), lab: lab.clone() };
+    let is_asked = of.prediction.is_some() && matches!(part, Beat::Tell | Beat::Table | Beat::Ask);
+    let controls = use_controls(sandbox, &known, step, is_asked, true);
+    let onrun =
+        use_callback(sandbox.clone(), |scenario, sandbox| sandbox.open_scene(&stage::whole(scenario)));
+    let ongo = use_callback(sandbox.clone(), |at, sandbox| sandbox.go(Key::end_of(at)));
+    let right = use_memo((known.clone(), step), |_| beat.answers(&code::loaded()));
+    let deeds = use_memo((known.clone(), step), |(known, step)| deeds(known, *step));
+    let detour = use_detour(&slide.player);
+    use_store(&sandbox.lecture);
+    let is_large = use_store(&sandbox.preferences).large;
+    let node = use_fit((known.clone(), step, part, slide.is_edited, detour.is_some(), is_large));
+    let charts = Charts {
+        step: (of, step),
+        controls: &controls,
+        now: use_playhead(sandbox, !of.charts.is_empty()),
+        ongo,
+    };
+    let charts = charts.before_audience(part).filter(|_| detour.is_none());
+    let parts = of.beats();
+    let notice = if slide.is_edited { " · This is the lab's own run, without your changes." } else { "" };
+    let text = html! {
+        <div ref={node} class="caption-told" aria-live="polite" tabindex="0">
+            if let Some(happened) = &detour {
+                <p class="caption-step"><strong class="detour-mark">{ "Detour" }</strong>{ format!(" You have changed the run of “{}”.", of.title) }</p>
+                <h1 class={classes!("detour-caption", happened.is_wrong.then_some("wrong"))}>{ happened.text.clone() }</h1>
+            } else {
+                <p class="caption-step">{ format!("{} · ", lab.title) }<span class="caption-count">{ format!("{} of {}", step + 1, lab.steps.len()) }</span><span>{ notice }</span></p>
+                <h1>{ &of.title }</h1>
+                { prose(lab, (step, beat.first_step), part) }
+                if part == Beat::Table {
+                    <div class="tables">{ tables(&known, step, &onrun) }</div>
+                } else {
+                    { content_of(of, part, &right, &deeds) }
+                }
+                <div>{ controls.html(|control| (if control.is_after { parts.last() } else { parts.first() }) == Some(&part)) }</div>
+            }
+        </div>
+    };
+    html! {
+        <>
+            <div class="lecture-charts" hidden={charts.is_none()}>{ charts }</div>
+            { framed(slide, Some(if detour.is_some() { "detour" } else { name(part) }), text) }
+        </>
+    }
+}
+
+/// A beat's name, for tests and style.
+fn name(beat: Beat) -> &'static str {
+    match beat {
+        Beat::Tell => "tell",
+        Beat::Table => "table",
+        Beat::Ask => "ask",
+        Beat::Answer => "answer",
+        Beat::Goal => "goal",
+        Beat::Solution => "solution",
+    }
+}
+
+/// The step's whole text. A question or a task refers to it, so it stays in sight until the answer or the solution.
+fn prose(lab: &Lab, (place, first_step): (usize, usize), beat: Beat) -> Html {
+    let step = &lab.steps[place];
+    let opens_step = step.beats().first() == Some(&beat);
+    if !opens_step && !matches!(beat, Beat::Ask | Beat::Goal) {
+        return html! { <div hidden=true /> };
+    }
+    let intro = intro(lab, place, first_step);
+    html! {
+        <div class="caption-prose">
+            <p class="caption-intro" hidden={place > 0 || !opens_step}>{ marked(lab.lead()) }</p>
+            <div class="caption-intro" hidden={intro.is_empty()}>{ unlinked(&intro) }</div>
+            { unlinked(&step.prose) }
+        </div>
+    }
+}
+
+fn content_of(step: &Step, beat: Beat, right: &[bool], deeds: &[String]) -> Html {
+    match (beat, &step.prediction, &step.task) {
+        (Beat::Ask, Some(question), _) => choices(question, None),
+        (Beat::Answer, Some(question), _) => choices(question, Some(right)),
+        (Beat::Goal, _, Some(task)) => goal(task),
+        (Beat::Solution, _, Some(task)) => html! {
+            <>
+                { goal(task) }
+                <ul class="caption-deeds">{ for deeds.iter().map(|deed| html! { <li key={deed.clone()}>{ icon(Sign::Check) }<span>{ deed }</span></li> }) }</ul>
+            </>
+        },
+        _ => html! { <p hidden=true /> },
+    }
+}
+
+/// What is to be done.
+fn goal(task: &Task) -> Html {
+    let sort = match task.kind {
+        TaskKind::Action => "Do it: ",
+        TaskKind::Challenge => "Challenge: ",
+    };
+    html! { <p class="caption-question"><span class="caption-sort">{ sort }</span>{ marked(&task.goal) }</p> }
+}
+
+/// A question and its choices; once it is answered, which is right and why.
+fn choices(question: &Prediction, right: Option<&[bool]>) -> Html {
+    let is_right = |place: usize| right.and_then(|right| right.get(place).copied());
+    let because = question.choices.iter().enumerate().find(|(place, _)| is_right(*place) == Some(true));
+    html! {
+        <>
+            <p class="caption-question">{ marked(&question.question) }</p>
+            <ol class="caption-choices">
+                { for (1_usize..).zip(question.for_audience()).map(|(number, (place, choice))| {
+                    let (class, sign) = match is_right(place) {
+                        None => ("", html! { <span class="unseen"></span> }),
+                        Some(true) => ("right", html! { <span class="caption-sign">{ icon(Sign::Check) }<span class="unseen">{ "Right:" }</span></span> }),
+                        Some(false) => ("wrong-choice", html! { <span class="caption-sign">{ icon(Sign::Cross) }<span class="unseen">{ "Not so:" }</span></span> }),
+                    };
+                    // Nodes have letters, so choices have numbers.
+                    html! { <li key={place.to_string()} {class}><span class="caption-number">{ number }</span>{ sign }<span>{ marked(&choice.text) }</span></li> }
+                }) }
+            </ol>
+            <p class="caption-because">{ because.map(|(_, choice)| marked(&choice.because)) }</p>
+        </>
+    }
+}
+
+/// What a step's solution does, in words.
+fn deeds(known: &Known, step: usize) -> Vec<String> {
+    let task = known.lab.steps.get(step).and_then(|step| step.task.as_ref());
+    let Some(task) = task.filter(|task| !task.solution.is_empty()) else { return Vec::new() };
+    let document = stage::solved(known.lab.scenario_of(step), &task.solution);
+    let Ok(run) = Run::whole(&document.scenario) else { return Vec::new() };
+    let session = run.session();
+    let describe = |entry: &lightcone_sim::scenario::Entry| {
+        let deed = words::action(&entry.action, &document.scenario, &*session);
+        format!("{}: {}", words::clock(entry.at), without_number(&deed))
+    };
+    task.solution.iter().map(describe).collect()
+}
+
+/// A sentence without the number of its message, which nobody in the hall wants: `B → E vote? 2 (B#45) is lost`.
+fn without_number(deed: &str) -> String {
+    let number = deed.split_once(" (").and_then(|(before, rest)| Some((before, rest.split_once(')')?)));
+    match number {
+        Some((before, (number, after))) if number.contains('#') => format!("{before}{after}"),
+        _ => deed.to_owned(),
+    }
+}

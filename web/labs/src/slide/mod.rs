@@ -1,0 +1,172 @@
+//! Draws the player's current beat for the audience, and describes it in the presenter window.
+
+mod caption;
+mod fit;
+
+use lightcone_lectures::{Beat, Content};
+use lightcone_sim::order::Key;
+use lightcone_web::hooks::store::{use_store, use_store_by};
+use lightcone_web::icons::{Sign, icon};
+use lightcone_web::lab::code;
+use lightcone_web::player::channel::{NOT_OPENED, Slip, use_channel};
+use lightcone_web::player::stage::over_all;
+use lightcone_web::player::{Order, Player};
+use lightcone_web::transport::caption::Caption;
+use yew::prelude::*;
+
+use self::caption::LabSlide;
+
+#[derive(Clone, Properties, PartialEq)]
+pub struct SlideProps {
+    pub player: Player,
+    pub obey: Callback<Order>,
+    /// A link that the last beat offers.
+    pub onward: Option<Html>,
+    /// Whether the reader has edited this step's run, which the presentation does not show.
+    #[prop_or_default]
+    pub is_edited: bool,
+}
+
+impl SlideProps {
+    fn onward(&self) -> Option<Html> {
+        let is_last = *self.player.position.get() + 1 == self.player.beats.len();
+        self.onward.clone().filter(|_| is_last && !self.player.is_on_detour())
+    }
+}
+
+/// Returns the classes of the element around the sandbox and the slide.
+pub fn classes(player: &Player) -> Option<Classes> {
+    let lecture = player.actions.lecture.get();
+    let has_no_run = matches!(player.beat().content, Content::Words { .. });
+    lecture.on.then(|| {
+        classes!(
+            "lecturing",
+            has_no_run.then_some("no-run"),
+            lecture.laser.then_some("pointing"),
+            player.is_on_detour().then_some("detour")
+        )
+    })
+}
+
+#[component]
+pub fn Slide(props: &SlideProps) -> Html {
+    let (player, beat) = (&props.player, props.player.beat());
+    use_store(&player.position);
+    use_store(&player.actions.lecture);
+    let work = use_store(&player.actions.work);
+    let text = match &beat.content {
+        Content::Lab(beat) => {
+            return html! { <LabSlide key={&*beat.id} slide={props.clone()} beat={beat.clone()} /> };
+        }
+        Content::Words { heading, text } => html! {
+            <><h1 hidden={heading.is_empty()}>{ heading }</h1><p>{ text }</p><p>{ props.onward() }</p></>
+        },
+        Content::Story(story) => {
+            let (stop, is_on_detour) = (&story.stops[beat.press], player.is_on_detour());
+            // The keys j and l may have moved the playhead away from the stop.
+            let is_at_stop = !is_on_detour && stop.document.playhead.is_some_and(|at| at.at == work.now.at);
+            let (first, more) = match stop.says.split_first().filter(|_| is_at_stop) {
+                Some((first, more)) => (first.clone().into(), more.join(" ")),
+                None => (Caption::at(&*work.run.session(), work.now).text, String::new()),
+            };
+            html! {
+                <>
+                    <p class="caption-step"><strong class="detour-mark" hidden={!is_on_detour}>{ "Detour" }</strong>{ " " }{ place_in_item(beat) }</p>
+                    <h1 class="detour-caption">{ first }</h1>
+                    <p class="caption-question">{ more }</p>
+                </>
+            }
+        }
+    };
+    framed(props, None, html! { <div class="caption-told" aria-live="polite">{ text }</div> })
+}
+
+pub fn place_in_item(beat: &Beat) -> String {
+    format!("{} · {} of {}", beat.label, beat.press + 1, beat.presses)
+}
+
+/// On a detour, returns the caption of the edited run's last event.
+#[hook]
+fn use_detour(player: &Player) -> Option<Caption> {
+    let is_on_detour = player.actions.lecture.get().on && player.is_on_detour();
+    let work =
+        use_store_by(&player.actions.work, move |work| (work.run.clone(), is_on_detour.then_some(work.now)));
+    is_on_detour.then(|| Caption::at(&*work.run.session(), work.now))
+}
+
+/// Adds the buttons, the dark screen and the pointer dot to a slide's text. `part` names the kind of a lab's beat.
+fn framed(props: &SlideProps, part: Option<&'static str>, text: Html) -> Html {
+    let (lecture, is_on_detour) = (*props.player.actions.lecture.get(), props.player.is_on_detour());
+    let press = |order: Order| props.obey.reform(move |_: MouseEvent| order);
+    let (way_back, onward) =
+        if part.is_some() { ("Back to the lab", props.onward()) } else { ("Back to the lecture", None) };
+    let (back, on) = if is_on_detour { ("Step back", "Step") } else { ("Previous part", "Next part") };
+    html! {
+        <div class="caption-place">
+            <section class="caption-lab" aria-label="Lecture" data-beat={part} data-lecture={if lecture.black { "black" } else { "on" }}>
+                { text }
+                <div class="caption-buttons">
+                    <p class="small" role="status">{ lecture.is_blocked.then_some(NOT_OPENED) }</p>
+                    <div class="row" role="group" aria-label="Lecture">
+                        <button type="button" class="button strong" title={format!("{way_back} (Esc)")} hidden={!is_on_detour} onclick={press(Order::Back)}>{ way_back }</button>
+                        <span hidden={onward.is_none()}>{ onward }</span>
+                        <button type="button" class="button quiet" aria-label={back} title={format!("{back} (←, Page Up)")} onclick={press(Order::StepBack)}>{ icon(Sign::StepBack) }</button>
+                        <button type="button" class="button quiet" aria-label={on} title={format!("{on} (→, Space, Page Down)")} onclick={press(Order::Step)}>{ icon(Sign::Step) }</button>
+                        <button type="button" class="button quiet" aria-label="Notes" title="A second window with notes (n)" onclick={press(Order::Notes)}>{ icon(Sign::Screen) }</button>
+                        <button type="button" class="button quiet" aria-label="End the lecture" title="End the lecture (Esc)" onclick={press(Order::Present)}>{ icon(Sign::Cross) }</button>
+                    </div>
+                </div>
+                { over_all(lecture) }
+            </section>
+        </div>
+    }
+}
+
+/// Keeps the presenter window up to date, and passes its orders to `obey`. `whole` is "lab" or "lecture", and `place` describes
+/// the player's position in it.
+#[hook]
+pub fn use_presenter_window(
+    player: &Player,
+    whole: &'static str,
+    place: fn(&Player) -> String,
+    obey: Callback<Order>,
+) {
+    let (lecture, index) = (*player.actions.lecture.get(), *player.position.get());
+    let detour = use_detour(player);
+    let notes =
+        use_memo((lecture.window, index), |(window, _)| window.map(|_| player.beat().notes(&code::loaded())));
+    let slip = (*notes).clone().map(|prose| {
+        let (place, now) = (place(player), sentence(player.beat()));
+        let (place, now, next) = match (detour, player.beats.get(index + 1)) {
+            (Some(detour), _) => (
+                format!("detour from {place}"),
+                detour.text.to_string(),
+                format!("The next event of the edited run. Escape returns to: {now}"),
+            ),
+            (None, None) => (place, now, format!("The {whole} is over.")),
+            (None, Some(next)) if next.press == 0 => (place, now, format!("Next item: {}", next.label)),
+            (None, Some(next)) => (place, now, sentence(next)),
+        };
+        Slip {
+            title: player.beats[0].label.clone(),
+            place,
+            now,
+            next,
+            prose,
+            black: lecture.black,
+            ..Slip::default()
+        }
+    });
+    use_channel(lecture.window, slip, obey);
+}
+
+/// Returns the beat's own sentence, or else the caption of its last event.
+fn sentence(beat: &Beat) -> String {
+    match (beat.sentence(), &beat.content) {
+        (None, Content::Story(story)) => {
+            let at = story.stops[beat.press].document.playhead.unwrap_or(Key::START);
+            Caption::at(&*story.run, at).text.to_string()
+        }
+        (sentence, _) => sentence.unwrap_or_default(),
+    }
+}

@@ -1,0 +1,287 @@
+//! Commands that open documents in a sandbox.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::timers::callback::Timeout;
+use lightcone_formats::link::Document;
+use lightcone_protocols::chunk;
+use lightcone_sim::order::Key;
+use lightcone_sim::scenario::Scenario;
+use lightcone_sim::time::Ns;
+use serde_json::Value;
+use yew::platform::spawn_local;
+use yew::prelude::*;
+
+use crate::actions::Actions;
+use crate::hooks::media::{NARROW, STILL, matches};
+use crate::store::look::{Look, LookAction};
+use crate::store::opening::{Opening, Scenes};
+use crate::store::pick::Pick;
+use crate::store::preferences::Preferences;
+use crate::store::run::{fitted, protocol};
+use crate::store::work::{Work, WorkAction};
+use crate::store::{Store, Subscription};
+use crate::{link, words};
+
+/// The page says "Loading" after this many ms.
+const SLOW_MS: u32 = 300;
+/// A link may put the playhead this far past the end of its run, which is then extended.
+const BEYOND: Ns = Ns::s(60);
+
+/// Starts a document's run, and reads its view. The protocol's code must be loaded.
+pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
+    let mut document = document.clone();
+    if let Some(entry) = protocol(&document.scenario.protocol) {
+        document.complete_sketch(entry);
+    }
+    let end = document.scenario.until;
+    let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
+    let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
+    let mut work = Work::open(number, document.scenario.clone(), now, document.quiz)?;
+    if let Some(wild) = wild {
+        let (wild, end) = (words::clock(wild.at), words::clock(end));
+        work.complain(format!(
+            "This run ends at {end}, so the playhead is there. The link asks for {wild}, which is too far past the end."
+        ));
+    }
+    if document.playhead.is_none() {
+        if let Some(still) = link::still_moment(&work.run) {
+            work.now = still;
+        } else if matches(STILL) {
+            work.now = link::representative_moment(&work.run, work.scenario.until);
+        } else {
+            work.now = link::first_moment(&work.run);
+            work.playing = true;
+        }
+    }
+    if let Some(differs) = link::verdict(&document, &work.run) {
+        work.complain(differs);
+    }
+    let look = Look::from_map(&document.view);
+    work.playing |= look.opens.plays;
+    if let Some(stop) = look.opens.stop {
+        work.play_to(stop, matches(STILL));
+    }
+    Ok((work, look))
+}
+
+/// Returns the selection that the document asks for, if it is visible and the run is not still playing towards it.
+fn picked(work: &Work, look: &Look) -> Option<Pick> {
+    let session = work.run.session();
+    let is_seen = |pick: &Pick| {
+        pick.exists(session.trace()) && (!work.quiz || pick.happened(session.trace(), work.now))
+    };
+    look.opens.pick.filter(is_seen).filter(|_| work.stop.is_none())
+}
+
+pub(crate) fn not_opened(what: &str, why: &str) -> String {
+    let mut why = why.trim_end_matches('.').to_owned();
+    if why.is_empty() {
+        why.push_str("it cannot be read");
+    }
+    format!("{what} could not be opened: {why}. Nothing else has changed.")
+}
+
+/// Whether two scenarios differ in nothing but their length.
+pub fn is_same_run(one: &Scenario, other: &Scenario) -> bool {
+    one.script == other.script && one.is_same_world(other)
+}
+
+impl Actions {
+    /// Creates the stores of a sandbox that shows this document, and ignores the reader's requests to open others.
+    pub fn new((work, look): (Work, Look)) -> Actions {
+        Actions {
+            pick: Store::new(picked(&work, &look)),
+            work: Store::new(work),
+            look: Store::new(look),
+            preferences: Store::new(Preferences::recall()),
+            lecture: Store::default(),
+            pop: Store::default(),
+            chosen: Store::default(),
+            phrases: Store::default(),
+            scenes: Store::default(),
+            shown: Default::default(),
+            root: NodeRef::default(),
+            open: Callback::noop(),
+            back: Callback::noop(),
+        }
+    }
+
+    /// Creates the stores of a sandbox for a lab or a lecture. Until the first scene opens, they hold an empty run with number 0.
+    pub fn for_scenes(preferences: Store<Preferences>) -> Actions {
+        let empty = link::first().and_then(|first| {
+            Work::open(0, Scenario { until: Ns::ms(1), ..first.scenario }, None, false).ok()
+        });
+        let actions = Actions::new((empty.expect("the default scenario is valid"), Look::default()));
+        let actions = Actions { preferences, ..actions };
+        let previous = Rc::new(RefCell::new(None));
+        let back = {
+            let (actions, previous) = (actions.clone(), previous.clone());
+            Callback::from(move |()| {
+                previous.take().into_iter().for_each(|document| actions.replace(document))
+            })
+        };
+        let stores = actions.clone();
+        let open = Callback::from(move |opening| {
+            previous.replace(Some(((*stores.work.get()).clone(), (*stores.look.get()).clone())));
+            stores.open_for_reader(opening, stores.work.get().number + 1, |_, _| {});
+        });
+        Actions { open, back, ..actions }
+    }
+
+    /// Clears the selection when an edit removes its event or message, and selects a scene's subject when playing reaches it.
+    pub(super) fn track_selection(&self) -> Subscription {
+        let (actions, before) = (self.clone(), RefCell::new(self.work.get()));
+        self.work.subscribe(move || {
+            let (work, look) = (actions.work.get(), actions.look.get());
+            let before = before.replace(work.clone());
+            if before.run != work.run {
+                let is_same =
+                    |pick: &Pick| pick.is_same(before.run.session().trace(), work.run.session().trace());
+                actions.pick.set(actions.pick.get().filter(is_same));
+            }
+            if look.opens.stop == Some(work.now) && (before.now, before.stop) != (work.now, work.stop) {
+                actions.pick.set(picked(&work, &look));
+            }
+        })
+    }
+
+    /// Puts a started document on the screen.
+    pub(crate) fn replace(&self, (work, look): (Work, Look)) {
+        self.next_request(false);
+        // An open menu belongs to the previous document, or would cover a run that starts to play.
+        if work.number != self.work.get().number || look.opens.plays {
+            self.pop.set(None);
+        }
+        let pick = picked(&work, &look);
+        // The address files each view under the current document, so the document changes first.
+        self.work.dispatch(WorkAction::Replace(Box::new(work)));
+        self.look.dispatch(LookAction::Replace(Box::new(look)));
+        self.pick.set(pick);
+    }
+
+    fn next_request(&self, is_loading: bool) -> u32 {
+        let scenes = self.scenes.get();
+        self.scenes.set(Scenes { request: scenes.request + 1, is_loading, ..(*scenes).clone() });
+        scenes.request + 1
+    }
+
+    /// Downloads the document's protocol if need be, starts its run, and passes it to `then`. After an error the open document
+    /// stays, and a banner gives the reason.
+    pub(crate) fn load(&self, opening: Opening, number: u32, then: Callback<(Work, Look)>) {
+        let what = match &opening {
+            Opening::Document(_) | Opening::Compared(..) => "This",
+            Opening::Link(_) => "This link",
+            Opening::File(_) | Opening::Unreadable(_) => "This file",
+        };
+        let work = self.work.clone();
+        let start = move |document: Result<Document, String>| match document
+            .and_then(|document| ready(number, &document))
+        {
+            Ok(started) => then.emit(started),
+            Err(bad) => work.dispatch(WorkAction::Complain(not_opened(what, &bad))),
+        };
+        let wanted = match opening.document() {
+            Ok(document) if !chunk::is_here(&document.scenario) => document.scenario,
+            document => return start(document),
+        };
+        let title = protocol(&wanted.protocol).map_or("", |entry| entry.title);
+        let (actions, request) = (self.clone(), self.next_request(true));
+        spawn_local(async move {
+            let work = actions.work.clone();
+            let slow = Timeout::new(SLOW_MS, move || work.dispatch(WorkAction::Await(title)));
+            let fetched = chunk::fetch(&wanted).await;
+            drop(slow);
+            match fetched {
+                _ if actions.scenes.get().request != request => {}
+                // A link reads correctly only with its protocol's code, so it is read again.
+                Ok(()) => start(opening.document()),
+                Err(_) => actions.work.dispatch(WorkAction::Miss(title, Rc::new(opening))),
+            }
+        });
+    }
+
+    /// Opens a document that the reader chose. `before` is called with it just before it replaces the open one.
+    pub(crate) fn open_for_reader(&self, opening: Opening, number: u32, before: fn(&Work, &Look)) {
+        let comparison = match &opening {
+            Opening::Compared(_, other, names) => Some(WorkAction::CompareWith(names.clone(), other.clone())),
+            _ => None,
+        };
+        let actions = self.clone();
+        let then = Callback::from(move |(mut work, look): (Work, Look)| {
+            let old = actions.work.get();
+            work.left = protocol(&old.scenario.protocol).filter(|_| old.can_undo()).map(|entry| entry.title);
+            // A reader who stopped autoplay wants no more of it.
+            work.playing &= old.playing;
+            before(&work, &look);
+            actions.replace((work, look));
+            comparison.iter().for_each(|action| actions.work.dispatch(action.clone()));
+        });
+        self.load(opening, number, then);
+    }
+
+    /// Returns the open document with the playhead and view of `target`, if both have the same scenario. This keeps the run and
+    /// the undo history.
+    pub(crate) fn moved(&self, target: &Document) -> Option<(Work, Look)> {
+        let work = self.work.get();
+        let now = target.playhead.filter(|_| *work.scenario == target.scenario)?;
+        let mut work = (*work).clone();
+        let look = Look::from_map(&target.view);
+        (work.now, work.quiz, work.playing, work.stop) = (now, target.quiz, look.opens.plays, None);
+        if let Some(stop) = look.opens.stop {
+            work.play_to(stop, matches(STILL));
+        }
+        Some((work, look))
+    }
+
+    /// Opens the scene of a step or a beat.
+    pub fn open_scene(&self, document: &Document) {
+        let scenes = self.scenes.get();
+        self.scenes.set(Scenes { count: scenes.count + 1, ..(*scenes).clone() });
+        self.vary_scene(document);
+    }
+
+    /// Shows another run as the current scene, such as the run of a slider's setting.
+    pub fn vary_scene(&self, document: &Document) {
+        let scenario = Some(fitted(document.scenario.clone()));
+        self.scenes.set(Scenes { scenario, ..(*self.scenes.get()).clone() });
+        self.show(document);
+    }
+
+    /// Shows a document without making it the scene, so an edited run still counts as edited.
+    pub fn show(&self, document: &Document) {
+        let mut document = document.clone();
+        document.view.insert("bare".to_owned(), self.lecture.get().on.into());
+        // On a phone the event panel takes the diagram's room, so it waits for the reader's tap.
+        if let Some(Value::Array(panels)) = document.view.get_mut("panels").filter(|_| matches(NARROW)) {
+            panels.retain(|panel| panel != "event");
+        }
+        if let Some(moved) = self.moved(&document) {
+            return self.replace(moved);
+        }
+        let (actions, number) = (self.clone(), self.work.get().number + 1);
+        self.load(
+            Opening::Document(Box::new(document)),
+            number,
+            Callback::from(move |started| actions.replace(started)),
+        );
+    }
+
+    /// Whether the last document that was asked for is on the screen.
+    pub fn is_ready(&self) -> bool {
+        self.work.get().number > 0 && !self.scenes.get().is_loading
+    }
+
+    /// Returns the document on the screen without a checksum, or `None` while it is loading.
+    pub fn document(&self) -> Option<Document> {
+        let (work, view) = (self.work.get(), self.look.get().to_map());
+        let scenario = self.is_ready().then(|| (*work.scenario).clone())?;
+        Some(Document { scenario, playhead: Some(work.now), view, sealed: None, quiz: work.quiz })
+    }
+
+    pub fn is_scene_edited(&self) -> bool {
+        let differs = |scene: &Scenario| !is_same_run(scene, &self.work.get().scenario);
+        self.is_ready() && self.scenes.get().scenario.as_ref().is_some_and(differs)
+    }
+}
