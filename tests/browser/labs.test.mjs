@@ -219,7 +219,7 @@ test("two generals: what is lost last parts them, however many there are", async
 test("another run does not count, and it is said that a run was changed", async (t) => {
   const { page, sandbox } = await own(t, 6);
   await verdict(page, "not-yet");
-  await drop(sandbox, "run.json", JSON.stringify({ version: 1, protocol: "raft", nodes: 5, seed: 3 }), "svg.body");
+  await drop(sandbox, "run.json", JSON.stringify({ version: 1, protocol: "raft", nodes: 5, until: "3s", seed: 3 }), "svg.body");
   await verdict(page, "elsewhere");
   await page.getByRole("button", { name: "Start again" }).click();
   await verdict(page, "not-yet");

@@ -109,7 +109,7 @@ test("five labs and two runs become a lecture, with two clicks an item", async (
   await screenshot(notes, "lecture-notes");
 
   // Another run in the sandbox is a detour, and Escape comes back from it.
-  await drop(page, "run.json", Buffer.from(JSON.stringify({ version: 1, protocol: "raft", nodes: 5, seed: 9 })), ".sandbox");
+  await drop(page, "run.json", Buffer.from(JSON.stringify({ version: 1, protocol: "raft", nodes: 5, until: "3s", seed: 9 })), ".sandbox");
   await page.locator('svg.heads [data-target="lane D"]').first().waitFor();
   await page.locator("main.detour").waitFor();
   await page.keyboard.press("Escape");
