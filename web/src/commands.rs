@@ -14,6 +14,7 @@ use crate::diagram::menu::crash_or_recover;
 use crate::dom;
 use crate::hooks::keys::{Command, use_keys, use_letting_go};
 use crate::hooks::store::use_store;
+use crate::lab::place::is_labs;
 use crate::panels::hunt;
 use crate::panels::jump::jump;
 use crate::player::choices::focus_choice;
@@ -42,7 +43,9 @@ const NOTHING_SOUGHT: &str = "body:not(:has(.search-field:not(:placeholder-shown
 
 fn obey(actions: &Actions, command: Command) {
     let (work, pick, pop) = (&*actions.work.get(), *actions.pick.get(), (*actions.pop.get()).clone());
-    let Lecture { on: presenting, black: dark, .. } = *actions.lecture.get();
+    // In the labs, the route has the keys of a presentation.
+    let Lecture { on: presenting, black: dark, .. } =
+        if is_labs() { Lecture::default() } else { *actions.lecture.get() };
     let order = |order| player::obey(actions, order);
     let dispatch = |action| actions.work.dispatch(action);
     let toggle = |other: Pop| actions.pop.set((pop.as_ref() != Some(&other)).then_some(other));
@@ -64,6 +67,7 @@ fn obey(actions: &Actions, command: Command) {
         Command::Blank if presenting => order(Order::Black),
         Command::Laser if presenting => order(Order::Laser),
         Command::Laser => {}
+        Command::Notes | Command::Present if is_labs() => {}
         Command::Notes => order(Order::Notes),
         Command::Present => order(Order::Present),
         Command::Play | Command::Space | Command::Blank => dispatch(WorkAction::TogglePlay),

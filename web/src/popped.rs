@@ -35,7 +35,7 @@ pub fn Overlay() -> Html {
     let (work, look) = (use_store(&actions.work), use_store(&actions.look));
     let (pop, pick, preferences) =
         (use_store(&actions.pop), use_store(&actions.pick), use_store(&actions.preferences));
-    use_pausing(&actions, &pop);
+    use_pausing(&actions);
     html! { <div class="popped">{ overlay(&actions, (&pop, *pick), &work, &look, &preferences) }</div> }
 }
 

@@ -12,7 +12,7 @@ use lightcone_sim::session::Progress;
 use crate::{Assignment, Edits, Exercise, Grades, HandIn, Part, Row, Upload, tidy};
 
 /// A student's run may have so many events.
-const MAX_EVENTS: u64 = 200_000;
+pub const MAX_EVENTS: u64 = 200_000;
 
 /// One question, task or exercise of an assignment. It is worth one point.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -16,7 +16,7 @@ mod upload;
 
 pub use assignment::{Assignment, BadLine, Part};
 pub use exercise::{Blank, Exercise, Form};
-pub use grade::{Cell, Grader, Item, Mark, Subject};
+pub use grade::{Cell, Grader, Item, MAX_EVENTS, Mark, Subject};
 pub use grades::{Grades, Row};
 pub use hand_in::{Edits, HandIn, MAX_BYTES, tidy};
 pub use lightcone_labs::{ExerciseKind, Practice};

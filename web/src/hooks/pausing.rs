@@ -7,17 +7,25 @@ use crate::store::work::WorkAction;
 
 /// Pauses the run when a menu opens that changes it.
 #[hook]
-pub fn use_pausing(actions: &Actions, pop: &Option<Pop>) {
-    let changes = matches!(
-        pop,
-        Some(Pop::Lane(..) | Pop::Span(..) | Pop::Message(..) | Pop::Crash | Pop::Skew | Pop::Partition(..))
-    );
-    use_effect_with(changes, {
-        let work = actions.work.clone();
-        move |&changes| {
-            if changes {
+pub fn use_pausing(actions: &Actions) {
+    // An effect would come too late: Yew defers effects for as long as the renders of a playing run are slow.
+    use_memo(actions.clone(), |actions| {
+        let (pop, work) = (actions.pop.clone(), actions.work.clone());
+        actions.pop.subscribe(move || {
+            let edits = matches!(
+                *pop.get(),
+                Some(
+                    Pop::Lane(..)
+                        | Pop::Span(..)
+                        | Pop::Message(..)
+                        | Pop::Crash
+                        | Pop::Skew
+                        | Pop::Partition(..)
+                )
+            );
+            if edits && work.get().playing {
                 work.dispatch(WorkAction::Pause);
             }
-        }
+        })
     });
 }

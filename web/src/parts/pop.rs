@@ -30,7 +30,7 @@ pub fn Sheet(props: &SheetProps) -> Html {
     let actions = use_actions();
     let node = use_node_ref();
     use_effect_with((), {
-        let (node, close) = (node.clone(), actions.pop.clone());
+        let (node, close, root) = (node.clone(), actions.pop.clone(), actions.root.clone());
         move |()| {
             // The focus goes back only to where the keyboard had put it: a button that was clicked must not answer to Space.
             let before =
@@ -40,7 +40,8 @@ pub fn Sheet(props: &SheetProps) -> Html {
                 let _ = sheet.focus();
             }
             let inside = node.clone();
-            let listener = EventListener::new(&document(), "pointerdown", move |event| {
+            let root = root.get().unwrap_or_else(|| document().into());
+            let listener = EventListener::new(&root, "pointerdown", move |event| {
                 let target = event.target().and_then(|target| target.dyn_into::<Node>().ok());
                 let is_inside = inside.cast::<Element>().is_some_and(|sheet| sheet.contains(target.as_ref()));
                 if !is_inside && !keeps_open(target.as_ref()) {

@@ -74,12 +74,17 @@ pub fn obey(actions: &Actions, order: Order) {
         Order::Present | Order::Back => {
             work.dispatch(WorkAction::Pause);
             work.dispatch(WorkAction::Present(!lecture.on));
-            actions.pop.set(None);
-            actions.pick.set(None);
-            actions.lecture.set(Lecture { on: !lecture.on, window: lecture.window, ..Lecture::default() });
-            dom::full_screen(!lecture.on);
+            toggle_presenting(actions);
         }
     }
+}
+
+fn toggle_presenting(actions: &Actions) {
+    let Lecture { on, window, .. } = *actions.lecture.get();
+    actions.pop.set(None);
+    actions.pick.set(None);
+    actions.lecture.set(Lecture { on: !on, window, ..Lecture::default() });
+    dom::full_screen(!on);
 }
 
 /// Plays a list of beats in a sandbox. Clones share their position, and are equal.
@@ -133,6 +138,7 @@ impl Player {
             Order::ToStart => self.go(0),
             Order::Present | Order::Back if self.actions.lecture.get().black => self.obey(Order::Black),
             Order::Back if is_on_detour => self.go(*self.position.get()),
+            Order::Present | Order::Back => toggle_presenting(&self.actions),
             _ => obey(&self.actions, order),
         }
     }

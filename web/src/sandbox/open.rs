@@ -22,7 +22,7 @@ use crate::store::preferences::Preferences;
 use crate::store::run::{fitted, protocol};
 use crate::store::work::{Work, WorkAction};
 use crate::store::{Store, Subscription};
-use crate::{link, words};
+use crate::{embed, link, words};
 
 /// The page says "Loading" after this many ms.
 const SLOW_MS: u32 = 300;
@@ -39,6 +39,9 @@ pub fn ready(number: u32, document: &Document) -> Result<(Work, Look), String> {
     let wild = document.playhead.filter(|now| now.at > end && now.at.since(end) > BEYOND);
     let now = if wild.is_some() { Some(Key::end_of(end)) } else { document.playhead };
     let mut work = Work::open(number, document.scenario.clone(), now, document.quiz)?;
+    if embed::is_requested() {
+        work.gone = number;
+    }
     if let Some(wild) = wild {
         let (wild, end) = (words::clock(wild.at), words::clock(end));
         work.complain(format!(
@@ -193,8 +196,11 @@ impl Actions {
             let slow = Timeout::new(SLOW_MS, move || work.dispatch(WorkAction::Await(title)));
             let fetched = chunk::fetch(&wanted).await;
             drop(slow);
+            if actions.scenes.get().request != request {
+                return;
+            }
+            actions.next_request(false);
             match fetched {
-                _ if actions.scenes.get().request != request => {}
                 // A link reads correctly only with its protocol's code, so it is read again.
                 Ok(()) => start(opening.document()),
                 Err(_) => actions.work.dispatch(WorkAction::Miss(title, Rc::new(opening))),
@@ -257,7 +263,8 @@ impl Actions {
         if let Some(Value::Array(panels)) = document.view.get_mut("panels").filter(|_| matches(NARROW)) {
             panels.retain(|panel| panel != "event");
         }
-        if let Some(moved) = self.moved(&document) {
+        // An embedded step must look the same however the reader came to it, so it always starts afresh.
+        if let Some(moved) = self.moved(&document).filter(|_| !embed::is_requested()) {
             return self.replace(moved);
         }
         let (actions, number) = (self.clone(), self.work.get().number + 1);

@@ -15,8 +15,13 @@ pub struct Store<T>(Rc<(RefCell<Rc<T>>, Subscribers)>);
 struct Subscribers(RefCell<Vec<Weak<dyn Fn()>>>);
 
 impl Subscribers {
+    fn add(&self, subscription: &Subscription) {
+        let mut subscribers = self.0.borrow_mut();
+        subscribers.retain(|subscriber| subscriber.strong_count() > 0);
+        subscribers.push(Rc::downgrade(subscription));
+    }
+
     fn notify(&self) {
-        self.0.borrow_mut().retain(|subscriber| subscriber.strong_count() > 0);
         // A subscriber may change the store or subscribe to it, so the list must not stay borrowed.
         let subscribers = self.0.borrow().clone();
         subscribers.iter().filter_map(Weak::upgrade).for_each(|subscriber| subscriber());
@@ -36,7 +41,7 @@ impl<T> Store<T> {
     #[must_use]
     pub fn subscribe(&self, subscriber: impl Fn() + 'static) -> Subscription {
         let subscription: Subscription = Rc::new(subscriber);
-        self.0.1.0.borrow_mut().push(Rc::downgrade(&subscription));
+        self.0.1.add(&subscription);
         subscription
     }
 

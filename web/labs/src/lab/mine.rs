@@ -27,9 +27,11 @@ pub struct Mine {
 /// and the flag `helped`, or `None` while the run is not the reader's work. The returned callback stores it at once.
 #[hook]
 pub fn use_remembering(sandbox: &Actions, known: &Known, own: Option<(usize, bool)>) -> Callback<()> {
-    let latest = use_latest(own);
+    let latest = use_latest(own.map(|own| (own, sandbox.scenes.get().count)));
     let save = use_callback((sandbox.clone(), known.id.clone()), move |(), (sandbox, id)| {
-        if let Some(((step, helped), made)) = latest.borrow().zip(sandbox.document()) {
+        // Another scene may have opened since the last render, and `own` does not describe that one.
+        let own = latest.borrow().filter(|&(_, scene)| scene == sandbox.scenes.get().count);
+        if let Some((((step, helped), _), made)) = own.zip(sandbox.document()) {
             remember(id, step, &made, helped);
         }
     });

@@ -1,7 +1,5 @@
 //! A lab beside its sandbox.
 
-use std::rc::Rc;
-
 use lightcone_formats::link::Document;
 use lightcone_labs::{Explained, Summary, explained, linked};
 use lightcone_lectures::Beat;
@@ -10,7 +8,6 @@ use lightcone_web::hooks::media::{NARROW, use_media};
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::Place;
 use lightcone_web::lab::stage;
-use lightcone_web::link;
 use lightcone_web::player::Order;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -82,8 +79,7 @@ pub fn Page(props: &Props) -> Html {
     use_solved(known, step, is_solved, progress);
     use_edits(known, step, made.as_ref().filter(|_| !*helped), &verdict, progress);
     use_mended(&acts, (step, acts.again), is_solved, made.is_some() && verdict != Verdict::Waiting);
-    let solution =
-        (verdict == Verdict::Done).then(|| Rc::new(link::document(&sandbox.work.get(), &sandbox.look.get())));
+    let solved = (verdict == Verdict::Done).then(|| sandbox.clone());
     // On a phone the way on follows the text, so that nobody comes to it before the question.
     let is_way_in_text = use_media(NARROW) && *parts != Parts::Run;
     let terms = use_memo((known.clone(), step), |(known, step)| explained(&known.lab, *step));
@@ -110,7 +106,7 @@ pub fn Page(props: &Props) -> Html {
                 <header class="text-top">
                     { origin::link() }
                     <span class="text-gap"></span>
-                    <Share known={known.clone()} {step} {solution} />
+                    <Share known={known.clone()} {step} {solved} />
                     { present(&obey) }
                     { choose_parts(&parts) }
                 </header>

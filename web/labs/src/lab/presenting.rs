@@ -24,6 +24,9 @@ pub fn use_orders(player: &Player, known: &Known, onpresent: Callback<()>) -> Ca
                 _ if player.actions.lecture.get().on => {
                     player.obey(order);
                     step_of(player).filter(|&shown| shown != step).into_iter().for_each(go);
+                    if !player.actions.lecture.get().on {
+                        present_step(player, step);
+                    }
                 }
                 Order::Present | Order::Black => {
                     onpresent.emit(());

@@ -1,9 +1,8 @@
 //! Shares a lab step as a link, or as embed code for slides and other pages.
 
-use std::rc::Rc;
-
 use lightcone_formats::link::Document;
 use lightcone_lectures::Item;
+use lightcone_web::actions::Actions;
 use lightcone_web::dom;
 use lightcone_web::icons::{Sign, icon};
 use lightcone_web::lab::place::{OPENED, Place};
@@ -22,8 +21,8 @@ pub struct Props {
     pub known: Known,
     /// The step, from 0.
     pub step: usize,
-    /// The run in the sandbox, if it solves the step's task. The link holds it.
-    pub solution: Option<Rc<Document>>,
+    /// The sandbox, if its run solves the step's task. The link then holds that run.
+    pub solved: Option<Actions>,
 }
 
 /// The fragment that opens a step with this run.
@@ -35,7 +34,12 @@ pub fn with_run(place: &Place, run: &Document) -> String {
 /// address that would lead others to it.
 #[component]
 pub fn Share(props: &Props) -> Html {
-    let Props { known, step, solution } = props;
+    let Props { known, step, solved } = props;
+    // Opening the popover renders it again, so that the link has the current playhead and view.
+    let update = use_force_update();
+    let solution = solved
+        .as_ref()
+        .map(|sandbox| lightcone_web::link::document(&sandbox.work.get(), &sandbox.look.get()));
     let status = use_state_eq(|| "");
     let field = use_node_ref();
     if *known.id == *OPENED {
@@ -60,7 +64,7 @@ pub fn Share(props: &Props) -> Html {
     });
     html! {
         <>
-            <button type="button" class="button quiet share" popovertarget="share" aria-label="Share" title="A link to this step, and code for slides and pages">{ icon(Sign::Link) }<span>{ "Share" }</span></button>
+            <button type="button" class="button quiet share" onclick={move |_| update.force_update()} popovertarget="share" aria-label="Share" title="A link to this step, and code for slides and pages">{ icon(Sign::Link) }<span>{ "Share" }</span></button>
             <div id="share" popover="auto" class="share-lab" role="dialog" aria-label="Share this step">
                 <button type="button" class="button quiet share-close" popovertarget="share" popovertargetaction="hide" aria-label="Close">{ icon(Sign::Cross) }</button>
                 <h2>{ if solution.is_some() { "A link to this solution" } else { "A link to this step" } }</h2>

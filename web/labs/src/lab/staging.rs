@@ -2,6 +2,7 @@
 
 use lightcone_formats::link::Document;
 use lightcone_web::actions::Actions;
+use lightcone_web::hooks::store::use_own_store;
 use lightcone_web::lab::place::take_attached;
 use lightcone_web::lab::stage;
 use lightcone_web::sandbox::open::is_same_run;
@@ -28,22 +29,28 @@ pub fn use_stage(
     is_controlled: bool,
 ) -> bool {
     let is_presented = sandbox.lecture.get().on;
-    let staged = use_state_eq(|| None);
-    let set_staged = staged.setter();
-    let before = use_mut_ref(|| None::<usize>);
+    let staged = use_own_store(|| None::<usize>);
+    // A presentation may start and end between two renders, and has then replaced the run all the same.
+    use_memo(sandbox.lecture.clone(), |lecture| {
+        let staged = staged.store();
+        lecture.subscribe(move || staged.set(None))
+    });
+    let is_staged = *staged == Some(step);
     let (sandbox, progress, helped) = (sandbox.clone(), progress.clone(), helped.clone());
-    use_effect_with((known.clone(), step, is_presented), move |(known, step, is_presented)| {
+    use_effect_with((known.clone(), step, is_presented, is_staged), move |(known, step, ..)| {
+        if *staged.latest() == Some(*step) {
+            return;
+        }
         let lab = &known.lab;
         let of = lab.steps.get(*step);
         let question = of.and_then(|of| of.prediction.as_ref()).map(|_| Ask::Question);
         let task = of.and_then(|of| of.task.as_ref()).map(|_| Ask::Task);
         progress.dispatch(Did::See(known.id.clone(), *step, question.into_iter().chain(task).collect()));
-        let now = (!is_presented).then_some(*step);
-        let before = before.replace(now);
-        set_staged.set(now);
-        if *is_presented {
+        if sandbox.lecture.get().on {
             return;
         }
+        let before = *staged.latest();
+        staged.store().set(Some(*step));
         let (done, today) = (progress.of(&known.id), today());
         let (knows, is_due) = (done.knows(*step, today), done.is_due(*step, today));
         // A run from a link is judged, but is not the reader's own work.
@@ -74,5 +81,5 @@ pub fn use_stage(
         }
         sandbox.open_scene(&opening);
     });
-    !is_presented && *staged == Some(step)
+    is_staged
 }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use lightcone_class::MAX_EVENTS;
 use lightcone_labs::{Judge, Lab, Task};
 use lightcone_sim::order::Key;
 use lightcone_sim::scenario::Scenario;
@@ -17,7 +18,7 @@ pub enum Verdict {
     Elsewhere,
     /// The step's controls have made it.
     Controlled,
-    /// Computing the run was cancelled, or ran out of memory.
+    /// The run is incomplete, or longer than grading allows.
     TooLong,
     /// It does not do what is asked. These sentences say why, once the reader has changed the run.
     NotYet(Rc<[String]>),
@@ -32,7 +33,7 @@ pub fn judge(lab: &Lab, step: usize, task: &Task, made: Option<(&Scenario, &Run)
     if !given.is_same_world(made) {
         return Verdict::Elsewhere;
     }
-    if !run.is_done() {
+    if !run.is_done() || run.session().trace().count_until(Key::end_of(made.until)) as u64 > MAX_EVENTS {
         return Verdict::TooLong;
     }
     let session = run.session();

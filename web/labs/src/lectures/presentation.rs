@@ -68,7 +68,7 @@ fn Presentation(PresentationProps { address, beats }: &PresentationProps) -> Htm
     use_keys(&player.actions, obey.clone());
     use_presenter_window(&player, "lecture", place_of, obey.clone());
     let (spot, index) = (spot_of(&player), *player.position.get());
-    use_effect_with(href(address, Some(spot)), |route| keep::set(LAST, route));
+    use_memo(href(address, Some(spot)), |route| keep::set(LAST, route));
     let exercise = player.beat().in_lab().and_then(|beat| {
         Some((beat.source().exercise?, index - spot.1 + beat.step - beat.first_step, Some(beat.part)))
     });
